@@ -273,6 +273,7 @@ export class Member {
 
   #adopt(leader: Member): void {
     this.#election.disarm();
+    this.#isEarly = false;
     this.state.term = leader.state.term;
     this.role = 'follower';
     this.reportedRole = 'follower';

@@ -20,7 +20,8 @@ import {
   treeText,
 } from './cephReport';
 
-/** Its client only waits for a quorum of monitors, until it gives up. */
+/** Ceph's defaults: its client tries a monitor every 3 s (`mon client hunt interval`) and gives up after 300 s. */
+const HUNT_MS = 3_000;
 const AUTHENTICATE_MS = 300_000;
 const BUSY = 16;
 const INVALID = 22;
@@ -42,8 +43,7 @@ export async function ceph(inside: HostInside, args: readonly string[], output: 
   if (words[0] === 'daemon') {
     return askDaemon(inside, words.slice(1), output);
   }
-  if (!viewCeph(inside).hasQuorum) {
-    await inside.simulation.timeline.sleep(AUTHENTICATE_MS, inside.host.power);
+  if (!(await huntForQuorum(inside))) {
     output.stderr('monclient(hunting): authenticate timed out after 300\nError connecting to cluster: TimedOut\n');
     return 1;
   }
@@ -65,6 +65,14 @@ export async function ceph(inside: HostInside, args: readonly string[], output: 
     output.stderr(`${said}\n`);
   }
   return code;
+}
+
+async function huntForQuorum(inside: HostInside): Promise<boolean> {
+  for (let waitedMs = 0; waitedMs < AUTHENTICATE_MS; waitedMs += HUNT_MS) {
+    if (viewCeph(inside).hasQuorum) return true;
+    await inside.simulation.timeline.sleep(HUNT_MS, inside.host.power);
+  }
+  return false;
 }
 
 /** The monitor's own socket answers without a quorum too. */
@@ -115,6 +123,8 @@ function change(inside: HostInside, words: readonly string[]): Answer | undefine
       return name === 'noout' ? setNoout(inside, words[1] === 'set') : undefined;
     case 'osd out':
       return osdOut(inside, name);
+    case 'osd in':
+      return osdIn(inside, name);
     case 'osd down':
       return osdDown(inside, name);
     case 'pg force_create_pg':
@@ -165,6 +175,19 @@ function osdOut(inside: HostInside, name: string): Answer {
     moveData(inside, map);
   });
   return { said: `marked out osd.${osd.id}. ` };
+}
+
+function osdIn(inside: HostInside, name: string): Answer {
+  const osd = findOsd(inside, name);
+  if (osd?.isIn !== false) {
+    return { said: osd === undefined ? `osd.${name} does not exist. ` : `osd.${osd.id} is already in. ` };
+  }
+  changeOsd(inside, osd.id, (entry, map) => {
+    entry.isIn = true;
+    delete entry.wasMarkedOut;
+    moveData(inside, map);
+  });
+  return { said: `marked in osd.${osd.id}. ` };
 }
 
 /** One that lives says at once that it is up. */

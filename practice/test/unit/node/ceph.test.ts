@@ -34,6 +34,16 @@ describe('Ceph in the containers of the store', () => {
     assert.match(await ceph(first, `osd out ${id}`), /does not exist/);
   });
 
+  it('An object store that was marked out can be marked in again', async () => {
+    const { simulation, first } = await storeOnFourNodes();
+
+    const said = [await ceph(first, 'osd out 2'), await ceph(first, 'osd in 2'), await ceph(first, 'osd in 2')];
+    await simulation.timeline.sleep(30_000);
+
+    assert.deepEqual(said, ['marked out osd.2.', 'marked in osd.2.', 'osd.2 is already in.']);
+    assert.match(await ceph(first, '-s'), /health HEALTH_OK\n[^]* 4 osds: 4 up, 4 in\n/);
+  });
+
   it('Ceph in the containers of the store marks an object store out after five minutes, but not while noout is set', async () => {
     const { simulation, first, last } = await storeOnFourNodes();
 

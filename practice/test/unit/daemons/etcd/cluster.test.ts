@@ -104,6 +104,22 @@ describe('an etcd cluster', () => {
     assert.equal(Object.keys(etcdOf(at(after, 1)).member()?.state.members ?? {}).length, 5);
   });
 
+  it('each member takes writes when the process ended right after the leader had failed', async () => {
+    const { hosts, simulation } = await runningEtcd();
+    const leader = hosts.find((host) => etcdOf(host).member()?.role === 'leader') ?? assert.fail('no leader');
+    leader.cutPower();
+
+    const after = createCluster({ left: { sections: simulation.state.written, now: simulation.timeline.now() } });
+    const others = after.hosts.filter(({ name }) => name !== leader.name);
+    others.forEach(startEtcd);
+    await after.simulation.timeline.sleep(10_000);
+
+    for (const host of others) {
+      await etcdOf(host).client.set('/a', { value: host.name });
+      assert.equal(etcdOf(host).client.peek('/a')?.value, host.name);
+    }
+  });
+
   it('an etcd cluster loses a member whose disk is full at its next write, and the others go on', async () => {
     const cluster = await runningEtcd();
     await cluster.simulation.timeline.sleep(5_000);

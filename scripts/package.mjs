@@ -22,7 +22,7 @@ export function listArchive(file) {
 export async function makeVsix(packagePath) {
   const { ROOT, buildExtension } = await import('./build.mjs');
   const { createVSIX } = await import('@vscode/vsce');
-  const { picturesOf, writeTexts } = await import('./texts.mjs');
+  const { writeTexts } = await import('./texts.mjs');
   await buildExtension({ sourcemap: false, clean: true });
   writeTexts(ROOT, path.join(ROOT, 'dist', 'texts'));
   await createVSIX({
@@ -34,9 +34,6 @@ export async function makeVsix(packagePath) {
     rewriteRelativeLinks: false, // They would lead to a website that does not exist.
   });
   const { files, total } = listArchive(packagePath);
-  for (const name of [...files.keys()].filter((name) => /\/media\/walkthrough\/.*\.md$/.test(name)))
-    for (const picture of picturesOf(ROOT, name.replace('extension/', '')))
-      if (!files.has(`extension/${picture}`)) throw new Error(`${name} shows ${picture}: add it to .vscodeignore.`);
   const sum = (wanted) => [...files].filter(([name]) => wanted(name)).reduce((bytes, [, size]) => bytes + size, 0);
   const isPractice = (name) => name.startsWith('extension/dist/practice/');
   const isPicture = (name) => /\.(png|svg|gif|jpe?g)$|\/readme\.md$/.test(name); // the README has its pictures in it

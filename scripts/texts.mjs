@@ -9,12 +9,6 @@ const LINK = /(!?)\[([^\]]*)\]\(([^)\s]+)\)/g;
 const isAbsolute = (target) => /^[a-z]+:/i.test(target);
 const resolve = (file, target) => path.posix.join(path.posix.dirname(file), target);
 
-/** The pictures of a Markdown file that are files too. */
-export const picturesOf = (root, file) =>
-  [...readFileSync(path.join(root, file), 'utf8').matchAll(LINK)]
-    .filter(([, isPicture, , target]) => isPicture && !isAbsolute(target))
-    .map(([, , , target]) => resolve(file, target));
-
 /** Of no use without the code. */
 const ABOUT_THE_CODE = 'docs/architecture.md';
 

@@ -30,6 +30,7 @@ export async function launch({
   tests,
   folder,
   viewport = { width: 1280, height: 800 },
+  deviceScaleFactor,
   headless = true,
   profile,
   verbose = false,
@@ -51,6 +52,7 @@ export async function launch({
       executablePath: requireBrowser(),
       headless,
       viewport,
+      deviceScaleFactor,
       permissions: ['clipboard-read', 'clipboard-write'],
       args: [
         '--no-sandbox',

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices, type Services } from './services';
 import { registerContextKeys } from './ui/contextKeys';
 import { openGuideOnce } from './ui/openGuideOnce';
-import { followLesson } from './ui/lesson/progress';
+import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { migrateSettings } from './ui/migrateSettings';
 import { followSpeedSetting } from './ui/practice/speedSetting';
 import { ClusterStatusBar } from './ui/statusBar';
@@ -30,10 +30,11 @@ function start(context: vscode.ExtensionContext): Api {
   const services = createServices(context);
   const { operator, log } = services;
   const statusBar = new ClusterStatusBar(operator);
+  let hasRunCommand = false;
   context.subscriptions.push(
-    registerCommands(services),
+    registerCommands(services, () => (hasRunCommand = true)),
     registerPanels(services),
-    followLesson(services),
+    followLesson(services, () => trackGuideInFront(context, hasRunCommand)),
     registerContextKeys(services),
     followSpeedSetting(services),
     operator.onDidChange(() => showNotices(services)),
@@ -56,12 +57,13 @@ function showNotices({ operator }: Services): void {
 }
 
 /** Registers every command in package.json. Their code is loaded when the first one runs. */
-function registerCommands(services: Services): vscode.Disposable {
+function registerCommands(services: Services, onRun: () => void): vscode.Disposable {
   const { contributes } = services.context.extension.packageJSON as {
     contributes: { commands: readonly { command: string }[] };
   };
   const register = ({ command }: { command: string }): vscode.Disposable =>
     vscode.commands.registerCommand(command, async (argument: unknown) => {
+      onRun();
       // Relative to the bundle: dist/commands.js is next to dist/extension.js.
       const { runCommand } = await import('./commands.js');
       return await runCommand(services, command, argument);

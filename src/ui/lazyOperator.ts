@@ -19,6 +19,8 @@ export class LazyOperator implements vscode.Disposable {
   /** For other extensions: the clusters are polled as long as there is a listener. */
   readonly onDidChangeWatched: vscode.Event<void> = (listener, thisArgs: unknown, disposables) => {
     const subscription = vscode.Disposable.from(this.onDidChange(listener, thisArgs), this.watch());
+    // The first cluster may come from another window.
+    void this.get().catch(() => undefined);
     disposables?.push(subscription);
     return subscription;
   };

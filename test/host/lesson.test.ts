@@ -33,7 +33,8 @@ describe('The lesson, called by a program', () => {
 
   it('Open the Guide opens the walkthrough, and takes no arguments', async () => {
     await call('deis.guide.open', {});
-    await tabOpened('Walkthrough');
+    await tabOpened(/Welcome|Walkthrough/); // The label may be that of the page before.
+    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
 
     assert.match((await rejection(call('deis.guide.open', { step: 'drill' }))).message, /Unknown argument step/);
   });
@@ -98,11 +99,24 @@ describe('The stored steps of the guide', () => {
       resumeBroken: (id: string) => resumed.push(id),
     };
     const reached = new Set(steps);
-    const operator = { loaded: { lessons }, snapshots: () => [], onDidChange: changed.event };
+    const watching = { count: 0 };
+    const watch = (): vscode.Disposable => {
+      watching.count += 1;
+      return new vscode.Disposable(() => (watching.count -= 1));
+    };
+    const operator = { loaded: { lessons }, snapshots: () => [], onDidChange: changed.event, watch };
+    const guide = { isInFront: false };
     const services = { operator, context: { globalState } } as unknown as Services; // Only what it uses.
-    const subscription = followLesson(services);
+    const subscription = followLesson(services, () => guide.isInFront);
     changed.fire();
-    return { services, resumed, change: () => changed.fire(), close: () => void subscription.dispose() };
+    return {
+      services,
+      resumed,
+      watching,
+      guide,
+      change: () => changed.fire(),
+      close: () => void subscription.dispose(),
+    };
   }
 
   it('the steps of the last lesson stay forgotten when another window still knows them', async () => {
@@ -114,6 +128,19 @@ describe('The stored steps of the guide', () => {
 
     assert.deepEqual(before, [['create', 'powerOff']]);
     assert.equal(stored.size, 0);
+  });
+
+  it('the clusters are watched while the guide is in front, so that its steps are ticked without the Clusters view', () => {
+    const { watching, guide, change, close } = openWindow([]);
+    const seen = [watching.count];
+    for (const isInFront of [true, true, false, true]) {
+      guide.isInFront = isInFront;
+      change();
+      seen.push(watching.count);
+    }
+    close();
+
+    assert.deepEqual([...seen, watching.count], [0, 1, 1, 0, 1, 0]);
   });
 
   it('a window that opens during the repair knows which cluster had lost quorum', () => {

@@ -6,7 +6,7 @@ interface Manifest {
   readonly contributes: {
     readonly commands: readonly { command: string; title: string; category: string }[];
     readonly configuration: { properties: Record<string, { markdownDescription?: string; scope?: string }> };
-    readonly menus: Record<string, readonly { command: string }[]>;
+    readonly menus: Record<string, readonly { command: string; when?: string }[]>;
   };
 }
 
@@ -32,7 +32,7 @@ const TITLES = {
   'deis.platform.stop': 'Stop Platform',
   'deis.platform.uninstall': 'Uninstall Platform',
   'deis.token.set': 'Set DigitalOcean Token',
-  'deis.token.clear': 'Clear DigitalOcean Token',
+  'deis.token.clear': 'Remove DigitalOcean Token',
   'deis.practice.break': 'Break Something…',
   'deis.practice.repair': 'End Simulated Failure…',
   'deis.refresh': 'Refresh',
@@ -60,6 +60,21 @@ describe('package.json', () => {
     for (const { command, category } of commands) {
       assert.equal(category, command.startsWith('deis.practice.') ? 'Practice' : 'Deis');
     }
+  });
+
+  it('Without a cluster, the palette offers Create Cheap Cluster first, also when a token is stored', () => {
+    const { commands, menus } = manifest.contributes;
+    const needs = (command: string): string | undefined =>
+      menus['commandPalette']?.find((item) => item.command === command)?.when;
+
+    // VS Code sorts the commands by these labels.
+    const labels = commands
+      .filter(({ command }) => [undefined, 'deis.hasToken'].includes(needs(command)))
+      .map(({ category, title }) => `${category}: ${title}`)
+      .sort((a, b) => a.localeCompare(b));
+
+    assert.equal(labels[0], 'Deis: Create Cheap Cluster');
+    assert.ok(labels.includes('Deis: Remove DigitalOcean Token'));
   });
 
   it('all registered commands and menu items are declared in package.json', async () => {

@@ -64,9 +64,9 @@ describe('A DigitalOcean account', { timeout: 900_000 }, () => {
     await page.keyboard.press('Escape');
   });
 
-  it('Clear DigitalOcean Token removes the token', async () => {
-    await ui.runCommand(page, 'Deis: Clear DigitalOcean Token');
-    await ui.notification(page, 'DigitalOcean token cleared.');
+  it('Remove DigitalOcean Token removes the token', async () => {
+    await ui.runCommand(page, 'Deis: Remove DigitalOcean Token');
+    await ui.notification(page, 'DigitalOcean token removed.');
     await page.getByText('For real droplets, store a DigitalOcean token first.').waitFor();
   });
 });

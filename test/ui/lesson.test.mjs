@@ -1,15 +1,20 @@
-/**
- * The whole lesson of the guide, by keyboard only. After each step the guide must show it as done.
- * With DEIS_KEEP_SCREENSHOTS=1 a picture of each stage is saved in three themes in test-results/lesson/, and the upper
- * part of the dark ones in media/walkthrough/.
- */
+/** The whole lesson of the guide, by keyboard only. After each step the guide must show it as done. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
 import { launch } from '../../scripts/window.mjs';
+import {
+  DENSITY,
+  keepsPictures,
+  REPORT,
+  saveApp,
+  savePictures,
+  saveQuorum,
+  SIDEBAR,
+  TERMINAL,
+} from './guidePictures.mjs';
 import { choose, command, guideHasTicked, press, readGuide, type } from './lessonKeys.mjs';
 import { startLocalAccount, TOKEN } from './localAccount.mjs';
 import * as ui from './recipes.mjs';
@@ -17,12 +22,6 @@ import { storySteps } from './storySteps.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
-const PICTURES = path.join(ROOT, 'test-results/lesson');
-const WALKTHROUGH = path.join(ROOT, 'media/walkthrough');
-/** The upper part of Show Quorum, with the votes and the members. */
-const VOTES_HEIGHT = 455;
-const SIDEBAR = '.part.sidebar';
-const keepsPictures = Boolean(process.env.DEIS_KEEP_SCREENSHOTS);
 
 const steps = storySteps();
 const { storyStep } = steps;
@@ -32,36 +31,6 @@ let page;
 /** Where the app answers on this computer. */
 let address;
 const rowSays = (label, pattern, timeout = 5 * MINUTE) => ui.rowSays(page, VIEW, label, pattern, timeout);
-
-async function save(folder, name, options = {}) {
-  fs.mkdirSync(folder, { recursive: true });
-  await page.screenshot({ path: path.join(folder, `${name}.png`), animations: 'disabled', ...options });
-}
-
-/** A picture of the cluster and its quorum, without the guide. */
-async function picture(name) {
-  if (!keepsPictures) return;
-  await command(page, 'Deis: Show Quorum');
-  const headline = ui.webview(page).locator('h1');
-  await headline.filter({ hasText: /\w/ }).waitFor();
-  await headline.evaluate(({ ownerDocument }) => ownerDocument.scrollingElement.scrollTo(0, 0));
-  await pictureOf(name, '.part.editor .editor-container', VOTES_HEIGHT);
-}
-
-/** A picture of the window in each theme, and of the upper part of one place in it. */
-async function pictureOf(name, selector, maxHeight) {
-  if (!keepsPictures) return;
-  for (const theme of ['light', 'contrast', 'dark']) {
-    await ui.setTheme(page, theme);
-    // Without a notification, the palette does not have the command.
-    if ((await page.locator('.notifications-toasts .notification-list-item').count()) > 0) {
-      await command(page, 'Notifications: Clear All Notifications');
-    }
-    await save(PICTURES, `${name}-${theme}`);
-  }
-  const { x, y, width, height } = await page.locator(selector).first().boundingBox();
-  await save(WALKTHROUGH, name, { clip: { x, y, width, height: Math.min(height, maxHeight) } });
-}
 
 async function powerOff(node, button = 'Power Off') {
   await command(page, 'Deis: Power off node');
@@ -94,11 +63,13 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
       home: account.home,
       settings,
       viewport: { width: 1360, height: 900 },
+      deviceScaleFactor: keepsPictures ? DENSITY : 1,
     });
     ({ page } = window);
   });
   after(async () => {
-    if (steps.hasFailed && page !== undefined) await save(PICTURES, 'failed');
+    if (steps.hasFailed && page !== undefined)
+      await page.screenshot({ path: path.join(ROOT, 'test-results/lesson/failed.png') });
     await window?.close();
     await account?.end();
   });
@@ -116,7 +87,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await choose(page, 'Create 5 simulated droplets?');
     await rowSays('Setup', 'steps done');
     assert.deepEqual((await readGuide(page)).done, ['idea'], 'a setup that runs is not a cluster');
-    await pictureOf('create', SIDEBAR, VOTES_HEIGHT);
+    await savePictures(page, 'create', SIDEBAR);
     await command(page, 'Practice: Change Speed');
     await choose(page, 'How fast do you want the practice cloud to run?', '60 times faster');
     await rowSays('Nodes', '5 of 5 ready');
@@ -126,7 +97,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
   storyStep('look: the step is done when the quorum is shown', async () => {
     await command(page, 'Deis: Show Quorum');
     await guideHasTicked(page, 'look');
-    await picture('look');
+    await saveQuorum(page, 'look');
   });
 
   storyStep('terminal: every node knows the five machines', async () => {
@@ -137,7 +108,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await ui.typeInTerminal(page, 'fleetctl list-machines\n');
     await screen.filter({ hasText: 'METADATA' }).waitFor();
     assert.equal((await ui.terminalText(page)).match(/^[0-9a-f]{8}\.\.\./gm)?.length, 5);
-    await pictureOf('terminal', '.part.panel', VOTES_HEIGHT);
+    await savePictures(page, 'terminal', TERMINAL);
     await guideHasTicked(page, 'terminal');
   });
 
@@ -151,6 +122,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await command(page, 'Deis: Scale App');
     await type(page, 'Scale hello', '4');
     await ui.notification(page, 'Scaled hello to cmd=4');
+    await saveApp(page, 'deploy', 'hello');
     assert.equal(await ask(address), 200);
   });
 
@@ -161,7 +133,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     assert.match(await powerOff('deis-4'), /3 of 5 etcd members are up; none may fail/i);
     assert.equal(await ask(address), 200);
     await guideHasTicked(page, 'powerOff');
-    await picture('powerOff');
+    await saveQuorum(page, 'powerOff');
   });
 
   storyStep('thirdOff: with a third node off, quorum is lost', async () => {
@@ -169,7 +141,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await rowSays('deis-', '2 of 5 up · 3 needed');
     assert.equal(await ask(address), 200, 'the processes on the last two nodes keep running');
     await guideHasTicked(page, 'thirdOff');
-    await picture('thirdOff');
+    await saveQuorum(page, 'thirdOff');
   });
 
   storyStep('repair: the step is done when the three nodes are on and the cluster is healthy', async () => {
@@ -180,7 +152,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     }
     await rowSays('Nodes', '5 of 5 ready');
     await guideHasTicked(page, 'repair', 5 * MINUTE);
-    await picture('repair');
+    await saveQuorum(page, 'repair');
   });
 
   storyStep('split: two nodes are cut off, and three have quorum', async () => {
@@ -189,7 +161,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await choose(page, 'do you want to disconnect from the others?');
     await choose(page, 'For how long?', 'Until you end it');
     await guideHasTicked(page, 'split');
-    await picture('split');
+    await saveQuorum(page, 'split');
     await command(page, 'Practice: End Simulated Failure');
     await choose(page, 'End Simulated Failures', 'End All');
     await rowSays('deis-', /healthy/);
@@ -202,6 +174,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
     assert.match(await report.locator('body').innerText(), /hello (kept answering|did not always answer) while/);
+    await savePictures(page, 'drill', REPORT);
     // Below the guide, the report would be loaded again each time the guide closes, and take the keys meanwhile.
     await command(page, 'View: Close All Editors');
     await guideHasTicked(page, 'drill');
@@ -222,7 +195,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await guideHasTicked(page, 'destroy');
     const { all, done } = await readGuide(page);
     assert.deepEqual(done, all);
-    await pictureOf('destroy', SIDEBAR, VOTES_HEIGHT);
+    await savePictures(page, 'destroy', SIDEBAR);
   });
 
   storyStep('Start Over creates a cluster without a question', async () => {

@@ -37,6 +37,25 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
     await rowSays('deis-', 'healthy · 2 may fail');
   });
 
+  it('A destroyed last router is missed; Repair Cluster restores it, or keeps four routers', async () => {
+    const screen = page.locator('.terminal-wrapper.active .xterm-rows');
+    await ui.chooseFromContextMenu(page, row('deis-1'), 'Open SSH Terminal', screen.filter({ hasText: 'core@deis-1' }));
+    for (const [button, message, units] of [
+      ['Repair Cluster', 'Restored on', 41],
+      ['Keep 4 Routers', 'Nothing is missing', 40],
+    ]) {
+      await ui.typeInTerminal(page, 'fleetctl destroy deis-router@5.service\n');
+      await rowSays('Platform', '40 of 41 running');
+
+      await ui.runCommand(page, 'Deis: Repair Cluster');
+      assert.match(await ui.answerDialog(page, button), /deis-router@5\.service, which was destroyed/);
+
+      await ui.notification(page, message);
+      await rowSays('Platform', `${units} of ${units} running`);
+      await rowSays('deis-', 'healthy · 2 may fail');
+    }
+  });
+
   it('Show Unit File and Show Journal open the file and the journal of a unit', async () => {
     await ui.expand(page, VIEW, 'Platform');
     await ui.expand(page, VIEW, 'Control plane');

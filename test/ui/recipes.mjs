@@ -210,9 +210,7 @@ export async function chooseFromContextMenu(page, row, item, opened) {
     await choice.click({ delay: 200, timeout });
     await choice.waitFor({ state: 'hidden', timeout: 5 * timeout }); // A second click would choose it again.
     if (opened === undefined) return;
-    const lostRow = quickInput(page)
-      .locator('.quick-input-title:visible') // VS Code keeps the text of a closed question.
-      .filter({ hasText: /^Which (cluster|node|unit)/ });
+    const lostRow = questionForLostRow(page);
     await opened.or(lostRow).first().waitFor();
     if (await lostRow.isVisible()) {
       await page.keyboard.press('Escape');
@@ -220,6 +218,12 @@ export async function chooseFromContextMenu(page, row, item, opened) {
     }
   });
 }
+
+/** A command that is chosen while VS Code refreshes the tree does not get its row, and asks for it. */
+export const questionForLostRow = (page) =>
+  quickInput(page)
+    .locator('.quick-input-title:visible') // VS Code keeps the text of a closed question.
+    .filter({ hasText: /^Which (cluster|node|unit)/ });
 
 /** Waits for the notification whose message contains `text`; click its buttons through `notificationButton`. */
 export async function notification(page, text) {
@@ -310,10 +314,13 @@ export const THEMES = {
 /** Changes the theme of an open window. (For a whole run, give launch() the setting "workbench.colorTheme" instead.) */
 export async function setTheme(page, theme) {
   const [name, css] = THEMES[theme];
-  await runCommand(page, 'Preferences: Color Theme');
-  await quickInput(page).getByRole('option').first().waitFor();
-  await quickInput(page).locator('input[type=text]').fill(name);
-  await quickInput(page).getByRole('option', { name }).first().click();
+  // A step of the guide takes the focus a moment after a click, which closes the list.
+  await retry(page, `The theme "${name}" can't be chosen`, async (timeout) => {
+    await runCommand(page, 'Preferences: Color Theme');
+    await quickInput(page).getByRole('option').first().waitFor({ timeout });
+    await quickInput(page).locator('input[type=text]').fill(name, { timeout });
+    await quickInput(page).getByRole('option', { name }).first().click({ timeout });
+  });
   await page.locator(`.monaco-workbench.${css}`).waitFor();
 }
 

@@ -9,6 +9,8 @@ import { OPEN_GUIDE } from '../../scripts/vscode.mjs';
 import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
 
+const STAGES = ['create', 'look', 'terminal', 'deploy', 'powerOff', 'thirdOff', 'repair', 'split', 'drill', 'destroy'];
+
 describe('The packaged extension', { timeout: 900_000 }, () => {
   let folder;
   let window;
@@ -17,7 +19,7 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
     folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-package-'));
     const vsix = path.join(folder, 'deis.vsix');
     await makeVsix(vsix);
-    window = await launch({ vsix, settings: { [OPEN_GUIDE]: true } });
+    window = await launch({ vsix, viewport: { width: 1600, height: 900 }, settings: { [OPEN_GUIDE]: true } });
     ({ page } = window);
   });
   after(async () => {
@@ -29,6 +31,35 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
     await page.locator('.part.sidebar .monaco-text-button', { hasText: 'Create Cheap Cluster' }).waitFor();
     await page.getByRole('tab', { name: 'Walkthrough: Deis: Cheap Cluster' }).waitFor();
   });
+
+  /** Returns the picture of the step when it has loaded. `file`: the end of its name. */
+  const openStep = (step, file) =>
+    ui.retry(page, `The step "${step}" does not show ${file}`, async (timeout) => {
+      // Escape, which closes a palette that is slow, also leaves the guide.
+      if (await page.getByRole('tab', { name: 'Welcome' }).isVisible())
+        await ui.runCommand(page, 'Deis: Open the Guide');
+      await page.locator(`.getting-started-step[data-step-id$="#${step}"] .step-title`).click({ timeout });
+      const picture = page.locator(`.getting-started-media img[srcset*="${file}"]`);
+      await picture.evaluate((image) => image.decode(), undefined, { timeout });
+      return picture;
+    });
+
+  for (const [theme, pictures] of Object.entries({
+    light: 'light',
+    contrast: 'contrast',
+    contrastLight: 'light',
+    dark: 'dark',
+  })) {
+    it(`In the theme "${ui.THEMES[theme][0]}", each stage of the guide shows its ${pictures} picture`, async () => {
+      // The first step is a webview, which takes the focus from the palette when it has loaded.
+      await openStep('look', '.png');
+      await ui.setTheme(page, theme);
+      for (const stage of STAGES) {
+        const picture = await openStep(stage, `${stage}-${pictures}.png`);
+        assert.match(await picture.getAttribute('alt'), /\w+ \w+/);
+      }
+    });
+  }
 
   it('The packaged extension has a page with its picture, whose links lead to the pages of the manual', async () => {
     await ui.openContainer(page, 'Extensions');

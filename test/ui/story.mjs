@@ -141,11 +141,8 @@ export const tellStory = ({ title, home, prepare, provider, base, confirmation, 
 
       await row(node).hover();
       await row(node).getByRole('button', { name: 'Power on node' }).click();
-      // While VS Code refreshes the tree, the button does not pass its row.
       const isOn = page.getByRole('treeitem', { name: new RegExp(`^${node}, (?!powered off)`) });
-      const lostRow = page
-        .locator('.quick-input-title:visible')
-        .filter({ hasText: 'Which node do you want to power on?' });
+      const lostRow = ui.questionForLostRow(page);
       await isOn.or(lostRow).first().waitFor();
       if (await lostRow.isVisible()) await ui.pick(page, node);
       await rowSays('Nodes', '5 of 5 ready', 2 * MINUTE);

@@ -1,6 +1,9 @@
+import { hasFinished } from '../guide/finishedSetup';
+import { isAppUnit } from '../model/apps';
 import { isBilled } from '../model/cluster';
 import { failureTolerance } from '../model/quorum';
 import type { ClusterSnapshot } from '../model/snapshot';
+import { isRunning } from '../model/unitHealth';
 
 /**
  * The steps of the guide that are done when something has happened. VS Code ticks the step `deploy` when the context key
@@ -9,7 +12,10 @@ import type { ClusterSnapshot } from '../model/snapshot';
 export type LessonStep =
   'create' | 'look' | 'terminal' | 'deploy' | 'powerOff' | 'thirdOff' | 'repair' | 'split' | 'drill' | 'destroy';
 
-/** `unsettled`: nodes are off or boot, which looks like a split network for a moment. It ends when the cluster is healthy. */
+/**
+ * `unsettled`: nodes are off, boot or get their quorum back, which looks like a split network for a moment. It ends when the cluster
+ * is healthy.
+ */
 type Condition = 'healthy' | 'unsettled' | 'quorumLost';
 
 export interface Progress {
@@ -58,6 +64,7 @@ function stepsOf(cluster: ClusterSnapshot, last: Condition): LessonStep[] {
   const isHeld = cluster.quorum?.isHeld === true;
   const isReached: Readonly<Partial<Record<LessonStep, boolean>>> = {
     create: true,
+    deploy: cluster.units.some((unit) => isAppUnit(unit.name) && !unit.isStale && isRunning(unit)),
     powerOff: isHeld && countOff(cluster) >= Math.max(1, toleranceOf(cluster)),
     thirdOff: hasLostQuorum(cluster),
     repair: last === 'quorumLost' && cluster.state === 'healthy',
@@ -69,13 +76,11 @@ function stepsOf(cluster: ClusterSnapshot, last: Condition): LessonStep[] {
 function nextCondition(cluster: ClusterSnapshot, last: Condition): Condition {
   if (cluster.state === 'healthy') return 'healthy';
   if (last === 'quorumLost' || hasLostQuorum(cluster)) return 'quorumLost';
-  return countOff(cluster) > 0 ? 'unsettled' : last;
+  return countOff(cluster) > 0 || cluster.state === 'noQuorum' ? 'unsettled' : last;
 }
 
 const isSetUp = ({ state, steps }: ClusterSnapshot): boolean =>
-  !['creating', 'setupStopped', 'destroying'].includes(state) &&
-  steps.length > 0 &&
-  steps.every((step) => step.state === 'done');
+  !['creating', 'setupStopped', 'destroying'].includes(state) && hasFinished({ steps });
 
 const countOff = ({ nodes }: ClusterSnapshot): number => nodes.filter(({ state }) => state === 'off').length;
 

@@ -11,9 +11,9 @@ import { count } from '../words';
 import type { Command } from './command';
 
 const DESTROY = 'Destroy First';
-const CLEAR = 'Clear Token Anyway';
+const REMOVE = 'Remove Token Anyway';
 
-/** Clears the token. Warns about droplets that are still billed, because the extension can't destroy them without the token. */
+/** Removes the token. Warns about droplets that are still billed, because the extension can't destroy them without the token. */
 export const clearToken: Command = async (services, call) => {
   const key = tokenSecret('digitalocean');
   if (call.by === 'program') {
@@ -27,14 +27,14 @@ export const clearToken: Command = async (services, call) => {
   const billed = await findBilled(services, token);
   if (call.by === 'program') {
     if (billed === undefined || billed.clusters.length > 0) {
-      call.args.confirmed(`${describe(billed)} Clearing the token`);
+      call.args.confirmed(`${describe(billed)} Removing the token`);
     }
   } else if (!(await isConfirmed(billed))) {
     return;
   }
   await services.secrets.delete(key);
-  services.log.info('The DigitalOcean token was cleared');
-  if (call.by === 'user') void vscode.window.showInformationMessage('DigitalOcean token cleared.');
+  services.log.info('The DigitalOcean token was removed');
+  if (call.by === 'user') void vscode.window.showInformationMessage('DigitalOcean token removed.');
 };
 
 interface BilledDroplets {
@@ -64,20 +64,20 @@ async function nameOwner(core: Operator, token: string, signal: AbortSignal): Pr
   }
 }
 
-/** Asks whether to clear the token. If the user chooses to destroy the cluster first, this starts Destroy Cluster. */
+/** Asks whether to remove the token. If the user chooses to destroy the cluster first, this starts Destroy Cluster. */
 async function isConfirmed(billed: BilledDroplets | undefined): Promise<boolean> {
   if (billed?.clusters.length === 0) {
     return true;
   }
   const detail = `${describe(billed)} Without the token, this extension can't monitor or destroy droplets.`;
   const first = billed?.clusters[0];
-  const buttons = first === undefined ? [CLEAR] : [DESTROY, CLEAR];
-  const message = 'Clear the DigitalOcean token?';
+  const buttons = first === undefined ? [REMOVE] : [DESTROY, REMOVE];
+  const message = 'Remove the DigitalOcean token?';
   const chosen = await vscode.window.showWarningMessage(message, { modal: true, detail }, ...buttons);
   if (chosen === DESTROY && first !== undefined) {
     await vscode.commands.executeCommand('deis.cluster.destroy', new Target(first.clusterId));
   }
-  return chosen === CLEAR;
+  return chosen === REMOVE;
 }
 
 function describe(billed: BilledDroplets | undefined): string {

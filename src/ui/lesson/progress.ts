@@ -4,14 +4,27 @@ import type { Services } from '../../services';
 const STORED = 'deis.lesson.reached';
 /** The id of the cluster that has lost quorum. */
 const BROKEN = 'deis.lesson.broken';
+/** For the next window, which labels a restored guide "Welcome". */
+const IN_FRONT = 'deis.lesson.isInFront';
 
 /** Ticks the steps of the guide that are reached, also in later windows. Part of the activation, so it must stay small. */
-export function followLesson({ operator, context: { globalState } }: Services): vscode.Disposable {
+export function followLesson(
+  { operator, context: { globalState } }: Services,
+  isInFront: () => boolean,
+): vscode.Disposable {
   const tick = (step: string): void => void vscode.commands.executeCommand('setContext', `deis.lesson.${step}`, true);
   globalState.get<string[]>(STORED, []).forEach(tick);
   let known: ReadonlySet<string> = new Set();
   let isResumed = false;
+  let watching: vscode.Disposable | undefined;
   const update = (): void => {
+    // The guide's steps are ticked even while the Clusters view is hidden.
+    if (isInFront()) {
+      watching ??= operator.watch();
+    } else {
+      watching?.dispose();
+      watching = undefined;
+    }
     const lessons = operator.loaded?.lessons;
     if (lessons === undefined) return;
     const storedBroken = globalState.get<string>(BROKEN);
@@ -29,7 +42,29 @@ export function followLesson({ operator, context: { globalState } }: Services): 
     added.forEach(tick);
     void globalState.update(STORED, [...stored, ...added]);
   };
-  return vscode.Disposable.from(operator.onDidChange(update), vscode.window.tabGroups.onDidChangeTabs(update));
+  return vscode.Disposable.from(
+    operator.onDidChange(update),
+    vscode.window.tabGroups.onDidChangeTabs(update),
+    new vscode.Disposable(() => void watching?.dispose()),
+  );
+}
+
+/**
+ * The tab of a guide has no input, like Welcome and Settings. VS Code may report the label of the page that the tab showed before, so
+ * any such tab counts after a command of this extension. Until then, Welcome must not start the checks of all clusters.
+ */
+export function trackGuideInFront(
+  { extension, workspaceState }: vscode.ExtensionContext,
+  hasRunCommand: boolean,
+): boolean {
+  const { displayName } = extension.packageJSON as { displayName: string };
+  const wasInFront = workspaceState.get(IN_FRONT) === true;
+  const isInFront = vscode.window.tabGroups.all.some(
+    ({ activeTab: tab }) =>
+      tab !== undefined && tab.input === undefined && (hasRunCommand || wasInFront || tab.label.endsWith(displayName)),
+  );
+  if (isInFront !== wasInFront) void workspaceState.update(IN_FRONT, isInFront);
+  return isInFront;
 }
 
 /** VS Code puts a prefix before the type of the view. */

@@ -136,6 +136,16 @@ describe('The steps of the guide', () => {
     assert.deepEqual(stepsAt(HEALTHY, { state: 'noQuorum', nodes: nodes(2, 'cut', 3) }, HEALTHY), [['create'], [], []]);
   });
 
+  it('nodes that hang and return one after the other are not a split network', () => {
+    const returning: Seen = { state: 'atRisk', nodes: nodes(3, 'cut', 2) };
+
+    assert.deepEqual(stepsAt(HEALTHY, { state: 'noQuorum', nodes: nodes(2, 'unreachable', 3) }, returning), [
+      ['create'],
+      [],
+      [],
+    ]);
+  });
+
   it('as many nodes must be off as the cluster tolerates', () => {
     for (const size of [3, 4, 7]) {
       const tolerance = failureTolerance(size);

@@ -1,0 +1,56 @@
+/** With DEIS_KEEP_SCREENSHOTS=1, the lesson's test renews the pictures of the guide. That needs `pngquant`. */
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { ROOT } from '../../scripts/build.mjs';
+import { command } from './lessonKeys.mjs';
+import * as ui from './recipes.mjs';
+
+export const keepsPictures = Boolean(process.env.DEIS_KEEP_SCREENSHOTS);
+/** The guide enlarges narrow pictures, so these need more pixels. */
+export const DENSITY = 1.5;
+/** Thirty pictures in all colours would double the size of the package. */
+const COLOURS = 32;
+
+/** The upper left of a part of the window. The guide shrinks wide pictures, so these need fewer pixels. */
+const EDITOR = { selector: '.part.editor .editor-container', height: 500, scale: 'css' };
+export const REPORT = { ...EDITOR, height: 520 };
+export const SIDEBAR = { selector: '.part.sidebar', height: 410 };
+export const TERMINAL = { selector: '.part.panel', width: 720, height: 215, scale: 'css' };
+
+export async function savePictures(page, step, { selector, scale, ...size }) {
+  if (!keepsPictures) return;
+  for (const theme of ['light', 'contrast', 'dark']) {
+    await ui.setTheme(page, theme);
+    await page.mouse.move(0, 0);
+    // Without a notification, the palette does not have the command.
+    if ((await page.locator('.notifications-toasts .notification-list-item').count()) > 0) {
+      await command(page, 'Notifications: Clear All Notifications');
+    }
+    if (selector === EDITOR.selector) {
+      await ui.webview(page).locator(`body[data-vscode-theme-name="${ui.THEMES[theme][0]}"] h1`).waitFor();
+    }
+    const clip = { ...(await page.locator(selector).first().boundingBox()), ...size };
+    const input = await page.screenshot({ animations: 'disabled', clip, scale });
+    const small = execFileSync('pngquant', ['--nofs', '--strip', '--speed=1', String(COLOURS), '-'], { input });
+    fs.writeFileSync(path.join(ROOT, 'media/walkthrough', `${step}-${theme}.png`), small);
+  }
+}
+
+export async function saveQuorum(page, step) {
+  if (!keepsPictures) return;
+  await command(page, 'Deis: Show Quorum');
+  const headline = ui.webview(page).locator('h1');
+  await headline.filter({ hasText: /\w/ }).waitFor();
+  await headline.evaluate(({ ownerDocument }) => ownerDocument.scrollingElement.scrollTo(0, 0));
+  await savePictures(page, step, EDITOR);
+}
+
+/** The tree with the four processes of an app. */
+export async function saveApp(page, step, app) {
+  if (!keepsPictures) return;
+  await ui.expand(page, 'Clusters', 'Apps');
+  await ui.rowSays(page, 'Clusters', app, '4 of 4 running');
+  for (const row of [app, 'cmd']) await ui.expand(page, 'Clusters', row);
+  await savePictures(page, step, SIDEBAR);
+}

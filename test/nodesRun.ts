@@ -44,6 +44,11 @@ export interface Surroundings {
   readonly onCommand?: (command: string) => void;
 }
 
+/** A fleet in which every unit is launched. */
+export const installed: Partial<FleetApi> = {
+  getUnit: (_node, name) => Promise.resolve({ name, desiredState: 'launched', currentState: 'launched', options: [] }),
+};
+
 let storage: string | undefined;
 
 /** A folder that goes when the tests' process ends. */

@@ -1,7 +1,7 @@
 import { watch, type FSWatcher } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { ClusterError } from './errors';
-import { withFinishedSetup } from './guide/finishedSetup';
+import { hasFinished, withFinishedSetup } from './guide/finishedSetup';
 import { endpointOf } from './guide/nodes/nodes';
 import { shownState } from './guide/partlyDeleted';
 import { unfinishedChange } from './members/describeChange';
@@ -185,7 +185,8 @@ export class ClusterStore {
     this.#damaged.delete(journal.id);
     const detail = this.#details.get(journal.id);
     const activity = this.#deps.activityOf(journal.id) ?? this.#elsewhere.get(journal.id);
-    const isPlanned = activity === 'creating' || activity === 'destroying';
+    // While Resume Setup runs on a finished cluster, its nodes and quorum are what matters.
+    const isPlanned = (activity === 'creating' && !hasFinished(journal)) || activity === 'destroying';
     const own = shownState(journal, activity === 'destroying');
     const shown = { ...own, problem: own.problem ?? unfinishedChange(journal, activity !== undefined) };
     const { steps, problem } = isPlanned ? shown : withFinishedSetup(journal, shown);

@@ -4,6 +4,7 @@ import { chooseZoneStep } from './dns/chooseZone';
 import { dnsRecordsStep } from './dns/dnsSteps';
 import { refuseTaken } from './dns/syncRecords';
 import { ClusterError } from './errors';
+import { explained } from './guide/explain';
 import { createConfigureStep, domainOf, readPlatformConfig } from './guide/steps/configureStep';
 import { deisctlStep } from './guide/steps/deisctlStep';
 import { parseDomain } from './guide/domain';
@@ -44,7 +45,7 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
   return {
     async read(clusterId, signal) {
       const run = await jobs.open(clusterId, signal);
-      const { domain: found, privateKey } = await readPlatformConfig(run);
+      const { domain: found, privateKey } = await explained(run, readPlatformConfig(run));
       const domain = found ?? domainOf(run);
       const choice = dnsChoiceOf(run.journal.data, domain);
       const address = run.journal.data.nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
@@ -76,6 +77,7 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
         activity: 'working',
         context,
         command: PLATFORM_COMMANDS.configure,
+        needsQuorum: true,
         async before(run) {
           // Checked before the platform gets the new domain.
           if (name?.dnsZone != null) await refuseTaken(run, { domain: name.domain, zone: name.dnsZone });

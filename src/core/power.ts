@@ -4,8 +4,12 @@ import { nodeNamed } from './guide/nodes/nodes';
 import { forecastPowerOff, refuseToBreakQuorum } from './guide/powerForecast';
 import { powerPlan } from './guide/steps/powerSteps';
 import type { Jobs } from './jobs';
+import type { DropletAction } from './model/cloud';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from './requests';
 import type { Run } from './plan/step';
+
+const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];
+const JUST_NOW_MS = 60_000;
 
 interface PowerState {
   /** Nodes that are being powered off. They may still answer. */
@@ -23,8 +27,8 @@ export class Power {
   async forecast(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast> {
     const run = await this.jobs.open(clusterId, signal ?? new AbortController().signal);
     nodeNamed(run, nodeName);
-    const poweringOff = [...this.#stateOf(clusterId).nodes];
-    return forecastPowerOff(await readMemberStatus(run), nodeName, poweringOff);
+    const status = await readMemberStatus(run);
+    return forecastPowerOff(status, nodeName, [...this.#stateOf(clusterId).nodes, ...(await findLeaving(run))]);
   }
 
   async change(
@@ -56,8 +60,23 @@ export class Power {
 
 async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readonly string[]): Promise<void> {
   const status = await readMemberStatus(run);
-  const forecast = forecastPowerOff(status, nodeName, poweringOff);
+  const elsewhere = await findLeaving(run);
+  const forecast = forecastPowerOff(status, nodeName, [...poweringOff, ...elsewhere]);
   if (forecast.breaksQuorum) {
     throw refuseToBreakQuorum(status, nodeName, forecast);
   }
+}
+
+/** Nodes that another window is powering off or has just powered off: they may have answered before. */
+async function findLeaving(run: Run): Promise<string[]> {
+  const now = run.provider.clock.now();
+  const isLeaving = ({ type, status, completedAt = 0 }: DropletAction): boolean =>
+    status === 'in-progress' ? LEAVING.includes(type) : type === 'power_off' && now - completedAt < JUST_NOW_MS;
+  const actions = (await run.provider.cloud.listActions(run.signal)).sort((a, b) => b.id - a.id);
+  return run.journal.data.nodes
+    .filter(({ dropletId }) => {
+      const latest = actions.find((action) => action.dropletId !== undefined && action.dropletId === dropletId);
+      return latest !== undefined && isLeaving(latest);
+    })
+    .map(({ name }) => name);
 }

@@ -65,9 +65,10 @@ export function describeState(cluster: Pick<ClusterSnapshot, 'state' | 'quorum' 
   if (up < needed) {
     return `${up} of ${members} reachable · has quorum`; // From here. Other members still reach each other.
   }
-  const isWhole = up === members;
-  const condition = state === 'healthy' ? 'healthy' : isWhole ? (describeTrouble(cluster) ?? membersUp) : membersUp;
-  return `${condition} · ${describeTolerance(members, up)}`;
+  const tolerance = describeTolerance(members, up);
+  if (state === 'healthy') return `healthy · ${tolerance}`;
+  const trouble = up === members ? describeTrouble(cluster) : undefined;
+  return trouble === undefined ? `${membersUp} · ${tolerance}` : `${tolerance} · ${trouble}`;
 }
 
 /** So that the price stays visible in the status bar. The tooltip has the whole text. */

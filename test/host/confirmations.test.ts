@@ -51,6 +51,7 @@ class FakeCore {
     survivors: [{ node: 'deis-2', raftIndex: 7, writtenAt: 0 }],
     gone: ['deis-1', 'deis-3', 'deis-4'],
     mayReturn: [],
+    left: [],
     canReturn: false,
     wouldSaveData: false,
     lostData: 0.1,
@@ -91,6 +92,7 @@ class FakeCore {
       },
       repairs: {
         find: () => Promise.resolve({ missing: this.missing, left: [] }),
+        keepRouters: (id) => this.#note(`keep the routers of ${id}`),
         restore: async (id) => {
           await this.#note(`repair ${id}`);
           return { missing: this.missing, left: [] };
@@ -297,10 +299,10 @@ describe('Confirmation dialogs', () => {
     assert.deepEqual(core.done, ['destroy deis-zzzzz']);
   });
 
-  describe('Clear DigitalOcean Token', () => {
+  describe('Remove DigitalOcean Token', () => {
     const billedCluster = { clusterId: 'deis-aaaaa', droplets: 5, hourly: 0.0372, monthly: 25 };
 
-    it('Clear DigitalOcean Token shows no dialog when nothing is billed', async () => {
+    it('Remove DigitalOcean Token shows no dialog when nothing is billed', async () => {
       answer();
 
       await clearToken(core.services, { by: 'user' });
@@ -312,7 +314,7 @@ describe('Confirmation dialogs', () => {
       );
     });
 
-    it('Clear DigitalOcean Token lists billed droplets and keeps the token when cancelled', async () => {
+    it('Remove DigitalOcean Token lists billed droplets and keeps the token when cancelled', async () => {
       core.billed = [billedCluster];
       answer(undefined);
 
@@ -320,19 +322,19 @@ describe('Confirmation dialogs', () => {
 
       assert.equal(core.secrets.size, 1);
       assert.match(boxes.shown[0]?.text ?? '', /5 droplets of deis-aaaaa cost \$0\.037 an hour \(\$25 a month\)/);
-      assert.deepEqual(boxes.shown[0]?.buttons, ['Destroy First', 'Clear Token Anyway']);
+      assert.deepEqual(boxes.shown[0]?.buttons, ['Destroy First', 'Remove Token Anyway']);
     });
 
-    it('Clear DigitalOcean Token clears the token after confirmation', async () => {
+    it('Remove DigitalOcean Token removes the token after confirmation', async () => {
       core.billed = [billedCluster];
-      answer('Clear Token Anyway');
+      answer('Remove Token Anyway');
 
       await clearToken(core.services, { by: 'user' });
 
       assert.equal(core.secrets.size, 0);
     });
 
-    it('Clear DigitalOcean Token warns when billed droplets cannot be listed', async () => {
+    it('Remove DigitalOcean Token warns when billed droplets cannot be listed', async () => {
       core.billed = new Error('no network');
       answer(undefined);
 
@@ -353,6 +355,14 @@ describe('Confirmation dialogs', () => {
     answer('Repair Cluster');
     await repairCluster(core.services, { by: 'user', target: new Target('deis-aaaaa') });
     assert.deepEqual(core.done, ['repair deis-aaaaa']);
+  });
+
+  it('Repair Cluster with keepRouters stores the number of routers before it restores anything', async () => {
+    answer();
+    const args = readArguments({ cluster: 'deis-aaaaa', confirmed: true, keepRouters: true });
+    await repairCluster(core.services, { by: 'program', args });
+
+    assert.deepEqual(core.done, ['keep the routers of deis-aaaaa', 'repair deis-aaaaa']);
   });
 
   it('Repair Cluster shows no dialog when nothing is missing', async () => {

@@ -117,7 +117,7 @@ describe('Run Fault Drill', function () {
       /^Power off deis-2 and deis-4 .*deis-4 \(database\).*1 unit moves .*still billed/s,
     );
     assert.deepEqual([result?.text, result?.buttons], ['shop kept answering.', ['Save Report…']]);
-    await tabOpened('Fault drill on deis-aaaaa');
+    await tabOpened(/Fault drill on deis-aaaaa/);
   });
 
   describe('Save Report', () => {

@@ -31,11 +31,13 @@ export async function run(): Promise<void> {
   const mocha = new Mocha({ ui: 'bdd', color: true, timeout: 180_000, ...(grep === undefined ? {} : { grep }) });
   for (const file of fs.readdirSync(__dirname).filter((name) => name.endsWith('.test.js')))
     mocha.addFile(path.join(__dirname, file));
+  const failures: string[] = [];
   const total = await new Promise<Mocha.Stats>((resolve) => {
     const runner = mocha.run(() => resolve(runner.stats ?? ({ passes: 0, failures: 1, pending: 0 } as Mocha.Stats)));
+    runner.on('fail', (test, error: Error) => failures.push(`${test.titlePath().join(' › ')}: ${error.stack}`));
   });
   const count = process.env['DEIS_TEST_COUNT'];
-  const counts = { passed: total.passes, failed: total.failures, skipped: total.pending };
+  const counts = { passed: total.passes, failed: total.failures, skipped: total.pending, failures };
   if (count !== undefined) fs.writeFileSync(count, JSON.stringify(counts));
   if (total.failures > 0) throw new Error(`${total.failures} test(s) failed`);
 }

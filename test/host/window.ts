@@ -95,9 +95,9 @@ const textOf = (value: unknown): string =>
     : String(value);
 
 /** Resolves when a tab with this title is open. It may appear after its command has ended. */
-export async function tabOpened(title: string): Promise<void> {
+export async function tabOpened(title: RegExp): Promise<void> {
   const { tabGroups } = vscode.window;
-  const isOpen = (): boolean => tabGroups.all.some(({ tabs }) => tabs.some(({ label }) => label.includes(title)));
+  const isOpen = (): boolean => tabGroups.all.some(({ tabs }) => tabs.some(({ label }) => title.test(label)));
   await new Promise<void>((resolve) => {
     const check = (): void => {
       if (!isOpen()) return;

@@ -137,5 +137,6 @@ function toBody(request: DropletRequest): Parameters<Library['droplets']['create
     backups: false,
     ipv6: false,
     monitoring: false,
+    ...(request.vpcUuid === undefined ? {} : { vpc_uuid: request.vpcUuid }),
   };
 }

@@ -116,6 +116,7 @@ const droplet = v.pipe(
     size: v.object({ price_hourly: v.number(), price_monthly: v.number() }),
     // Empty or absent while the droplet is new. The order of the entries has no meaning.
     networks: v.nullish(v.object({ v4: v.optional(v.array(network), []) })),
+    vpc_uuid: v.nullish(v.string()),
     tags: strings,
   }),
   v.transform((d): Droplet => {
@@ -134,6 +135,7 @@ const droplet = v.pipe(
       priceMonthly: d.size.price_monthly,
       ...(publicAddress !== undefined && { publicAddress }),
       ...(privateAddress !== undefined && { privateAddress }),
+      ...(d.vpc_uuid != null && { vpcUuid: d.vpc_uuid }),
       tags: d.tags,
     };
   }),

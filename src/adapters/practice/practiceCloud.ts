@@ -92,9 +92,9 @@ export class PracticeCloud implements Disposable {
     return await attach({ api: facts.api, token }, limit);
   }
 
-  /** Later, another window may have replaced it in turn, and both use that one. */
+  /** Later, another window may have replaced it in turn, and both use that one. Older versions write no `main`. */
   #mustEnd({ main }: ProcessFacts): boolean {
-    return this.#deps.replacesOthers && !this.#hasOpened && main !== undefined && main !== this.#deps.main;
+    return this.#deps.replacesOthers && !this.#hasOpened && main !== this.#deps.main;
   }
 
   /** It saves its state. Its windows attach to the next one. */

@@ -1,3 +1,4 @@
+import { hasFinished } from '../guide/finishedSetup';
 import { isSameRecord } from '../dns/records';
 import { ClusterError } from '../errors';
 import type { Journal, JournalNode } from '../plan/journal';
@@ -85,10 +86,8 @@ const older = ({ id }: Journal, reason: string): ClusterError =>
     code: 'invalidInput',
   });
 
-const progressOf = ({ wasSetUp, steps }: Journal): number =>
-  wasSetUp === true || (steps.length > 0 && steps.every(({ state }) => state === 'done'))
-    ? Infinity
-    : steps.filter(({ state }) => state === 'done').length;
+const progressOf = (journal: Journal): number =>
+  hasFinished(journal) ? Infinity : journal.steps.filter(({ state }) => state === 'done').length;
 
 interface KnownDroplet {
   readonly name: string;

@@ -66,9 +66,9 @@ export async function orRestore<T>(
   }
 }
 
-/** Returns the error to throw. Without quorum, the controller can't change the app. */
+/** Returns the error to throw. Without quorum, the controller can't change the app. If SSH is blocked, it may have finished. */
 export const restoreIfPossible = async (error: unknown, run: Run, app: string, before: Running): Promise<unknown> =>
-  ClusterError.is(error, 'quorumLost') ? error : await restoreAfter(error, run, app, before);
+  ClusterError.is(error, 'quorumLost', 'sshBlocked') ? error : await restoreAfter(error, run, app, before);
 
 export const serveAsBefore = (run: Run, app: string, { structure }: Running): Promise<void> =>
   withController(run, (controller) => keepServing(controller, app, countServing(structure)));

@@ -1,5 +1,5 @@
 import type { Step } from '../plan/step';
-import { managedDomain } from './syncRecords';
+import { hasOwnersDomain, managedDomain } from './syncRecords';
 
 /** A domain for the platform, and where its DNS records are managed. Null: nowhere. Undefined: as before if it is the same domain. */
 export interface ChosenName {
@@ -13,13 +13,16 @@ export const chooseZoneStep = ({ domain, dnsZone }: ChosenName): Step => ({
   title: 'Choose where the DNS records are',
   observe: (run) =>
     Promise.resolve(
-      run.journal.data.spec.dnsZone === (dnsZone ?? undefined) ||
-        (dnsZone === undefined && managedDomain(run)?.domain === domain),
+      hasOwnersDomain(run.journal.data)
+        ? dnsZone == null
+        : run.journal.data.spec.dnsZone === (dnsZone ?? undefined) ||
+            (dnsZone === undefined && managedDomain(run)?.domain === domain),
     ),
   apply: (run) =>
     run.journal.change((journal) => {
       const spec: { dnsZone?: string } & typeof journal.spec = { ...journal.spec };
       delete spec.dnsZone;
+      delete journal.ownersDomain;
       journal.spec = { ...spec, ...(dnsZone == null ? {} : { dnsZone }) };
     }),
   verify: () => Promise.resolve(),

@@ -5,7 +5,14 @@ import type { ClusterSpec } from '../model/cluster';
 import { waitUntil } from '../plan/poll';
 import type { Run, Step } from '../plan/step';
 import { findRecords, noteChanged } from './ownRecords';
-import { applyRecords, areRecordsListed, compareRecords, keepRecords } from './syncRecords';
+import {
+  applyRecords,
+  areRecordsListed,
+  compareRecords,
+  deleteAddress,
+  hasOwnersDomain,
+  keepRecords,
+} from './syncRecords';
 
 const LISTED_MS = 30_000;
 
@@ -18,6 +25,7 @@ export const dnsRecordsStep: Step = {
   title: 'Update the DNS records',
 
   async observe(run) {
+    if (hasOwnersDomain(run.journal.data)) return true;
     const { missing, surplus } = await compareRecords(run);
     return missing.length === 0 && surplus.length === 0;
   },
@@ -47,14 +55,21 @@ export const leaveDnsStep = (name: string): Step => ({
   id: `${name}.leaveDns`,
   title: `Remove ${name} from the DNS records`,
   observe: (run) => Promise.resolve(run.journal.data.dnsRecords === undefined || hasLeft(run, name)),
-  apply: (run) => tolerate(run, async () => applyRecords(run, await compareRecords(run, name))),
+  apply: (run) =>
+    tolerate(run, async () => {
+      if (hasOwnersDomain(run.journal.data)) await deleteAddress(run, addressOf(run, name));
+      else await applyRecords(run, await compareRecords(run, name));
+    }),
   verify: () => Promise.resolve(),
 });
+
+const addressOf = ({ journal }: Run, name: string): string | undefined =>
+  journal.data.nodes.find((node) => node.name === name)?.publicAddress;
 
 /** Run after the nodes have changed. */
 export const followNodesStep: Step = {
   ...dnsRecordsStep,
-  observe: (run) => Promise.resolve(run.journal.data.spec.dnsZone === undefined),
+  observe: ({ journal: { data } }) => Promise.resolve(data.spec.dnsZone === undefined || hasOwnersDomain(data)),
   apply: (run) => tolerate(run, () => dnsRecordsStep.apply(run)),
   verify: () => Promise.resolve(),
 };

@@ -1,6 +1,6 @@
 import { ClusterError } from '../errors';
 import { effect } from '../guide/account';
-import type { JournalRecord } from '../plan/journal';
+import type { Journal, JournalRecord } from '../plan/journal';
 import type { Run } from '../plan/step';
 import { checkDnsRecords } from './checkDnsRecords';
 import { findRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from './ownRecords';
@@ -13,6 +13,10 @@ export interface ManagedDomain {
   readonly zone: string;
 }
 
+/** Whether the owner has set the platform's domain with deisctl. All DNS records stay as they are then. */
+export const hasOwnersDomain = ({ domain, ownersDomain }: Readonly<Journal>): boolean =>
+  ownersDomain !== undefined && ownersDomain === domain;
+
 /** Undefined if the user chose no DigitalOcean records, or has given the platform another domain since. */
 export function managedDomain({
   journal,
@@ -21,7 +25,8 @@ export function managedDomain({
 }): ManagedDomain | undefined {
   const { spec, domain = spec.domain } = journal.data;
   const { dnsZone: zone } = spec;
-  return zone === undefined || domain === undefined || !isWithin(domain, zone) ? undefined : { domain, zone };
+  const isManaged = !hasOwnersDomain(journal.data) && zone !== undefined && domain !== undefined;
+  return isManaged && isWithin(domain, zone) ? { domain, zone } : undefined;
 }
 
 export interface RecordChanges extends Pick<FoundRecords, 'changed'> {
@@ -73,6 +78,16 @@ export async function applyRecords(run: Run, { wanted, missing, surplus, changed
       one.zone === target?.zone &&
       wanted.some((record) => isSameRecord(record, one) || (record.name === one.name && isChanged(one, changed))),
   );
+}
+
+/** Deletes the records with this address, which another account's droplet may get. The others are the owner's concern. */
+export async function deleteAddress(run: Run, address: string | undefined): Promise<void> {
+  const { own } = await findRecords(run);
+  for (const { zone, id, data, isShared } of own) {
+    if (data !== address || isShared) continue;
+    await effect(run, (signal) => run.provider.cloud.deleteDomainRecord(zone, id, signal));
+  }
+  await keepRecords(run, ({ data }) => data !== address);
 }
 
 const isChanged = (record: JournalRecord, changed: FoundRecords['changed']): boolean =>

@@ -1,6 +1,7 @@
 import { ClusterError } from '../errors';
 import { quorumSize } from '../model/quorum';
 import { waitUntil } from '../plan/poll';
+import { findCause } from '../plan/runPlan';
 import type { Run } from '../plan/step';
 import { OUTDATED_RECORDS } from '../watch/describeNodes';
 import { ensureSameAccount } from './account';
@@ -19,6 +20,14 @@ export async function explainFailure(run: Run): Promise<void> {
     if (status.inQuorum.length === 0 && status.isJoining !== true) throw await quorumLost(run, status);
   }
 }
+
+/** For a single question to the nodes: rejects with the underlying cause, if there is one. */
+export const explained = <T>(run: Run, answer: Promise<T>): Promise<T> =>
+  answer.catch(async (error: unknown) => {
+    const cause = await findCause(run, error, explainFailure);
+    run.signal.throwIfAborted();
+    throw cause;
+  });
 
 /**
  * Without quorum, deisctl and fleet fail late or hang. `mayBeJoining`: also resolves while a single member waits for the second
@@ -45,8 +54,9 @@ export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Pro
 
 export const outdatedRecords = (): ClusterError => new ClusterError(OUTDATED_RECORDS, { code: 'invalidInput' });
 
-async function quorumLost(run: Run, { answering, members }: MemberStatus): Promise<ClusterError> {
-  const { nodes } = run.journal.data;
+async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError> {
+  const { answering, members, outside = [], isSilent = false } = status;
+  const nodes = run.journal.data.nodes.filter(({ name }) => !outside.includes(name));
   if (answering.length === 0 && nodes[0] !== undefined) await endpointOf(run, nodes[0].name); // Rejects without the SSH key.
   const needed = quorumSize(members);
   const missing = nodes.filter(({ name }) => !answering.includes(name));
@@ -58,6 +68,13 @@ async function quorumLost(run: Run, { answering, members }: MemberStatus): Promi
   const silent = namesOf('unknown');
   if (deleted.length > 0) await ensureSameAccount(run); // With another team's token every droplet looks deleted.
   if (answering.length === 0 && silent.length > 0) await explainSilence(run);
+  if (isSilent && silent.length >= needed) {
+    return new ClusterError(
+      'None of the nodes answers on SSH, so it is unknown whether etcd has quorum. ' +
+        'Check whether your network and the cloud firewall allow port 22. If they do, reboot a node.',
+      { code: 'sshBlocked', remedy: 'refresh' },
+    );
+  }
   const canReturn = nodes.length - deleted.length >= needed;
   const sentences = [
     `etcd has lost its quorum: ${answering.length} of ${members} members are up, ${needed} needed. The cluster can't be changed until then.`,

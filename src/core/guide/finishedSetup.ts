@@ -3,8 +3,13 @@ import type { Run } from '../plan/step';
 
 type Shown = Pick<Journal, 'steps' | 'problem'>;
 
+interface Progress {
+  readonly wasSetUp?: boolean | undefined;
+  readonly steps: readonly { readonly state: string }[];
+}
+
 /** Journals of earlier versions have no `wasSetUp`; their steps tell. */
-const hasFinished = ({ wasSetUp, steps }: Journal): boolean =>
+export const hasFinished = ({ wasSetUp, steps }: Progress): boolean =>
   wasSetUp === true || (steps.length > 0 && steps.every(({ state }) => state === 'done'));
 
 /** Call this before a plan resets the steps. */

@@ -1,4 +1,11 @@
-import { BUILDER, isPlatformUnit, plannedRouters, platformUnits, type PlatformUnit } from '../model/platformUnits';
+import {
+  BUILDER,
+  isPlatformUnit,
+  isRouter,
+  plannedRouters,
+  platformUnits,
+  type PlatformUnit,
+} from '../model/platformUnits';
 import { isRunning } from '../model/unitHealth';
 import type { FleetMachine, Unit, UnitInstance } from '../model/units';
 import type { Journal } from '../plan/journal';
@@ -52,6 +59,9 @@ function routersOf({ spec, steps, job }: Readonly<Journal>, units: readonly Unit
     : spec.routerMeshSize;
 }
 
+export const countRouters = (units: readonly PlatformUnit[]): number =>
+  units.filter(({ name }) => isRouter(name)).length;
+
 export const notInstalled = (state: PlatformState): PlatformUnit[] =>
   state.expected.filter(
     ({ name }) => !state.units.some((unit) => unit.name === name && unit.desiredState !== 'inactive'),
@@ -61,6 +71,14 @@ export const notLaunched = (state: PlatformState): PlatformUnit[] =>
   state.expected.filter(
     ({ name }) => !state.units.some((unit) => unit.name === name && unit.desiredState === 'launched'),
   );
+
+/** Routers that fleet can't schedule until a missing node is back, because each machine has one already. */
+export function routersWithoutNode({ expected, units, rows, machines }: PlatformState): PlatformUnit[] {
+  // A destroyed router has its row until it has stopped.
+  const placed = rows.filter(({ name }) => isRouter(name) && units.some((unit) => unit.name === name));
+  const isFull = machines.length > 0 && machines.every(({ id }) => placed.some(({ machineId }) => machineId === id));
+  return isFull ? expected.filter(({ name }) => isRouter(name) && !placed.some((row) => row.name === name)) : [];
+}
 
 export interface MissingRow {
   readonly unit: string;

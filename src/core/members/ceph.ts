@@ -1,27 +1,26 @@
 import { ClusterError } from '../errors';
-import { runCommand } from '../guide/nodes/command';
-import { onAnyNode, withNode } from '../guide/nodes/nodes';
+import { onAnyNode } from '../guide/nodes/nodes';
 import type { CephHealth, CephOsd } from '../parse/ceph';
-import { parseCephHealth, parseMonitors, parseOsds } from '../parse/ceph';
+import { parseCephHealth, parseOsds } from '../parse/ceph';
 import { SILENCE_MS, waitUntil } from '../plan/poll';
 import type { Run } from '../plan/step';
+import { Stopwatch } from '../plan/stopwatch';
 import { ceph, hasCeph } from './cephClient';
 import { withQuorum } from './etcdMembers';
+import { deleteKey, MAX_STOPPING_MS, stopContainer, type LeavingNode } from './leavingNode';
+import { refuseToBreakMajority, releaseMonitor, removeMonitor, removeStoppedMonitor } from './removeMonitor';
 
 /** Deis keeps three copies of all data, each on another node. */
 const COPIES = 3;
 /** Ceph reports the new state of its data some seconds after a change. */
 const FIRST_LOOK_MS = 10_000;
 const MAX_COPYING_MS = 15 * 60_000;
-/** An OSD (Ceph's object store) counts as up until the others have missed it for 20 s. */
-const MAX_STOPPING_MS = 2 * 60_000;
-
-export interface LeavingNode {
-  readonly name: string;
-  readonly privateAddress: string;
-  /** Powers off the droplet. Called if Ceph runs on the node but its containers can't be stopped, because SSH fails. */
-  readonly powerOff?: () => Promise<void>;
-}
+/** A monitor of a node that swaps. */
+const MAX_STARTING_MS = 10 * 60_000;
+const CHECK_MS = 60_000;
+/** For so long an OSD (Ceph's object store) that was killed counts as up. */
+const MAX_MISSING_MS = 30_000;
+const POLL_MS = 2_000;
 
 /** The state of the platform's data. Undefined if the platform is not installed or was never started. */
 export async function cephHealth(run: Run): Promise<CephHealth | undefined> {
@@ -36,10 +35,57 @@ export async function leaveCeph(run: Run, node: LeavingNode): Promise<void> {
   if (!(await hasCeph(run))) {
     return;
   }
-  for (const osd of await osdsOf(run, node)) {
-    await removeOsd(run, node, osd);
+  await removeStoppedMonitor(run, node);
+  for (const { id } of await osdsOf(run, node)) {
+    await copyData(run, node, id);
+    await releaseMonitor(run, node); // A node that refuses SSH is powered off next.
+    await stopOsd(run, node, id);
+    await forgetOsd(run, node, id);
   }
   await removeMonitor(run, node);
+}
+
+/**
+ * Refuses to remove the node if Ceph needs it for its majority, does not answer or is stopped, and if the node may have the only copy
+ * of some data: whether the others have all of it can only be told while there are as many OSDs as copies.
+ * @throws ClusterError quorumLost or unitFailed
+ */
+export async function refuseToLeaveCeph(run: Run, node: LeavingNode): Promise<void> {
+  if (!(await hasCeph(run))) return;
+  await refuseToBreakMajority(run, node);
+  const up = (await listOsds(run, node)).filter(({ isUp }) => isUp);
+  if (up.length < COPIES && up.some(({ address }) => address === node.privateAddress)) {
+    throw new ClusterError(
+      `${node.name} may have the only copy of some of the platform's data: ${up.length} Ceph OSDs are up, ${COPIES} needed. Power on the other nodes, or run Replace Node on the deleted ones first.`,
+      { code: 'quorumLost', remedy: 'powerOnNode' },
+    );
+  }
+}
+
+/** Copies the data of a running node to the others. The node stays in Ceph, and `returnData` undoes this. */
+export async function moveData(run: Run, node: LeavingNode): Promise<void> {
+  if (!(await hasCeph(run))) return;
+  for (const { id } of await osdsOf(run, node)) await copyData(run, node, id);
+}
+
+/** Stores data on the node again after `moveData`. First waits for its monitor, which Ceph may need for a majority. */
+export async function returnData(run: Run, node: LeavingNode): Promise<void> {
+  if (!(await hasCeph(run))) return;
+  const osds = await waitUntil(() => osdsOf(run, node).catch(ignoreNoQuorum), {
+    clock: run.provider.clock,
+    signal: run.signal,
+    timeoutMs: MAX_STARTING_MS,
+    onTimeout: () => ({
+      message: `The Ceph monitor on ${node.name} did not start again within ${MAX_STARTING_MS / 60_000} minutes. Check the journal of deis-store-monitor there, then run Resume Setup.`,
+    }),
+  });
+  for (const { id } of osds.filter(({ isIn }) => !isIn)) {
+    await ceph(run, ['osd', 'in', String(id)], node.name);
+  }
+}
+
+function ignoreNoQuorum(error: unknown): undefined {
+  if (!ClusterError.is(error, 'quorumLost')) throw error;
 }
 
 /** Removes a node from Ceph that was lost together with others. Nothing is copied. */
@@ -68,14 +114,17 @@ async function osdsOf(run: Run, node: LeavingNode): Promise<CephOsd[]> {
 
 const osdKey = ({ privateAddress }: LeavingNode): string => `/deis/store/osds/${privateAddress}`;
 
-async function removeOsd(run: Run, node: LeavingNode, { id }: CephOsd): Promise<void> {
+async function copyData(run: Run, node: LeavingNode, id: number): Promise<void> {
   run.report(`copying the data of ${node.name} to other nodes`);
   const osds = await listOsds(run, node);
-  const serving = osds.filter((osd) => osd.isUp && osd.isIn);
-  const others = serving.filter((osd) => osd.id !== id).length;
-  const isAlive = osds.some((osd) => osd.id === id && osd.isUp);
-  if (others < COPIES && serving.length >= COPIES) {
-    // Its data can only be checked before it is out: with fewer OSDs than copies, Ceph never reports its data as clean.
+  const own = osds.find((osd) => osd.id === id);
+  const isOut = own?.isIn === false;
+  const others = osds.filter((osd) => osd.isUp && osd.isIn && osd.id !== id).length;
+  // An OSD that is out may have been stopped a moment ago, after its data was copied.
+  const isAlive = own?.isUp === true && (!isOut || (await staysUp(run, node, id)));
+  if (others < COPIES && isAlive) {
+    // Its data can only be checked while it is in: with fewer OSDs than copies, Ceph never reports its data as clean.
+    if (isOut) await ceph(run, ['osd', 'in', String(id)], node.name);
     await waitForCopies(run, node, { isAlive, isOut: false });
   }
   await ceph(run, ['osd', 'out', String(id)], node.name);
@@ -86,8 +135,6 @@ async function removeOsd(run: Run, node: LeavingNode, { id }: CephOsd): Promise<
       `Fewer than ${COPIES} other Ceph OSDs are up, so Ceph can't keep ${COPIES} copies without ${node.name}.`,
     );
   }
-  await stopOsd(run, node, id);
-  await forgetOsd(run, node, id);
 }
 
 async function forgetOsd(run: Run, node: LeavingNode, id: number): Promise<void> {
@@ -109,7 +156,12 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
   if (isOut) await clock.sleep(FIRST_LOOK_MS, run.signal);
   const where = isOut ? ` without ${node.name}` : '';
   let percent = 0;
+  const sinceCheck = new Stopwatch(clock);
   const isCopied = async (): Promise<true | undefined> => {
+    if (sinceCheck.elapsedMs >= CHECK_MS) {
+      await node.check?.();
+      sinceCheck.reset();
+    }
     const { clean } = parseCephHealth(await ceph(run, ['status', '--format', 'json'], node.name));
     percent = Math.floor(100 * clean);
     run.report(`${percent} % of the platform's data is fully replicated${where}`);
@@ -131,13 +183,25 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
   }
 }
 
+const isUp = async (run: Run, node: LeavingNode, id: number): Promise<boolean> =>
+  (await listOsds(run, node)).some((osd) => osd.id === id && osd.isUp);
+
+async function staysUp(run: Run, node: LeavingNode, id: number): Promise<boolean> {
+  const { clock } = run.provider;
+  const stopwatch = new Stopwatch(clock);
+  while (await isUp(run, node, id)) {
+    if (stopwatch.elapsedMs > MAX_MISSING_MS) return true;
+    await clock.sleep(POLL_MS, run.signal);
+  }
+  return false;
+}
+
 async function stopOsd(run: Run, node: LeavingNode, id: number): Promise<void> {
-  const isUp = async (): Promise<boolean> => (await listOsds(run, node)).some((osd) => osd.id === id && osd.isUp);
-  if (!(await isUp())) {
+  if (!(await isUp(run, node, id))) {
     return;
   }
   await stopContainer(run, node, 'deis-store-daemon');
-  await waitUntil(async () => ((await isUp()) ? undefined : true), {
+  await waitUntil(async () => ((await isUp(run, node, id)) ? undefined : true), {
     clock: run.provider.clock,
     signal: run.signal,
     timeoutMs: MAX_STOPPING_MS,
@@ -146,31 +210,3 @@ async function stopOsd(run: Run, node: LeavingNode, id: number): Promise<void> {
     }),
   });
 }
-
-async function stopContainer(run: Run, { name, powerOff }: LeavingNode, container: string): Promise<void> {
-  const command = ['docker', 'stop', container];
-  try {
-    await withNode(run, name, (own) => runCommand(own, command, { signal: run.signal, timeoutMs: MAX_STOPPING_MS }));
-  } catch (error) {
-    run.signal.throwIfAborted();
-    const isLoginFailure = ClusterError.is(error, 'sshUnreachable', 'sshClosed', 'sshAuthFailed', 'hostKeyChanged');
-    if (!isLoginFailure || powerOff === undefined) throw error;
-    run.log.warn(`${run.clusterId}: ${name} is powered off, because ${container} can't be stopped: ${error.message}`);
-    await powerOff();
-  }
-}
-
-async function removeMonitor(run: Run, node: LeavingNode): Promise<void> {
-  // Deleted first, so that clients stop using it.
-  await deleteKey(run, `/deis/store/hosts/${node.privateAddress}`);
-  const monitors = parseMonitors(await ceph(run, ['quorum_status'], node.name));
-  for (const { name, isUp } of monitors.filter(({ address }) => address === node.privateAddress)) {
-    if (isUp) {
-      await stopContainer(run, node, 'deis-store-monitor'); // A running monitor would join again.
-    }
-    await ceph(run, ['mon', 'remove', name], node.name);
-  }
-}
-
-const deleteKey = (run: Run, key: string): Promise<void> =>
-  onAnyNode(run, (any) => run.provider.etcd.deleteKey(any, key, run.signal));

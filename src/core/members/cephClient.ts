@@ -2,12 +2,18 @@ import { ClusterError } from '../errors';
 import { commandFailed, succeeds } from '../guide/nodes/command';
 import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../guide/nodes/nodes';
 import type { Run } from '../plan/step';
+import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports';
 
 const CONTAINER = 'deis-store-monitor';
 const UNIT = `${CONTAINER}.service`;
 /** Ceph's client takes seconds on a node that swaps, and hangs for five minutes if too few monitors are up. */
 const TIMEOUT_MS = 60_000;
+/** After the nodes have booted, on nodes that swap. */
+const START_MS = 5 * 60_000;
+const POLL_MS = 2_000;
+/** Docker did not start the command. The container may run a moment later, so asking again would not show it. */
+const NOT_STARTED = /^Error response from daemon: (?:No such container|Container \S+ is not running)/m;
 
 /** Whether the platform is installed and was started at least once. Before that there is no Ceph. */
 export const hasCeph = (run: Run): Promise<boolean> =>
@@ -22,8 +28,30 @@ export const hasCeph = (run: Run): Promise<boolean> =>
 export const ceph = (run: Run, command: readonly string[], lost?: string): Promise<string> =>
   runInMonitor(run, ['ceph', ...command], lost);
 
-/** Runs a command in the container of any monitor, except on the node `lost`. */
+/** Runs a command in the container of any monitor, except on the node `lost`. Waits for monitors that are still starting. */
 export async function runInMonitor(run: Run, command: readonly string[], lost?: string): Promise<string> {
+  const { clock } = run.provider;
+  const stopwatch = new Stopwatch(clock);
+  for (;;) {
+    const output = await runInAnyMonitor(run, command, lost);
+    if (output !== undefined) return output;
+    if (stopwatch.elapsedMs >= START_MS || !(await isLaunched(run))) {
+      throw new ClusterError(
+        "No node runs a monitor of Ceph, the platform's storage. Run Start Platform, then try again.",
+        { code: 'unitFailed' },
+      );
+    }
+    await clock.sleep(POLL_MS, run.signal);
+  }
+}
+
+const isLaunched = (run: Run): Promise<boolean> =>
+  onAnyNode(
+    run,
+    async (node) => (await run.provider.fleet.getUnit(node, UNIT, run.signal))?.desiredState === 'launched',
+  );
+
+async function runInAnyMonitor(run: Run, command: readonly string[], lost?: string): Promise<string | undefined> {
   for (const name of nodesToAsk(run).filter((candidate) => candidate !== lost)) {
     try {
       const output = await withNode(run, name, (node) => runInContainer(run, node, command));
@@ -37,12 +65,7 @@ export async function runInMonitor(run: Run, command: readonly string[], lost?: 
       }
     }
   }
-  throw new ClusterError(
-    "No node runs a monitor of Ceph, the platform's storage. Run Start Platform, then try again.",
-    {
-      code: 'unitFailed',
-    },
-  );
+  return undefined;
 }
 
 /** Undefined if the container does not run. */
@@ -54,7 +77,7 @@ async function runInContainer(run: Run, node: NodeConnection, command: readonly 
     if (result.exitCode === 0) {
       return result.stdout;
     }
-    if (await succeeds(node, ['docker', 'exec', CONTAINER, 'true'], signal)) {
+    if (!NOT_STARTED.test(result.stderr) && (await succeeds(node, ['docker', 'exec', CONTAINER, 'true'], signal))) {
       const error = commandFailed(node, command, result);
       throw /^Error connecting to cluster/m.test(result.stderr) ? noQuorum(error) : error;
     }
@@ -66,6 +89,6 @@ async function runInContainer(run: Run, node: NodeConnection, command: readonly 
 
 const noQuorum = (cause: unknown): ClusterError =>
   new ClusterError(
-    "Ceph, the platform's storage, does not answer: more than half of its monitors must be up. Power on more nodes, then try again.",
+    "Ceph, the platform's storage, does not answer: more than half of its monitors must be up. Power on more nodes, or wait until their monitors have started. Then try again.",
     { code: 'quorumLost', remedy: 'powerOnNode', cause },
   );

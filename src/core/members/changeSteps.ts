@@ -10,10 +10,12 @@ import { checkRegion, checkSize } from '../guide/preflight/placeRules';
 import type { ClusterSpec } from '../model/cluster';
 import type { Journal, JournalNode, LeavingNode, NodeChange } from '../plan/journal';
 import type { Run, Step } from '../plan/step';
+import { refuseToLeaveCeph } from './ceph';
 import { describeUnfinished } from './describeChange';
 import { listMembers, memberAt, refuseToBreakQuorum } from './etcdMembers';
 import { joinSteps } from './joinSteps';
 import { leaveSteps } from './leaveSteps';
+import { movedUnitsStep } from './movedUnitsStep';
 import { findMaxRouters, fitRoutersStep } from './fitRoutersStep';
 
 const POLL_MS = 2_000;
@@ -27,7 +29,7 @@ export function changePlan(wanted: Wanted, spec: ClusterSpec): Step[] {
     beginStep(wanted),
     ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leaveSteps(node)]),
     // Routers go last: until the node has left, Replace Node may take the place of Remove Node.
-    ...(verb === 'remove' ? [fitRoutersStep] : joinSteps(node, spec)),
+    ...(verb === 'remove' ? [fitRoutersStep, movedUnitsStep(node)] : joinSteps(node, spec)),
     followNodesStep,
     finishStep(wanted),
   ];
@@ -49,6 +51,9 @@ const beginStep = (wanted: Wanted): Step => ({
       await refuseOpenDroplet(run);
     }
     const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
+    if (leaving?.privateAddress !== undefined) {
+      await refuseToLeaveCeph(run, { name: node.name, privateAddress: leaving.privateAddress });
+    }
     const maxRouters = wanted.verb === 'remove' ? await findMaxRouters(run) : run.journal.data.maxRouters;
     await run.journal.change((journal) => {
       journal.maxRouters = maxRouters;

@@ -1,4 +1,5 @@
 import { onAnyNode } from '../guide/nodes/nodes';
+import { storeRouterCount } from '../guide/storedRouterCount';
 import { isRouter, plannedRouters, routerNumber } from '../model/platformUnits';
 import type { Unit } from '../model/units';
 import type { Run, Step } from '../plan/step';
@@ -12,7 +13,9 @@ export const fitRoutersStep: Step = {
     run.journal.data.spec.routerMeshSize <= remainingNodes(run) && (await surplusRouters(run)).length === 0,
 
   async apply(run) {
-    for (const name of await surplusRouters(run)) {
+    const surplus = await surplusRouters(run);
+    if (surplus.length > 0) await storeRouterCount(run, remainingNodes(run));
+    for (const name of surplus) {
       await onAnyNode(run, (node) => run.provider.fleet.deleteUnit(node, name, run.signal));
     }
     await run.journal.change((journal) => {
@@ -57,6 +60,7 @@ export const addRouterStep: Step = {
     });
     const router = (await listUnits(run)).find(({ name }) => isRouter(name));
     if (router === undefined) return; // The platform is not installed.
+    await storeRouterCount(run, routerMeshSize);
     // deisctl creates all routers from the same file.
     const unit = { ...router, name: `deis-router@${routerMeshSize}.service` };
     await onAnyNode(run, (node) => run.provider.fleet.putUnit(node, unit, run.signal));

@@ -6,16 +6,19 @@ import { ensurePoweredOff } from '../guide/steps/powerSteps';
 import type { LeavingNode } from '../plan/journal';
 import { waitUntil } from '../plan/poll';
 import type { Run, Step } from '../plan/step';
-import { leaveCeph } from './ceph';
-import { listMembers, onHealthyMember, refuseToBreakQuorum } from './etcdMembers';
+import type { EtcdMember } from '../ports';
+import { leaveCeph, moveData } from './ceph';
+import { listMembers, memberAt, onHealthyMember } from './etcdMembers';
+import { refuseToLeave } from './refuseToLeave';
+import { releaseMonitor, removeSpareMonitor } from './removeMonitor';
 
 const DELETE_MS = 5 * 60_000;
 /** fleet stops each unit, and a container may take ten seconds. */
 const STOP_MS = 3 * 60_000;
 
 /**
- * Removes a node for good. A running node first moves its data and units to the others. The droplet is deleted last, because
- * that can't be undone. Ceph comes before a new node, which has the name of the old one and may get its address.
+ * Removes a node for good. A running node first moves its data and units to the others. Until it leaves etcd, it can still
+ * stay. The droplet is deleted last. Ceph comes before a new node, which has the name of the old one and may get its address.
  */
 export const leaveSteps = (name: string): Step[] => [
   handOverStep(name),
@@ -29,13 +32,31 @@ const leavingOf = (run: Run): LeavingNode | undefined => run.journal.data.nodeCh
 /** True if the new droplet exists: the old one has been removed then. */
 const hasLeft = (run: Run, name: string): boolean => leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
 
+/** The old member. Recover Quorum may have given it another id, and a new droplet may get its address. */
+async function findMember(run: Run, name: string): Promise<EtcdMember | undefined> {
+  if (hasLeft(run, name)) return undefined;
+  const { memberId, privateAddress } = leavingOf(run) ?? {};
+  const members = await listMembers(run);
+  return members.find(({ id }) => id === memberId) ?? memberAt(members, privateAddress);
+}
+
 /** When fleet stops on a node, it moves the units to other nodes. A node that does not answer loses them anyway. */
 const handOverStep = (name: string): Step => ({
   id: `${name}.handOver`,
   title: `Move the units and data of ${name} to other nodes`,
-  observe: async (run) => hasLeft(run, name) || !(await answers(run, name)),
+  observe: async (run) => (await findMember(run, name)) === undefined || !(await answers(run, name)),
   async apply(run) {
-    await leaveCephOf(run, name);
+    await refuseToLeave(run, name);
+    const privateAddress = leavingOf(run)?.privateAddress;
+    if (privateAddress !== undefined) {
+      // A node that is only off may return.
+      const check = (): Promise<void> =>
+        refuseToLeave(run, name).catch((error: unknown) => {
+          if (!ClusterError.is(error, 'quorumLost')) throw error;
+        });
+      await moveData(run, { name, privateAddress, check });
+      await releaseMonitor(run, { name, privateAddress });
+    }
     const stop = ['sudo', 'systemctl', 'stop', 'fleet'];
     await withNode(run, name, (node) => node.exec(stop, { signal: run.signal, timeoutMs: STOP_MS }));
   },
@@ -56,36 +77,30 @@ async function answers(run: Run, name: string): Promise<boolean> {
   }
 }
 
-async function leaveCephOf(run: Run, name: string, powerOff?: () => Promise<void>): Promise<void> {
-  const privateAddress = leavingOf(run)?.privateAddress;
-  if (privateAddress === undefined) return;
-  await leaveCeph(run, { name, privateAddress, ...(powerOff === undefined ? {} : { powerOff }) });
-}
-
 const leaveCephStep = (name: string): Step => ({
   id: `${name}.leaveCeph`,
   title: `Remove ${name} from Ceph`,
   observe: (run) => Promise.resolve(hasLeft(run, name)),
-  // Ceph may run on a node that refuses the login. Its droplet is deleted next.
-  apply: (run) => leaveCephOf(run, name, () => ensurePoweredOff(run, name)),
+  async apply(run) {
+    const privateAddress = leavingOf(run)?.privateAddress;
+    if (privateAddress === undefined) return;
+    // Ceph may run on a node that refuses the login. Its droplet is deleted next.
+    await leaveCeph(run, { name, privateAddress, powerOff: () => ensurePoweredOff(run, name) });
+  },
   verify: () => Promise.resolve(),
 });
 
 const leaveEtcdStep = (name: string): Step => ({
   id: `${name}.leaveEtcd`,
   title: `Remove ${name} from etcd`,
-  async observe(run) {
-    const memberId = leavingOf(run)?.memberId;
-    return memberId === undefined || !(await listMembers(run)).some(({ id }) => id === memberId);
-  },
+  observe: async (run) => (await findMember(run, name)) === undefined,
   async apply(run) {
-    const leaving = leavingOf(run);
-    const { memberId } = leaving ?? {};
-    if (memberId === undefined) return;
-    const verb = run.journal.data.nodeChange?.verb ?? 'remove';
-    const advice = `Power on the other nodes, then run Resume Setup. ${name} stays a member until then.`;
-    await refuseToBreakQuorum(run, verb, { name, privateAddress: leaving?.privateAddress }, advice);
-    await onHealthyMember(run, (node) => run.provider.etcd.removeMember(node, memberId, run.signal));
+    const member = await findMember(run, name);
+    if (member === undefined) return;
+    await refuseToLeave(run, name);
+    const privateAddress = leavingOf(run)?.privateAddress;
+    if (privateAddress !== undefined) await removeSpareMonitor(run, { name, privateAddress });
+    await onHealthyMember(run, (node) => run.provider.etcd.removeMember(node, member.id, run.signal));
   },
   async verify(run) {
     if (!(await this.observe(run))) {

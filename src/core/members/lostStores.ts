@@ -1,4 +1,5 @@
-import { nodeNamed, onEachNode } from '../guide/nodes/nodes';
+import { nodeNamed, onEachNode, type Outcome } from '../guide/nodes/nodes';
+import { ensurePoweredOff } from '../guide/steps/powerSteps';
 import { parseMonitors, parseOsds, parseStuckGroups } from '../parse/ceph';
 import { SILENCE_MS, waitUntil } from '../plan/poll';
 import type { Run, Step } from '../plan/step';
@@ -20,6 +21,7 @@ export const forgetStoresStep: Step = {
   title: 'Remove the lost OSDs from Ceph',
   observe: async (run) => !(await hasCeph(run)),
   async apply(run) {
+    await stopLeavingNode(run);
     for (const privateAddress of await lostAddresses(run)) {
       const node = run.journal.data.nodes.find((candidate) => candidate.privateAddress === privateAddress);
       const name = node?.name ?? privateAddress;
@@ -29,6 +31,14 @@ export const forgetStoresStep: Step = {
   },
   verify: () => Promise.resolve(),
 };
+
+/** Powers off the old droplet of an unfinished change, which is deleted next: Ceph does not remove an OSD that still runs. */
+async function stopLeavingNode(run: Run): Promise<void> {
+  const { nodeChange, recovery } = run.journal.data;
+  if (nodeChange?.leaving?.dropletId === undefined || recovery?.lost?.includes(nodeChange.node) !== true) return;
+  const isOld = nodeNamed(run, nodeChange.node).dropletId === nodeChange.leaving.dropletId;
+  if (isOld) await ensurePoweredOff(run, nodeChange.node);
+}
 
 /** The addresses that Ceph knows but that no node has, including those of nodes that left long ago. */
 async function lostAddresses(run: Run): Promise<string[]> {
@@ -41,15 +51,16 @@ async function lostAddresses(run: Run): Promise<string[]> {
 
 /** A restarting node keeps its data: it was not given up, and its droplet exists. */
 async function keptAddresses(run: Run): Promise<ReadonlySet<string | undefined>> {
-  const givenUp = run.journal.data.recovery?.lost ?? [];
+  const { recovery, nodeChange } = run.journal.data;
+  const isKept = async (outcome: Outcome<void>): Promise<boolean> => {
+    if (recovery?.lost?.includes(outcome.name) === true) {
+      // A node that is being replaced may still answer, but runs no OSD any more.
+      return 'value' in outcome && outcome.name !== nodeChange?.node;
+    }
+    return 'value' in outcome || (await findDroplet(run, outcome.name, outcome.error)) === 'mayReturn';
+  };
   const outcomes = await onEachNode(run, () => Promise.resolve());
-  const kept = await Promise.all(
-    outcomes.map(
-      async (outcome) =>
-        'value' in outcome ||
-        (!givenUp.includes(outcome.name) && (await findDroplet(run, outcome.name, outcome.error)) === 'mayReturn'),
-    ),
-  );
+  const kept = await Promise.all(outcomes.map(isKept));
   return new Set(outcomes.filter((_, i) => kept[i]).map(({ name }) => nodeNamed(run, name).privateAddress));
 }
 

@@ -1,10 +1,11 @@
 import { nodeName } from '../guide/names';
 import type { OperatorParts } from '../operatorParts';
 import { ClusterError } from '../errors';
-import { explainFailure } from '../guide/explain';
+import { explained } from '../guide/explain';
 import { refusePartlyDeleted } from '../guide/partlyDeleted';
 import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
+import { highestRouter } from '../model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperationContext } from '../requests';
 import type { Journal, NodeChange } from '../plan/journal';
@@ -88,10 +89,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
   /** The members as etcd lists them: lost nodes are missing after Recover Quorum. @throws ClusterError quorumLost */
   async function readMembers(clusterId: string, signal: AbortSignal): Promise<EtcdMember[]> {
     const run = await jobs.open(clusterId, signal);
-    return await listForJoin(run).catch(async (error: unknown) => {
-      await explainFailure(run);
-      throw error;
-    });
+    return await explained(run, listForJoin(run));
   }
 
   return {
@@ -100,7 +98,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       const data = withoutEmptyAdd((await clusterStore.open(clusterId)).data, nodeName);
       const { node } = checkChange(data, verb, nodeName);
       const members = await readMembers(clusterId, signal);
-      const { nodes } = parts.snapshotOf(clusterId);
+      const { nodes, units, missingUnits } = parts.snapshotOf(clusterId);
+      const routers = highestRouter([...units.map(({ name }) => name), ...missingUnits]);
       const isUp = ({ etcd }: { etcd: string }): boolean => ['leader', 'follower', 'member'].includes(etcd);
       const own = nodes.find(({ name }) => name === node);
       const isNodeMember = memberAt(members, own?.privateAddress) !== undefined;
@@ -115,7 +114,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       return {
         node,
         sentence,
-        routersLost: verb === 'remove' ? Math.max(0, data.spec.routerMeshSize - (data.nodes.length - 1)) : 0,
+        routersLost: verb === 'remove' ? Math.max(0, routers - (data.nodes.length - 1)) : 0,
         // An interrupted change was checked when it began.
         ...(refusal === undefined || data.nodeChange?.verb === verb ? {} : { refusal }),
         ...(size === undefined ? {} : { price: priceOf(size, 1) }),

@@ -1,9 +1,10 @@
 import { ClusterError } from '../errors';
 import { succeeds } from '../guide/nodes/command';
-import { onEachNode } from '../guide/nodes/nodes';
+import { nodeNamed, onEachNode } from '../guide/nodes/nodes';
 import { quorumSize } from '../model/quorum';
 import type { Run } from '../plan/step';
-import type { EtcdCopy } from '../ports';
+import type { EtcdCopy, EtcdMember } from '../ports';
+import { memberAt } from './etcdMembers';
 
 export const MEMBER_DATA = '/var/lib/etcd2/member';
 
@@ -24,6 +25,8 @@ export interface QuorumLoss {
   readonly mayReturn: readonly string[];
   /** Deleted or rebuilt. */
   readonly gone: readonly string[];
+  /** Had left etcd before the quorum was lost, and moved their data to the others. */
+  readonly left: readonly string[];
   /** Whether the platform keeps data in Ceph, on these nodes. */
   readonly hasStore: boolean;
 }
@@ -48,7 +51,7 @@ export const wouldSaveData = (loss: QuorumLoss): boolean => lostData(loss, true)
 
 type Finding =
   | { readonly is: 'healthy' | 'empty' | 'mayReturn' | 'gone' }
-  | { readonly is: 'survivor'; readonly copy: EtcdCopy; readonly members: number };
+  | { readonly is: 'survivor'; readonly copy: EtcdCopy; readonly members: readonly EtcdMember[] };
 
 export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
   const { etcd } = run.provider;
@@ -58,7 +61,7 @@ export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
         return { is: 'healthy' };
       }
       const members = await etcd.listMembers(node, run.signal);
-      return { is: 'survivor', copy: await etcd.getCopy(node, run.signal), members: members.length };
+      return { is: 'survivor', copy: await etcd.getCopy(node, run.signal), members };
     } catch (error) {
       if (!ClusterError.is(error, 'etcdUnavailable')) {
         throw error;
@@ -75,15 +78,22 @@ export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
       ...('value' in outcome ? outcome.value : { is: await findDroplet(run, outcome.name, outcome.error) }),
     })),
   );
+  const survivors = findings
+    .flatMap((finding) => (finding.is === 'survivor' ? [finding] : []))
+    .sort((a, b) => b.copy.raftIndex - a.copy.raftIndex);
+  const [newest] = survivors;
+  const hasLeft = (name: string): boolean =>
+    newest !== undefined && memberAt(newest.members, nodeNamed(run, name).privateAddress) === undefined;
   const namesOf = (kind: Finding['is']): string[] => findings.filter(({ is }) => is === kind).map(({ node }) => node);
-  const survivors = findings.flatMap((finding) => (finding.is === 'survivor' ? [finding] : []));
+  const lost = [...namesOf('gone'), ...namesOf('mayReturn')];
   return {
     hasQuorum: namesOf('healthy').length > 0,
-    members: Math.max(0, ...survivors.map(({ members }) => members)),
-    survivors: survivors.map(({ node, copy }) => ({ node, ...copy })).sort((a, b) => b.raftIndex - a.raftIndex),
+    members: Math.max(0, ...survivors.map(({ members }) => members.length)),
+    survivors: survivors.map(({ node, copy }) => ({ node, ...copy })),
     empty: namesOf('empty'),
-    mayReturn: namesOf('mayReturn'),
-    gone: namesOf('gone'),
+    mayReturn: namesOf('mayReturn').filter((name) => !hasLeft(name)),
+    gone: namesOf('gone').filter((name) => !hasLeft(name)),
+    left: lost.filter(hasLeft),
     hasStore: stores.some((outcome) => 'value' in outcome && outcome.value),
   };
 }

@@ -32,7 +32,8 @@ export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperatio
     const loss = await findQuorumLoss(run);
     const { recovery } = run.journal.data;
     // If the node with the chosen data is gone, the recovery chooses again, unless etcd has quorum without it.
-    const isUnderWay = recovery !== undefined && (loss.hasQuorum || !loss.gone.includes(recovery.newest));
+    const isUnderWay =
+      recovery !== undefined && (loss.hasQuorum || ![...loss.gone, ...loss.left].includes(recovery.newest));
     if (!isUnderWay) refuseRecovery(loss, true);
     return {
       ...loss,

@@ -66,7 +66,7 @@ const beginStep = (force: boolean): Step => ({
         startedAt: run.provider.clock.now(),
         newest: newest ?? '',
         others: [...others, ...loss.empty],
-        lost: [...loss.gone, ...loss.mayReturn],
+        lost: [...loss.gone, ...loss.mayReturn, ...loss.left],
       };
     });
   },

@@ -70,6 +70,8 @@ export interface Droplet {
   readonly priceMonthly: number;
   readonly publicAddress?: string;
   readonly privateAddress?: string;
+  /** The private network. */
+  readonly vpcUuid?: string;
   readonly tags: readonly string[];
 }
 
@@ -83,6 +85,8 @@ export interface DropletRequest {
   readonly tags: readonly string[];
   /** Plain text, at most 64 KiB. */
   readonly userData: string;
+  /** Absent: the region's default network. */
+  readonly vpcUuid?: string;
 }
 
 export type DropletActionType = 'power_off' | 'power_on' | 'reboot' | 'power_cycle' | 'shutdown';

@@ -34,14 +34,16 @@ export function routerNumber(unit: string): number | undefined {
 
 export const isRouter = (unit: string): boolean => routerNumber(unit) !== undefined;
 
+/** 0 without routers. */
+export const highestRouter = (unitNames: readonly string[]): number =>
+  unitNames.reduce((highest, name) => Math.max(highest, routerNumber(name) ?? 0), 0);
+
 /**
- * The number of routers there should be. The user may have changed it with `deisctl scale`, which numbers routers without
- * gaps.
+ * The number of routers that commands install and start without asking. The user may have changed it with `deisctl scale`, which
+ * numbers routers without gaps. `wantedRouters` also counts missing ones with higher numbers.
  */
-export function plannedRouters(unitNames: readonly string[], routerMeshSize: number): number {
-  const highest = Math.max(0, ...unitNames.map((name) => routerNumber(name) ?? 0));
-  return highest === 0 ? routerMeshSize : highest;
-}
+export const plannedRouters = (unitNames: readonly string[], routerMeshSize: number): number =>
+  highestRouter(unitNames) || routerMeshSize;
 
 const ADDRESS_KEYS: Readonly<Record<string, string>> = {
   'deis-store-gateway@1.service': '/deis/store/gateway/host',

@@ -29,8 +29,13 @@ const DNS_SCOPES: typeof SCOPES = [
   ['DELETE', /^\/domains\//, 'domain:delete'],
 ];
 
+/** No call of its own needs it, but without it the API does not say in which private network a droplet is. */
+const NETWORK_SCOPE = 'vpc:read';
+
 /** The scopes that every cluster needs. */
-export const NEEDED_SCOPES: readonly string[] = [...new Set(SCOPES.flatMap(([, , ...scopes]) => scopes))];
+export const NEEDED_SCOPES: readonly string[] = [
+  ...new Set([...SCOPES.flatMap(([, , ...scopes]) => scopes), NETWORK_SCOPE]),
+];
 
 /** This scope can't be checked: no endpoint lists a token's scopes, and only the create itself needs this one. */
 export const UNCHECKED_SCOPE =

@@ -105,6 +105,8 @@ export const journalSchema = v.object({
   admin: v.optional(v.picklist(['registering', 'settled'])),
   /** When droplets were requested. Present until the reply arrives and the droplets are visible. */
   dropletsRequestedAt: v.optional(v.number()),
+  /** The platform's domain if the owner has set it with deisctl: its DNS records are the owner's, too. */
+  ownersDomain: v.optional(v.string()),
   nodes: v.array(node),
   /** etcd has formed its cluster: new droplets don't become members by themselves. */
   isFormed: v.optional(v.boolean()),

@@ -77,7 +77,7 @@ async function runStep(step: Step, run: Run, { ownsSteps, explain }: PlanOptions
 }
 
 /** The underlying cause of the error, or the error itself when none is found. */
-async function findCause(run: Run, error: unknown, explain: PlanOptions['explain']): Promise<unknown> {
+export async function findCause(run: Run, error: unknown, explain: PlanOptions['explain']): Promise<unknown> {
   if (run.signal.aborted || isCancelled(error) || !ClusterError.is(error) || explain === undefined) {
     return error;
   }

@@ -6,6 +6,8 @@ export interface Findings {
   readonly missing: readonly string[];
   /** What it can't check or restore now: each a sentence with the reason. */
   readonly left: readonly string[];
+  /** The number of routers, if the last ones are missing: the owner may have removed them on purpose. */
+  readonly routersToKeep?: number;
 }
 
 /** One thing that Repair Cluster checks. Each part relies on the ones before it. */

@@ -1,7 +1,7 @@
 import type { OperatorParts } from '../operatorParts';
 import { ensureSameAccount } from '../guide/account';
 import { ensureQuorum, explainFailure } from '../guide/explain';
-import { readMemberStatus } from '../guide/nodes/memberStatus';
+import { readMemberStatus, type MemberStatus } from '../guide/nodes/memberStatus';
 import { createPortCheck } from '../guide/steps/portCheck';
 import { REPAIR_COMMAND } from '../guide/tryAgain';
 import { refusePartlyDeleted } from '../guide/partlyDeleted';
@@ -12,7 +12,7 @@ import type { Run, Step } from '../plan/step';
 import { firewallPart, tagPart } from './cloudParts';
 import type { Findings, Part } from './part';
 import { swapPart } from './swapPart';
-import { unitsPart } from './unitsPart';
+import { keepRoutersStep, unitsPart } from './unitsPart';
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
 export interface RepairOperations {
@@ -20,13 +20,15 @@ export interface RepairOperations {
   find(clusterId: string, context: OperationContext): Promise<Findings>;
   /** Restores what is missing. Resolves with what was missing, and with what it can't restore. */
   restore(clusterId: string, context: OperationContext): Promise<Findings>;
+  /** Makes the present number of routers the wanted one, so that those with higher numbers are no longer missing. */
+  keepRouters(clusterId: string, context: OperationContext): Promise<void>;
 }
 
 const PARTS: readonly Part[] = [tagPart, firewallPart, swapPart, unitsPart];
 
 export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs' | 'deps'>): RepairOperations {
   const work = async (clusterId: string, context: OperationContext, parts: readonly Part[]): Promise<Findings> => {
-    let checked: Checked = { missing: [], left: [], skipped: [] };
+    let checked: Checked = { findings: { missing: [], left: [] }, skipped: [] };
     const isSkipped = (part: Part): boolean => checked.skipped.includes(part);
     await jobs.run({
       clusterId,
@@ -38,11 +40,10 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
         await refusePartlyDeleted(run);
         await ensureSameAccount(run);
         context.report('Checking the cluster');
-        checked = await findAll(run, (await readMemberStatus(run)).inQuorum.length > 0);
+        checked = await findAll(run, await readMemberStatus(run));
       },
     });
-    const { missing, left } = checked;
-    return { missing, left };
+    return checked.findings;
   };
   return {
     find: (clusterId, context) => work(clusterId, context, []),
@@ -51,15 +52,29 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
       await deps.observer.refresh(clusterId);
       return found;
     },
+    async keepRouters(clusterId, context) {
+      await jobs.run({
+        clusterId,
+        activity: 'working',
+        context,
+        command: REPAIR_COMMAND,
+        needsQuorum: true,
+        steps: () => [keepRoutersStep],
+        before: refusePartlyDeleted,
+      });
+      await deps.observer.refresh(clusterId);
+    },
   };
 }
 
-interface Checked extends Findings {
+interface Checked {
+  readonly findings: Findings;
   /** Could not be checked, and must not keep the firewall from being restored. */
   readonly skipped: readonly Part[];
 }
 
-async function findAll(run: Run, hasQuorum: boolean): Promise<Checked> {
+async function findAll(run: Run, { isSilent, inQuorum }: MemberStatus): Promise<Checked> {
+  const hasQuorum = inQuorum.length > 0;
   const found: Findings[] = [];
   const skipped: Part[] = [];
   for (const part of PARTS) {
@@ -69,15 +84,18 @@ async function findAll(run: Run, hasQuorum: boolean): Promise<Checked> {
     if (findings === undefined) skipped.push(part);
     else found.push(findings);
   }
-  const reason = hasQuorum ? 'fleet does not answer. Run Repair Cluster again in a few minutes' : 'etcd has no quorum';
-  return {
+  const withoutQuorum = isSilent === true ? "this computer can't reach any node" : 'etcd has no quorum';
+  const reason = hasQuorum ? 'fleet does not answer. Run Repair Cluster again in a few minutes' : withoutQuorum;
+  const [routersToKeep] = found.flatMap((each) => each.routersToKeep ?? []);
+  const findings = {
     missing: found.flatMap(({ missing }) => missing),
     left: [
       ...found.flatMap(({ left }) => left),
       ...(skipped.length === 0 ? [] : [`Can't check swap and the platform's units: ${reason}.`]),
     ],
-    skipped,
+    ...(routersToKeep === undefined ? {} : { routersToKeep }),
   };
+  return { findings, skipped };
 }
 
 /** Undefined if the part needs fleet, and no node has one that answers, as in the first minutes after a lost quorum. */

@@ -1,4 +1,4 @@
-import { installStep } from '../guide/steps/installStep';
+import { installUnits } from '../guide/steps/installStep';
 import { onAnyNode } from '../guide/nodes/nodes';
 import {
   isUnavailable,
@@ -7,13 +7,16 @@ import {
   notLaunched,
   notRunning,
   readPlatform,
+  routersWithoutNode,
   type PlatformState,
 } from '../guide/platformState';
 import { describeStuck, StartWatchdog } from '../guide/steps/startWatchdog';
-import { isRouter, isStateful } from '../model/platformUnits';
+import { readRouterCount, storeRouterCount } from '../guide/storedRouterCount';
+import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
+import { wantedRouters } from '../model/routerCount';
 import { conditionOf } from '../model/unitHealth';
 import { SILENCE_MS, waitUntil } from '../plan/poll';
-import type { Run } from '../plan/step';
+import type { Run, Step } from '../plan/step';
 import { startStopped, type StoppedUnit } from '../units/startStopped';
 import { isStatelessPlatform } from '../watch/describePlatform';
 import type { Part } from './part';
@@ -28,22 +31,25 @@ export const unitsPart: Part = {
   needsQuorum: true,
 
   async find(run) {
-    const state = await readPlatform(run);
+    const state = await readWanted(run);
     const lost = findLost(run, state);
+    const routers = highestRouter(namesOf(state));
+    const mayBeScaledDown = routers > 0 && highestRouter(lost) > routers;
     return {
       missing: [
         ...lost.map((name) => `${name}, which was ${isInFleet(state, name) ? 'stopped' : 'destroyed'}`),
         ...findStopped(run, state).map(({ unit, node }) => `${unit} on ${node}, which was stopped there`),
       ],
-      left: [...describeDestroyed(run, state), ...describeFewerRouters(run, state)],
+      left: describeDestroyed(run, state),
+      ...(mayBeScaledDown ? { routersToKeep: routers } : {}),
     };
   },
 
   async restore(run) {
-    const state = await readPlatform(run);
+    const state = await readWanted(run);
     const lost = findLost(run, state);
     if (!isStateless(run, state) && notInstalled(state).some(({ name }) => lost.includes(name))) {
-      await installStep.apply(run);
+      await installUnits(run, state.expected);
     }
     for (const name of lost) {
       await onAnyNode(run, (node) => run.provider.fleet.putUnit(node, { name, desiredState: 'launched' }, run.signal));
@@ -54,15 +60,33 @@ export const unitsPart: Part = {
   },
 };
 
+/** Accepts a scale-down that did not store its number. */
+export const keepRoutersStep: Step = {
+  id: 'repair.keepRouters',
+  title: 'Store the number of routers',
+  observe: () => Promise.resolve(false),
+  async apply(run) {
+    const routers = highestRouter(namesOf(await readPlatform(run)));
+    if (routers > 0) await storeRouterCount(run, routers);
+  },
+  verify: () => Promise.resolve(),
+};
+
+/** Also expects missing routers with the highest numbers, as the tree does. */
+async function readWanted(run: Run): Promise<PlatformState> {
+  const state = await readPlatform(run);
+  const routers = wantedRouters(run.journal.data.spec, namesOf(state), await readRouterCount(run));
+  return { ...state, expected: platformUnits(routers) };
+}
+
+const namesOf = ({ units }: PlatformState): string[] => units.map(({ name }) => name);
+
 const isPlatformStarted = (state: PlatformState): boolean => notLaunched(state).length < state.expected.length;
 
 const isInFleet = ({ units }: PlatformState, name: string): boolean => units.some((unit) => unit.name === name);
 
-const isStateless = ({ journal }: Run, { units }: PlatformState): boolean =>
-  isStatelessPlatform(
-    journal.data.spec,
-    units.map(({ name }) => name),
-  );
+const isStateless = ({ journal }: Run, state: PlatformState): boolean =>
+  isStatelessPlatform(journal.data.spec, namesOf(state));
 
 /** Units that are missing in fleet or not launched. */
 const findLost = (run: Run, state: PlatformState): string[] =>
@@ -82,18 +106,6 @@ function describeDestroyed(run: Run, state: PlatformState): string[] {
       ({ name, target }) =>
         `${name} was destroyed. Run "deisctl install ${target}", then "deisctl start ${target}" on a node.`,
     );
-}
-
-/** fleet does not tell a destroyed router with the highest number from one that `deisctl scale` has removed. */
-function describeFewerRouters(run: Run, { expected, units }: PlatformState): string[] {
-  const { spec, nodes } = run.journal.data;
-  const wanted = Math.min(spec.routerMeshSize, nodes.length); // A node runs at most one.
-  const planned = expected.filter(({ name }) => isRouter(name)).length;
-  return planned < wanted && units.some(({ name }) => isRouter(name))
-    ? [
-        `The platform has ${planned} of ${wanted} routers. If you did not scale it down, run "deisctl scale router=${wanted}" on a node.`,
-      ]
-    : [];
 }
 
 /** Units that were stopped with systemctl on their node. */
@@ -116,7 +128,8 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
   await waitUntil(
     async () => {
       const platform = await readPlatform(run);
-      const expected = platform.expected.filter(({ name }) => names.has(name));
+      const withoutNode = routersWithoutNode(platform);
+      const expected = platform.expected.filter((unit) => names.has(unit.name) && !withoutNode.includes(unit));
       const state = { ...platform, expected, rows: platform.rows.filter(({ name }) => names.has(name)) };
       const stuck = watchdog.check(state);
       if (stuck !== undefined) throw await describeStuck(run, state, stuck);

@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operatorParts';
 import { ClusterError } from '../errors';
-import { ensureQuorum } from '../guide/explain';
+import { ensureQuorum, explained } from '../guide/explain';
 import { onAnyNode } from '../guide/nodes/nodes';
 import type { UnitOption } from '../model/units';
 import { onHealthyMember } from '../members/etcdMembers';
@@ -46,7 +46,10 @@ export function createUnitOperations(parts: OperatorParts): UnitOperations {
     },
     async readFile(clusterId, unitName, signal) {
       const run = await jobs.open(clusterId, signal);
-      const unit = await onAnyNode(run, (node) => run.provider.fleet.getUnit(node, unitName, signal));
+      const unit = await explained(
+        run,
+        onAnyNode(run, (node) => run.provider.fleet.getUnit(node, unitName, signal)),
+      );
       if (unit === undefined) throw unknownUnit(unitName);
       return renderUnitFile(unit.options);
     },

@@ -81,6 +81,7 @@ const fleet = v.object({
   ),
   instances: v.array(v.object({ name: text, machineId: text, load: text, active: text, sub: text, hash: text })),
   crashes: v.exactOptional(v.record(text, crash)),
+  routerCount: v.exactOptional(number),
   seenAt: number,
   missedLooks: number,
 });

@@ -22,8 +22,8 @@ import { probeNode, readUpTimes, readVitals, withDeadline } from './probeNode';
 import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
 import type { UserTime } from './pollInterval';
+import { readFleet } from './readFleet';
 import type { TrackedCluster } from './tracked';
-import { toUnitSeen } from './unitSeen';
 
 const CLOUD_MS = 20_000;
 /** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */
@@ -200,6 +200,8 @@ async function checkNode(
 ): Promise<void> {
   const before = deps.seen().nodes[node.dropletId];
   const startedAt = deps.time.now();
+  // fleet may have been read through a faster node before this one was first seen.
+  const record = (news: NodeSeen): void => deps.update((seen) => withMachineIds(cluster, withNode(seen, node, news)));
   try {
     const { connection, etcd } = await probeNode({
       provider: deps.provider,
@@ -209,7 +211,7 @@ async function checkNode(
       signal,
     });
     const now = { seenAt: deps.time.now(), seenOn: deps.provider.clock.now() };
-    deps.update((seen) => withNode(seen, node, { isAnswering: true, etcd, ...now }));
+    record({ isAnswering: true, etcd, ...now });
     await Promise.all([
       onAnswer(connection, etcd.isUp && etcd.unhealthyLooks === 0),
       checkVitals(deps, { cluster, node, connection, before }, signal),
@@ -224,7 +226,7 @@ async function checkNode(
     const failure =
       ClusterError.is(error) && error.code !== 'timedOut' ? error.message : 'It does not answer over SSH.';
     const otherKey = ClusterError.is(error, 'hostKeyChanged') ? { hasOtherHostKey: true } : {};
-    deps.update((seen) => withNode(seen, node, { isAnswering: false, failure, ...otherKey }));
+    record({ isAnswering: false, failure, ...otherKey });
   }
 }
 
@@ -298,21 +300,13 @@ async function checkDomain(deps: CheckDeps, { cluster, connection }: Answering, 
 }
 
 async function checkFleet(deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> {
-  const { fleet } = deps.provider;
-  const [machines, units, listed] = await withDeadline(deps.provider, FLEET_MS, signal, (until) =>
-    Promise.all([
-      fleet.listMachines(connection, until),
-      fleet.listUnits(connection, until),
-      fleet.listInstances(connection, until),
-    ]),
+  const read = await withDeadline(deps.provider, FLEET_MS, signal, (until) =>
+    readFleet(deps.provider, connection, cluster.spec, until),
   );
   const now = { at: deps.time.now(), on: deps.provider.clock.now() };
-  // fleet's list has pages: an instance is on two of them if others appear between the calls.
-  const instances = [...new Map(listed.map((each) => [`${each.name} ${each.machineId}`, each])).values()];
   deps.update((seen) => {
-    const crashes = rememberCrashes(seen.fleet, instances, now);
-    const found = { machines, units: units.map(toUnitSeen), instances, crashes };
-    const seenFleet: FleetSeen = { ...found, seenAt: now.at, missedLooks: 0 };
+    const crashes = rememberCrashes(seen.fleet, read.instances, now);
+    const seenFleet: FleetSeen = { ...read, crashes, seenAt: now.at, missedLooks: 0 };
     return withMachineIds(cluster, { ...seen, fleet: seenFleet });
   });
 }

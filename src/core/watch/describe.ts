@@ -24,7 +24,10 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const losses = describeLosses(cluster, seen, { nodes, units });
   const { isRemembered } = seen;
   const verdict = evaluate({ cluster, nodes, units, quorum, firewall, losses, isRemembered });
-  const problem = describeProblems(cluster, seen, nodes, [firewall?.problem, losses.problem]);
+  const problem = describeProblems(cluster, seen, nodes, [
+    cluster.isBusy === true ? undefined : firewall?.problem,
+    losses.problem,
+  ]);
   const seenAt = lastSeen(seen);
   return {
     id: cluster.id,

@@ -1,7 +1,8 @@
-import { BUILDER, isPlatformUnit, isStateful, plannedRouters, platformUnits } from '../model/platformUnits';
+import { BUILDER, isPlatformUnit, isStateful, platformUnits } from '../model/platformUnits';
 import type { ClusterSpec } from '../model/cluster';
+import { wantedRouters } from '../model/routerCount';
 import type { PlatformSnapshot } from '../model/snapshot';
-import type { UnitSeen } from './observation';
+import type { FleetSeen } from './observation';
 import type { TrackedCluster } from './tracked';
 
 export type PlatformPlan = Pick<TrackedCluster, 'spec' | 'activity' | 'builderProblem'>;
@@ -11,7 +12,10 @@ export const isStatelessPlatform = (spec: Pick<ClusterSpec, 'installPlatform'>, 
   !spec.installPlatform && !names.some(isStateful);
 
 /** Compares the units in fleet with what deisctl installs. Undefined if no platform is expected yet. */
-export function describePlatform(cluster: PlatformPlan, units: readonly UnitSeen[]): PlatformSnapshot | undefined {
+export function describePlatform(
+  cluster: PlatformPlan,
+  { units, routerCount }: FleetSeen,
+): PlatformSnapshot | undefined {
   if (cluster.activity !== undefined) {
     return undefined;
   }
@@ -21,7 +25,7 @@ export function describePlatform(cluster: PlatformPlan, units: readonly UnitSeen
   }
   const names = known.map(({ name }) => name);
   const isStateless = isStatelessPlatform(cluster.spec, names);
-  const missing = platformUnits(plannedRouters(names, cluster.spec.routerMeshSize))
+  const missing = platformUnits(wantedRouters(cluster.spec, names, routerCount))
     .map(({ name }) => name)
     .filter((name) => !isStateless || !isStateful(name))
     .filter((name) => !names.includes(name) && (name !== BUILDER || cluster.builderProblem === undefined));

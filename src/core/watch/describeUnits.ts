@@ -77,7 +77,7 @@ export function describeUnits(
       units.get(row.name)?.desiredState === 'launched' &&
       !isAppUnit(row.name),
   );
-  const platform = describePlatform(cluster, fleet.units);
+  const platform = describePlatform(cluster, fleet);
   return {
     rows: rows.sort((a, b) => compare(a.name, b.name) || compare(a.node ?? '', b.node ?? '')),
     ...findMissing(fleet, nodeOf),

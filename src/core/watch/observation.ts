@@ -86,6 +86,8 @@ export interface FleetSeen {
   readonly units: readonly UnitSeen[];
   readonly instances: readonly UnitInstance[];
   readonly crashes?: Crashes;
+  /** The wanted number of routers, from etcd. Only read while there are fewer routers than nodes. */
+  readonly routerCount?: number;
   readonly seenAt: number;
   /** Number of failed checks since then. */
   readonly missedLooks: number;

@@ -29,6 +29,15 @@ const GROWTH = 1.5;
 /** Slow nodes are busy: checks take at most a third of the time. */
 const PAUSE_FACTOR = 2;
 
+const MAX_JITTER_MS = 10_000;
+
+/**
+ * Checks every 15 s could find a unit that crashes every 30 s running each time. So every third pause is shorter, by an amount that
+ * has no period.
+ */
+const jitterOf = (check: number): number =>
+  check % 3 === 0 ? Math.round(((check ** 2 * Math.SQRT2) % 1) * MAX_JITTER_MS) : 0;
+
 export interface CheckResult {
   readonly hasChanged: boolean;
   /** A node is being created or is booting, so a change is expected soon. */
@@ -40,10 +49,12 @@ export interface CheckResult {
 /** Polls often while the cluster changes and less and less often while it does not. */
 export function createPollInterval(): { next(result: CheckResult): number } {
   let interval = MIN_INTERVAL_MS;
+  let quietChecks = 0;
   return {
     next({ hasChanged, isExpecting, tookMs }) {
       interval = hasChanged || isExpecting ? MIN_INTERVAL_MS : Math.min(MAX_INTERVAL_MS, interval * GROWTH);
-      return Math.min(MAX_INTERVAL_MS, Math.max(interval, tookMs * PAUSE_FACTOR));
+      const jitterMs = interval === MAX_INTERVAL_MS ? jitterOf(++quietChecks) : 0;
+      return Math.min(MAX_INTERVAL_MS, Math.max(interval - jitterMs, tookMs * PAUSE_FACTOR));
     },
   };
 }

@@ -1,7 +1,10 @@
 import * as vscode from 'vscode';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Findings } from '../../core/repair/part';
+import type { RepairOperations } from '../../core/repair/repairOperations';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
+import { count } from '../words';
 import { canBeChanged } from './canBeChanged';
 import type { Command } from './command';
 
@@ -10,8 +13,9 @@ const BUTTON = 'Repair Cluster';
 /** Lists what is missing on a cluster and restores it after confirmation. A program gets the list of restored items. */
 export const repairCluster: Command = async ({ operator }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed').confirmed('Repairing a cluster');
+    call.args.allow('cluster', 'confirmed', 'keepRouters').confirmed('Repairing a cluster');
   }
+  const keepsRouters = call.by === 'program' && call.args.boolean('keepRouters', false);
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to repair?',
     cluster: canBeChanged,
@@ -21,15 +25,11 @@ export const repairCluster: Command = async ({ operator }, call) => {
   }
   const { id, name } = found.cluster;
   const { repairs } = await operator.get();
-  if (call.by === 'user') {
-    const findings = await withProgress(`Checking ${name}`, (context) => repairs.find(id, context));
-    if (findings.missing.length === 0) {
-      void vscode.window.showInformationMessage(describeNothing(name, findings));
-      return undefined;
-    }
-    if (!(await isConfirmed(name, findings))) {
-      return undefined;
-    }
+  if (call.by === 'user' && !(await askToRepair(repairs, found.cluster))) {
+    return undefined;
+  }
+  if (keepsRouters) {
+    await withProgress(`Repairing ${name}`, (context) => repairs.keepRouters(id, context));
   }
   const restored = await withProgress(`Repairing ${name}`, (context) => repairs.restore(id, context));
   if (call.by === 'program') {
@@ -46,13 +46,34 @@ export const repairCluster: Command = async ({ operator }, call) => {
 const describeNothing = (name: string, { left }: Findings): string =>
   left.length === 0 ? `Nothing is missing on ${name}.` : left.join(' ');
 
-async function isConfirmed(name: string, { missing, left }: Findings): Promise<boolean> {
+/** Whether something is missing and the user wants it restored. */
+async function askToRepair(repairs: RepairOperations, { id, name }: ClusterSnapshot): Promise<boolean> {
+  for (;;) {
+    const findings = await withProgress(`Checking ${name}`, (context) => repairs.find(id, context));
+    if (findings.missing.length === 0) {
+      void vscode.window.showInformationMessage(describeNothing(name, findings));
+      return false;
+    }
+    const answer = await ask(name, findings);
+    if (answer !== 'keepRouters') return answer === 'repair';
+    await withProgress(`Updating ${name}`, (context) => repairs.keepRouters(id, context));
+  }
+}
+
+async function ask(
+  name: string,
+  { missing, left, routersToKeep }: Findings,
+): Promise<'repair' | 'keepRouters' | undefined> {
+  const keep = routersToKeep === undefined ? [] : [`Keep ${count(routersToKeep, 'Router')}`];
   const detail = [
     'This restores:',
     ...missing.map((what) => `• ${what}`),
     ...(left.length === 0 ? [] : ['', ...left]),
+    ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
     'Existing firewall rules are not changed, and no droplets are deleted.',
   ].join('\n');
-  return (await vscode.window.showWarningMessage(`Repair ${name}?`, { modal: true, detail }, BUTTON)) === BUTTON;
+  const button = await vscode.window.showWarningMessage(`Repair ${name}?`, { modal: true, detail }, BUTTON, ...keep);
+  if (button === undefined) return undefined;
+  return button === BUTTON ? 'repair' : 'keepRouters';
 }

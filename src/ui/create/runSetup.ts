@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
-import { isCancelled, isCancelledByDestroy } from '../../core/errors';
+import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/errors';
+import { hasFinished } from '../../core/guide/finishedSetup';
 import { isPlatformInstalled } from '../../core/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/requests';
@@ -21,6 +22,9 @@ interface Setup {
   readonly run: (context: OperationContext) => Promise<ClusterSnapshot>;
 }
 
+const RUNNING_REMEDIES: readonly Remedy[] = ['resumeSetup'];
+/** An unfinished cluster may cost money. */
+const UNFINISHED_REMEDIES: readonly Remedy[] = ['resumeSetup', 'destroyCluster'];
 const RESUME = 'Resume Setup';
 const DESTROY = 'Destroy Cluster';
 const TERMINAL = 'Open SSH Terminal';
@@ -48,8 +52,7 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
     }
     const cluster = find();
     if (!isCancelled(error)) {
-      // If the cluster exists, it may cost money: offer to resume and to destroy it.
-      const others = cluster === undefined ? [] : (['resumeSetup', 'destroyCluster'] as const);
+      const others = cluster === undefined ? [] : hasFinished(cluster) ? RUNNING_REMEDIES : UNFINISHED_REMEDIES;
       void reportError(error, services.log, cluster && new Target(cluster.id), others);
     } else if (cluster !== undefined && !isCancelledByDestroy(error)) {
       void offerResumeOrDestroy(cluster);
@@ -124,7 +127,8 @@ function describeNext(cluster: ClusterSnapshot): string {
 
 async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   const { id } = cluster;
-  const chosen = await vscode.window.showInformationMessage(describeCancelled(cluster), RESUME, DESTROY);
+  const buttons = hasFinished(cluster) ? [RESUME] : [RESUME, DESTROY];
+  const chosen = await vscode.window.showInformationMessage(describeCancelled(cluster), ...buttons);
   if (chosen === RESUME) {
     await vscode.commands.executeCommand('deis.cluster.resume', new Target(id));
   } else if (chosen === DESTROY) {

@@ -1,3 +1,4 @@
+import { isRouter } from '../../core/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
 import { withoutSuffix } from '../../core/model/units';
@@ -14,7 +15,11 @@ const GLOBAL = 'Global unit: fleet runs it on every node.';
 const SINGLE = 'Runs on one node. If the node fails, fleet starts it on another.';
 const NOT_INSTALLED = 'This unit of the platform is not installed. Run Start Platform to install and start it.';
 const LOST = 'This unit is missing from fleet. Run Repair Cluster to restore it.';
+const LOST_ROUTER = 'This router is missing from fleet. While the platform runs, Repair Cluster restores it.';
 const MISSING = 'fleet has not scheduled this unit: no machine is suitable, or scheduling is in progress.';
+
+/** Start Platform does not install the last routers, because they may have been scaled down. */
+const describeNotInstalled = (unit: string): string => (isRouter(unit) ? LOST_ROUTER : NOT_INSTALLED);
 
 /** A unit with its instances as child rows. If it can have only one, the row itself shows node and state. */
 export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
@@ -48,7 +53,7 @@ export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
         (isLost
           ? LOST
           : !isInstalled
-            ? NOT_INSTALLED
+            ? describeNotInstalled(group.name)
             : group.instances.length === 0
               ? MISSING
               : group.isGlobal

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { Computer, context } from './window';
+import type { ClusterSpec } from '../../../src/core/model/cluster';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
+import { openReadyCluster } from '../readyCluster';
 
 const DEBIAN = {
   ...PRACTICE_SPEC,
@@ -31,5 +33,25 @@ describe("Debian 13 on the practice cloud with today's catalogue", SUITE_LIMIT, 
     node.dispose();
     assert.deepEqual(stdout.trim().split(/\s+/), ['10', 'deis/router:v1.13.4', '5']);
     await operator.destroy(cluster.id, context());
+  });
+});
+
+describe('Replace Node on Debian 13', SUITE_LIMIT, () => {
+  it('Replace Node works for a serving node with Debian 13 and the platform', async () => {
+    const spec: ClusterSpec = {
+      ...DEBIAN,
+      instances: 3,
+      routerMeshSize: 3,
+      installPlatform: true,
+      bootstrap: 'static',
+    };
+    const { operator, id, computer } = await openReadyCluster(spec);
+    try {
+      const { cluster } = await operator.members.replace(id, 'deis-2', context());
+
+      assert.equal(cluster.state, 'healthy', cluster.summary);
+    } finally {
+      await computer.dispose();
+    }
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, beforeEach, describe, it } from 'node:test';
+import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { clusterTag } from '../../../src/core/model/cluster';
@@ -7,6 +7,7 @@ import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { SMALL, World } from '../faults/world';
 import { at, listAt, MAX_WAIT_MS } from '../../../practice/test/integration/support';
+import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from './window';
 
@@ -119,6 +120,22 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     assert.deepEqual(await operator.repairs.find(id, context()), { missing: [], left: [] });
   });
 
+  it('A destroyed last router is missed and restored, also after deisctl scale, whose number stays', async () => {
+    for (const routers of [2, 3]) {
+      await run('small-1', '/opt/bin/deisctl', 'scale', `router=${routers}`);
+      assert.deepEqual(await operator.repairs.restore(id, context()), { missing: [], left: [] });
+      assert.deepEqual((await shows(/^$/)).platform?.missing, []);
+      const last = `deis-router@${routers}.service`;
+      await run('small-1', 'fleetctl', 'destroy', last);
+      assert.deepEqual((await shows(/is missing from the platform/)).platform?.missing, [last]);
+
+      const { missing } = await operator.repairs.restore(id, context());
+
+      assert.deepEqual(missing, [`${last}, which was destroyed`]);
+      assert.deepEqual((await shows(/^$/)).platform, { state: 'complete', missing: [], stopped: [] });
+    }
+  });
+
   it('Repair Cluster activates swap where it is off, and starts its unit', async () => {
     await operator.platform(id, 'stop', context()); // Linux keeps swap on whose content does not fit into memory.
     await run('small-2', 'sudo', 'swapoff', '/var/vm/swap-4096mb');
@@ -162,5 +179,36 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     assert.equal(missing.length, 1);
     assert.match(left.join(' '), /Can't check swap and the platform's units: etcd has no quorum/);
     assert.match(String(at(await firewall(), 'name')), /^deis-cluster-small-/);
+  });
+});
+
+describe('A platform with open ports whose last router is gone', SUITE_LIMIT, () => {
+  let world: World;
+  let operator: Operator;
+  let id = '';
+  beforeEach(async () => {
+    world = new World();
+    ({ operator, id } = await world.openReady(PRACTICE_SPEC));
+    const connection = await operator.connect(id, 'deis-1');
+    await connection.exec(['fleetctl', 'destroy', 'deis-router@5.service']);
+    connection.dispose();
+  });
+  afterEach(() => world.dispose());
+
+  it('After Keep 4 Routers, Resume Setup neither adds a router nor blames the firewall', async () => {
+    await operator.repairs.keepRouters(id, context());
+
+    const { problem, units } = await operator.resume(id, context());
+
+    assert.equal(problem, undefined);
+    assert.ok(!units.some(({ name }) => name === 'deis-router@5.service'));
+  });
+
+  it('Repair Cluster restores the router, and does not wait for a node that is off to run it', async () => {
+    await operator.power(id, 'deis-5', 'power_off', context());
+
+    const { missing } = await operator.repairs.restore(id, context());
+
+    assert.ok(missing.includes('deis-router@5.service, which was destroyed'), missing.join('; '));
   });
 });

@@ -52,6 +52,15 @@ describe('our deisctl, with real bash and a real etcd', { skip: isMissing && `${
     assert.equal(await stage.key('/deis/logs/drain'), undefined);
   });
 
+  it('deisctl status and deisctl journal reach a unit on another node without a question', async () => {
+    await stage.deisctl('install', 'platform');
+
+    for (const verb of ['status', 'journal']) {
+      const { exitCode, stdout, stderr } = await stage.deisctl(verb, 'controller');
+      assert.deepEqual([exitCode, stdout, stderr], [0, '● deis-controller.service\n', '']);
+    }
+  });
+
   it('deisctl names the setting that is missing or wrong', async () => {
     for (const [args, words] of [
       [['get', 'nosuch'], /Key not found/],

@@ -9,7 +9,8 @@ import path from 'node:path';
 const FILE = process.env.FLEET_STATE;
 const MACHINES = ['0b37ef0e', '41382dcd', '71395c3c'];
 const state = JSON.parse(readFileSync(FILE, 'utf8'));
-const [verb, ...words] = process.argv.slice(2);
+const TRUSTING = '--strict-host-key-checking=false';
+const [verb, ...words] = process.argv.slice(2).filter((word) => word !== TRUSTING);
 const options = Object.fromEntries(
   words.filter((word) => word.startsWith('--')).map((word) => word.slice(2).split('=')),
 );
@@ -90,7 +91,11 @@ function set(desired) {
 if (verb in lists) lists[verb]();
 else if (verb === 'load') set('loaded');
 else if (verb === 'start') set('launched');
-else if (verb === 'destroy') {
+else if (verb === 'status' || verb === 'journal') {
+  // The unit runs on another node, whose key is unknown.
+  if (!process.argv.includes(TRUSTING)) end('Unable to SSH to remote host: ssh: handshake failed: unauthorized host');
+  out(`● ${names[0]}`);
+} else if (verb === 'destroy') {
   state.units = state.units.filter(({ name }) => !names.includes(name));
   names.forEach((name) => out(`Destroyed ${name}`));
 } else process.stderr.write(`Error: unknown command "${verb}" for "fleetctl"\n`); // And exits with 0.

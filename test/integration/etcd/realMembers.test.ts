@@ -86,7 +86,9 @@ class Members {
     const member = (await this.list()).find(({ peerUrls }) => peerUrls.includes(`http://${old}:2380`));
     if (member !== undefined) {
       await run.journal.change((journal) => {
-        journal.nodeChange = { verb: 'replace', node: name, leaving: { privateAddress: old, memberId: member.id } };
+        const { dropletId } = journal.nodes.find((each) => each.name === name) ?? {};
+        const leaving = { privateAddress: old, memberId: member.id, ...(dropletId === undefined ? {} : { dropletId }) };
+        journal.nodeChange = { verb: 'replace', node: name, leaving };
       });
       await this.do(leaveSteps(name).filter(({ id }) => id.endsWith('.leaveEtcd')));
     }

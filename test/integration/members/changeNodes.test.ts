@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { isCancelled } from '../../../src/core/errors';
+import { isRouter, routerNumber } from '../../../src/core/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { isRunning } from '../../../src/core/model/unitHealth';
 import type { Operator } from '../../../src/core/operator';
+import type { OperationContext } from '../../../src/core/requests';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
 import { fails, one, SMALL, World } from '../faults/world';
-import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
+import { at, listAt, MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
 const BARE = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
@@ -24,6 +27,14 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
   const lose = async (name: string): Promise<void> => {
     await world.call('DELETE', `/v2/droplets/${await world.dropletId(name)}`);
+  };
+  /** Cancels the operation when the step begins. */
+  const cancelAt = async (title: string, work: (run: OperationContext) => Promise<unknown>): Promise<void> => {
+    const controller = new AbortController();
+    const report = (message: string): void => {
+      if (message === title) controller.abort();
+    };
+    await assert.rejects(work({ signal: controller.signal, report }), isCancelled);
   };
   const rebuild = async (name: string): Promise<void> => {
     const body = { type: 'rebuild', image: BARE.image };
@@ -66,6 +77,113 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     assert.match(stdout, /3 osds: 3 up, 3 in/);
   });
 
+  it('If another node is deleted before a serving node has left etcd, the serving one stays, and both can be replaced', async () => {
+    const spec = { ...SMALL, installPlatform: true };
+    const { operator, id } = await world.openReady(spec);
+    await cancelAt('Remove small-1 from etcd', (run) => operator.members.replace(id, 'small-1', run)); // fleet has stopped there.
+    await lose('small-3');
+
+    await fails(
+      operator.resume(id, context()),
+      'notFound',
+      /^Deleted or rebuilt: small-3\..*Run Replace Node on small-3 first\.$/,
+    );
+    const { cluster } = await operator.members.replace(id, 'small-3', context());
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+    const again = await operator.members.replace(id, 'small-1', context());
+
+    assert.equal(again.cluster.state, 'healthy', again.cluster.summary);
+    assert.deepEqual(await world.holdings(), one(spec));
+  });
+
+  it('On four nodes with the platform, a serving node can be removed while another one is deleted, unless that would stop Ceph', async () => {
+    const { operator, id } = await world.openReady({ ...SMALL, installPlatform: true });
+    await operator.members.add(id, context());
+    await lose('small-4');
+    await operator.members.remove(id, 'small-1', context());
+    await operator.members.replace(id, 'small-4', context());
+    await operator.members.add(id, context());
+
+    await cancelAt('Remove small-2 from etcd', (run) => operator.members.remove(id, 'small-2', run));
+    await lose('small-4');
+    await fails(operator.resume(id, context()), 'notFound', /Run Replace Node on small-4 first/);
+    const { cluster } = await operator.members.remove(id, 'small-4', context());
+
+    assert.deepEqual(members(cluster).sort(), ['small-1', 'small-2', 'small-3']);
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+  });
+
+  it('On four nodes with the platform, Remove Node that was cancelled after the node left etcd ends while another one is deleted', async () => {
+    const { operator, id } = await world.openReady({ ...SMALL, installPlatform: true });
+    await operator.members.add(id, context());
+    await cancelAt('Remove small-1 from Ceph', (run) => operator.members.remove(id, 'small-1', run));
+    await lose('small-4');
+
+    await operator.resume(id, context());
+    const { cluster } = await operator.members.replace(id, 'small-4', context());
+
+    assert.deepEqual(members(cluster), ['small-2', 'small-3', 'small-4']);
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+  });
+
+  it('After Recover Quorum, a serving node with the only copy of some data is not replaced before the deleted ones', async () => {
+    const { operator, id } = await world.openReady({ ...SMALL, installPlatform: true });
+    await operator.members.add(id, context());
+    const title = 'Move the units and data of small-1 to other nodes';
+    await cancelAt(title, (run) => operator.members.replace(id, 'small-1', run));
+    await Promise.all(['small-2', 'small-3'].map(lose));
+    await operator.recovery.recover(id, context());
+
+    await fails(operator.resume(id, context()), 'notFound', /Run Replace Node on small-2, small-3 first/);
+    await operator.members.replace(id, 'small-2', context());
+    await operator.members.replace(id, 'small-3', context());
+    const { cluster } = await operator.members.replace(id, 'small-1', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+  });
+
+  it('If another node is deleted and the serving one also refuses SSH, the error leads to Recover Quorum', async () => {
+    const { operator, id } = await world.openReady(SMALL);
+    await cancelAt('Remove small-1 from etcd', (run) => operator.members.replace(id, 'small-1', run));
+    await world.fault({ kind: 'ssh-refuses', dropletId: await world.dropletId('small-1') });
+    await lose('small-3');
+
+    await fails(operator.resume(id, context()), 'quorumLost', /small-1 does not answer\..*run Recover Quorum\.$/);
+    await operator.power(id, 'small-1', 'power_off', context(), { breakQuorum: true });
+    await operator.recovery.recover(id, context(), { force: true });
+    await operator.resume(id, context());
+    const { cluster } = await operator.members.replace(id, 'small-3', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+    assert.deepEqual(await world.holdings(), one(SMALL));
+  });
+
+  it('If another node is deleted right after a serving node has left etcd, Recover Quorum and Resume Setup bring the cluster back', async () => {
+    const spec = { ...SMALL, installPlatform: true };
+    const { operator, id } = await world.openReady(spec);
+    await cancelAt('Remove small-1 from Ceph', (run) => operator.members.replace(id, 'small-1', run));
+    await lose('small-3');
+
+    await fails(operator.resume(id, context()), 'quorumLost', /Run Recover Quorum/);
+    await operator.recovery.recover(id, context());
+    await operator.resume(id, context());
+    const { cluster } = await operator.members.replace(id, 'small-3', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+    assert.deepEqual(await world.holdings(), one(spec));
+  });
+
+  it("Replace Node uses the cluster's private network, also if another one has become the region's default", async () => {
+    const { operator, id } = await world.openReady(SMALL);
+    const made = await world.call('POST', '/v2/vpcs', { name: 'another', region: SMALL.regionSlug });
+    await world.call('PATCH', `/v2/vpcs/${String(at(made, 'vpc.id'))}`, { default: true });
+    await lose('small-2');
+
+    const { cluster } = await operator.members.replace(id, 'small-2', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+  });
+
   it('If each node has a router, a node that is added gets one too, also after Remove Node', async () => {
     const { operator, id } = await world.openReady({ ...SMALL, installPlatform: true });
     const routersOf = ({ units }: ClusterSnapshot): unknown[] =>
@@ -79,6 +197,27 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual(routersOf(cluster).sort(), all);
     assert.deepEqual(routersOf(again.cluster).sort(), all);
+  });
+
+  it('Remove Node ends when the router of the node runs on another one, so that the DNS records name all nodes', async () => {
+    const { operator, id } = await world.openReady({ ...SMALL, installPlatform: true });
+    const [dnsZone = ''] = await operator.dns.listZones('practice');
+    await operator.platformConfig.change(id, { domain: `paas.${dnsZone}`, dnsZone }, context());
+    await operator.members.add(id, context());
+    await cancelAt('Remove surplus routers', (run) => operator.members.remove(id, 'small-1', run));
+    await operator.speeds.change('practice', 5); // At a high speed, the router moves between two calls.
+
+    const { cluster } = await operator.members.remove(id, 'small-1', context());
+
+    const routers = cluster.units.filter((unit) => isRouter(unit.name) && isRunning(unit));
+    assert.deepEqual(routers.map(({ name }) => routerNumber(name)).sort(), [1, 2, 3], cluster.summary);
+    const records = listAt(await world.call('GET', `/v2/domains/${dnsZone}/records?type=A`), 'domain_records');
+    assert.deepEqual(
+      new Set(
+        records.filter((record) => String(at(record, 'name')).endsWith('paas')).map((record) => at(record, 'data')),
+      ),
+      new Set(cluster.nodes.map(({ publicAddress }) => publicAddress)),
+    );
   });
 
   it('After all nodes were off, they can be powered on one after the other', async () => {
@@ -128,11 +267,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
   it('If another node is deleted before a new one has joined etcd, Remove Node on the new one and then Replace Node make the cluster healthy', async () => {
     const { operator, id } = await world.openReady(SMALL);
-    const controller = new AbortController();
-    const report = (message: string): void => {
-      if (message === 'Add small-4 to etcd') controller.abort();
-    };
-    await assert.rejects(operator.members.add(id, { signal: controller.signal, report }), isCancelled);
+    await cancelAt('Add small-4 to etcd', (run) => operator.members.add(id, run));
     await lose('small-2');
 
     await fails(operator.resume(id, context()), 'quorumLost', /run Remove Node on small-4 instead, then Replace Node/);

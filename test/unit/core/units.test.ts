@@ -103,15 +103,16 @@ describe('One unit of a cluster', () => {
     });
   });
 
-  it('Repair Cluster reports a missing last router, but does not undo a scale-down', async () => {
+  it('Repair Cluster offers to keep fewer routers, and then does not undo the scale-down', async () => {
     const { units } = harness.world.cluster;
     const last = units.get('deis-router@5.service') ?? assert.fail('no unit');
     units.delete('deis-router@5.service');
+    const missing = ['deis-router@5.service, which was destroyed'];
+    assert.deepEqual(await operator.repairs.find(id, context()), { missing, left: [], routersToKeep: 4 });
 
-    const { missing, left } = await operator.repairs.restore(id, context());
+    await operator.repairs.keepRouters(id, context());
 
-    assert.deepEqual(missing, []);
-    assert.match(left.join(), /^The platform has 4 of 5 routers\. .*run "deisctl scale router=5" on a node\.$/);
+    assert.deepEqual(await operator.repairs.restore(id, context()), { missing: [], left: [] });
     assert.ok(!units.has('deis-router@5.service'));
     units.set('deis-router@5.service', last);
     assert.deepEqual(await operator.repairs.find(id, context()), { missing: [], left: [] });

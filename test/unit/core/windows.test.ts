@@ -14,16 +14,18 @@ describe('Two windows with the same storage folder', () => {
   it('two windows show the same clusters, progress and deletions', async () => {
     const [first, second] = await Promise.all([harness.open(), harness.open()]);
     let seen: Promise<void> | undefined;
-    const report = (message: string): void => {
-      if (message.startsWith('Wait for etcd')) {
-        seen ??= second.operator.refresh();
-      }
+    const activities = new Set<string | undefined>();
+    second.observer.onTrack = ({ activity }) => void activities.add(activity);
+    const { etcd } = harness.world.provider;
+    const listMembers = etcd.listMembers.bind(etcd);
+    etcd.listMembers = async (...args) => {
+      if (first.observer.ran.at(-1) === 'etcd') await (seen ??= second.operator.refresh());
+      return await listMembers(...args);
     };
 
-    const { id } = await first.operator.create(BARE, { ...context(), report }, OWN_KEY);
-    await seen;
+    const { id } = await first.operator.create(BARE, context(), OWN_KEY);
 
-    assert.equal(second.observer.clusters.get(id)?.activity, 'creating');
+    assert.ok(activities.has('creating'));
     assert.ok(second.observer.ran.includes('etcd'));
     await second.operator.refresh();
     assert.equal(second.observer.clusters.get(id)?.activity, undefined);

@@ -21,9 +21,9 @@ describe('The state of a cluster in a few words', () => {
     const trouble = 'deis-builder.service failed on deis-2';
     const nodes = [{ name: 'deis-6', dropletId: 6, state: 'off', etcd: 'unknown' }];
 
-    assert.equal(says('degraded', {}, { trouble }), 'deis-builder.service failed on deis-2 · 2 may fail');
-    assert.equal(says('degraded', {}, { nodes }), 'deis-6 powered off · 2 may fail');
-    assert.equal(says('degraded', {}, { trouble: 'x'.repeat(45) }), `${'x'.repeat(43)}… · 2 may fail`);
+    assert.equal(says('degraded', {}, { trouble }), '2 may fail · deis-builder.service failed on deis-2');
+    assert.equal(says('degraded', {}, { nodes }), '2 may fail · deis-6 powered off');
+    assert.equal(says('degraded', {}, { trouble: 'x'.repeat(45) }), `2 may fail · ${'x'.repeat(43)}…`);
     assert.equal(says('degraded', { up: 4, mayFail: 1 }, { trouble }), '4 of 5 up · 1 more may fail');
   });
 

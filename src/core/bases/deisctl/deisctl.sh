@@ -156,10 +156,15 @@ EOF
   done
 }
 
+# Tells the extension that routers with higher numbers are not missing.
+store_router_count() {
+  etcdctl set /deis/platform/routerMeshSize "$1" >/dev/null || fail 'etcd did not store the number of routers'
+}
+
 # --- The verbs
 
 install_units() {
-  local target name component names= file placement
+  local target name component names= file placement mesh=
   if [ "$*" = platform ]; then
     etcdctl get /deis/platform/domain >/dev/null ||
       fail 'Missing platform domain, use: deisctl config platform set domain=<your-domain>'
@@ -167,8 +172,10 @@ install_units() {
       echo 'Warning: Missing sshPrivateKey, "deis run" will be unavailable. Use: deisctl config platform set sshPrivateKey=<path-to-key>'
     set -- store-monitor store-daemon store-metadata store-volume store-gateway@1 logger logspout \
       database registry@1 controller builder publisher $(seq -f 'router@%g' "$routers")
+    mesh=$routers
   fi
   read_units
+  [ -z "$mesh" ] || [ -n "$(units_of router)" ] || store_router_count "$mesh"
   placement=$(etcdctl get /deis/platform/enablePlacementOptions 2>/dev/null)
   work=$(mktemp -d) || exit 1
   trap 'rm -rf "$work"' EXIT
@@ -296,6 +303,7 @@ scale_units() {
       number=${unit##*@}
       [ "${number%.service}" -le "$count" ] || surplus="$surplus $unit"
     done
+    [ "$component" != router ] || store_router_count "$count"
     destroy_units $surplus || return 1
     [ "$count" -gt 0 ] || continue
     wanted=$(seq -f "$component@%g" "$count")
@@ -362,8 +370,9 @@ show_units() {
     case "$verb$globals" in
       status*" $(short_name "$unit") "*) systemctl status --no-pager "$unit" ;;
       journal*" $(short_name "$unit") "*) journalctl --no-pager -n 40 -u "$unit" ;;
-      status*) fleet status "$unit" ;;
-      *) fleet journal --lines=40 "$unit" ;;
+      # fleetctl would ask whether to trust another node, and can't read the answer here. The original deisctl never checks.
+      status*) fleet --strict-host-key-checking=false status "$unit" ;;
+      *) fleet --strict-host-key-checking=false journal --lines=40 "$unit" ;;
     esac || status=1
   done
   return $status

@@ -2,7 +2,7 @@ import { baseOf } from '../../bases/base';
 import { ClusterError } from '../../errors';
 import { Stopwatch } from '../../plan/stopwatch';
 import type { Run } from '../../plan/step';
-import type { EtcdMember } from '../../ports';
+import type { EtcdMember, NodeConnection } from '../../ports';
 import { memberOf } from '../../watch/describeNodes';
 import { withNode } from './nodes';
 
@@ -21,10 +21,14 @@ export interface MemberStatus {
   readonly answering: readonly string[];
   /** Those of them whose member has quorum. */
   readonly inQuorum: readonly string[];
+  /** Nodes that have left etcd or have not joined it yet. */
+  readonly outside?: readonly string[];
   /** A single member waits for the second one to start. Until then it has no quorum. */
   readonly isJoining?: boolean;
   /** A member is missing in the journal: another computer has added it. */
   readonly isJournalOutdated?: boolean;
+  /** No node could be reached by SSH: the cause may be on the way to them. */
+  readonly isSilent?: boolean;
   /** Why a node did not answer. */
   readonly problem?: string;
 }
@@ -65,11 +69,16 @@ async function readOnce(run: Run): Promise<MemberStatus> {
   const { spec, nodes } = run.journal.data;
   const deadline = run.provider.clock.deadline(TIMEOUT_MS, run.signal);
   let problem: string | undefined;
+  let isSilent = true;
   const ask = async (name: string): Promise<Answer | undefined> => {
     try {
-      return await askMember({ ...run, signal: deadline.signal }, name);
+      return await withNode({ ...run, signal: deadline.signal }, name, (node) => {
+        isSilent = false;
+        return askMember({ ...run, signal: deadline.signal }, node);
+      });
     } catch (error) {
       run.signal.throwIfAborted();
+      if (ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed')) isSilent = false;
       run.log.debug(`${run.clusterId}: etcd on ${name} does not answer: ${String(error)}`);
       problem ??= ClusterError.is(error) ? error.message : undefined;
       return undefined;
@@ -79,16 +88,18 @@ async function readOnce(run: Run): Promise<MemberStatus> {
     const answers = (await Promise.all(nodes.map(({ name }) => ask(name)))).filter((answer) => answer !== undefined);
     // A member without quorum may have an outdated list.
     const { members = [] } = answers.find(({ hasQuorum }) => hasQuorum) ?? answers[0] ?? {};
+    const outside = nodes
+      .filter(({ privateAddress }) => members.length > 0 && memberOf(members, privateAddress, undefined) === undefined)
+      .map(({ name }) => name);
     // A proxy answers too, but has no vote.
-    const voting = answers.filter(({ name }) => {
-      const node = nodes.find((each) => each.name === name);
-      return memberOf(members, node?.privateAddress, undefined) !== undefined;
-    });
+    const voting = answers.filter(({ name }) => !outside.includes(name));
     return {
       clusterId: run.clusterId,
       members: members.length === 0 ? spec.instances : members.length,
       answering: voting.map(({ name }) => name),
       inQuorum: voting.filter(({ hasQuorum }) => hasQuorum).map(({ name }) => name),
+      outside,
+      isSilent,
       isJoining: isJoining(members),
       isJournalOutdated: members.some((member) => member.name !== '' && !isRecorded(run, member)),
       ...(problem === undefined ? {} : { problem }),
@@ -98,12 +109,8 @@ async function readOnce(run: Run): Promise<MemberStatus> {
   }
 }
 
-const askMember = (run: Run, name: string): Promise<Answer> =>
-  withNode(run, name, async (node) => {
-    const { etcd } = run.provider;
-    const [hasQuorum, members] = await Promise.all([
-      etcd.isHealthy(node, run.signal),
-      etcd.listMembers(node, run.signal),
-    ]);
-    return { name, hasQuorum, members };
-  });
+async function askMember({ provider, signal }: Run, node: NodeConnection): Promise<Answer> {
+  const { etcd } = provider;
+  const [hasQuorum, members] = await Promise.all([etcd.isHealthy(node, signal), etcd.listMembers(node, signal)]);
+  return { name: node.endpoint.name, hasQuorum, members };
+}

@@ -47,6 +47,8 @@ export function createConfigureStep(changes: PlatformConfig): Step {
       if (found.domain !== undefined && found.domain !== run.journal.data.domain) {
         const { domain } = found;
         await run.journal.change((journal) => {
+          const isOwners = journal.domain !== undefined && !journal.dnsRecords?.some(({ name }) => name === domain);
+          if (isOwners) journal.ownersDomain = domain;
           journal.domain = domain;
         });
       }
@@ -62,6 +64,8 @@ export function createConfigureStep(changes: PlatformConfig): Step {
       await onNodeWithDeisctl(run, async (node) => {
         if (domain !== undefined) {
           await runCommand(node, [DEISCTL, 'config', 'platform', 'set', `domain=${domain}`], { signal: run.signal });
+          // At once: after an interruption, an unknown domain would look like the owner's.
+          await run.journal.change((journal) => void (journal.domain = domain));
         }
         if (key !== undefined) await setPrivateKey(run, node, key);
       });

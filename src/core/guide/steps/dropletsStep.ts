@@ -56,6 +56,7 @@ async function create(run: Run, names: readonly string[]): Promise<void> {
   if (sshKey?.id === undefined) {
     throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
   }
+  const vpcUuid = await findNetwork(run);
   const request = {
     names,
     regionSlug: spec.regionSlug,
@@ -64,6 +65,7 @@ async function create(run: Run, names: readonly string[]): Promise<void> {
     sshKeyIds: [sshKey.id],
     tags: [clusterTag(run.clusterId)],
     userData: await userDataOf(run),
+    ...(vpcUuid === undefined ? {} : { vpcUuid }),
   };
   await noteRequest(run);
   let created: Droplet[];
@@ -91,6 +93,16 @@ async function create(run: Run, names: readonly string[]): Promise<void> {
   }
   // By name, because the reply may have another order than the request.
   await adoptDroplets(run, new Map(created.map((droplet) => [droplet.name, droplet])));
+}
+
+/** The private network of the other droplets. The region's default may have changed since they were created. */
+async function findNetwork(run: Run): Promise<string | undefined> {
+  const ids = run.journal.data.nodes.map(({ dropletId }) => dropletId);
+  // The owner may have given the tag to another droplet.
+  const droplets = (await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal)).filter(
+    ({ id }) => ids.includes(id),
+  );
+  return droplets.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
 }
 
 const noteRequest = (run: Run): Promise<void> =>

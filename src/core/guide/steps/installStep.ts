@@ -5,8 +5,16 @@ import { Stopwatch } from '../../plan/stopwatch';
 import { describeLog, lastJournalLines } from '../nodes/command';
 import { JobFollower } from '../nodes/jobFollower';
 import { withNode } from '../nodes/nodes';
-import { INSTALL_JOB, notInstalled, notLaunched, readPlatform, type PlatformState } from '../platformState';
+import {
+  countRouters,
+  INSTALL_JOB,
+  notInstalled,
+  notLaunched,
+  readPlatform,
+  type PlatformState,
+} from '../platformState';
 import { jobState, startJob } from '../nodes/remoteJob';
+import { storeRouterCount } from '../storedRouterCount';
 import { tryAgain } from '../tryAgain';
 import { noticeLostQuorum } from './noticeLostQuorum';
 
@@ -24,14 +32,7 @@ export const installStep: Step = {
 
   observe: async (run) => notInstalled(await readPlatform(run)).length === 0,
 
-  async apply(run) {
-    const follower = new JobFollower(run, INSTALL_JOB);
-    try {
-      await install(run, follower);
-    } finally {
-      follower.dispose();
-    }
-  },
+  apply: (run) => installUnits(run),
 
   async verify(run) {
     const missing = notInstalled(await readPlatform(run));
@@ -44,13 +45,23 @@ export const installStep: Step = {
   },
 };
 
-async function install(run: Run, follower: JobFollower): Promise<void> {
+/** Installs those of `wanted` that are missing: by default the platform, with as many routers as it has. */
+export async function installUnits(run: Run, wanted?: PlatformState['expected']): Promise<void> {
+  const follower = new JobFollower(run, INSTALL_JOB);
+  try {
+    await install(run, follower, wanted);
+  } finally {
+    follower.dispose();
+  }
+}
+
+async function install(run: Run, follower: JobFollower, wanted?: PlatformState['expected']): Promise<void> {
   const stopwatch = new Stopwatch(run.provider.clock);
   const sinceAttempt = new Stopwatch(run.provider.clock);
   let reason: string | undefined;
   let missing: readonly string[] = [];
   /** Read only once: a partly installed router mesh would look like one that a user has scaled down. */
-  let expected: PlatformState['expected'] | undefined;
+  let expected = wanted;
   const read = noticeLostQuorum(run, () => readPlatform(run));
   for (let attempts = 0; ;) {
     try {
@@ -70,6 +81,8 @@ async function install(run: Run, follower: JobFollower): Promise<void> {
         continue; // Report the reason before the pause.
       }
       if (job === 'ended' && attempts < ATTEMPTS && (attempts === 0 || sinceAttempt.elapsedMs > RETRY_PAUSE_MS)) {
+        // The original deisctl would leave the number of an earlier installation.
+        if (state.units.length === 0) await storeRouterCount(run, countRouters(expected));
         attempts += 1;
         sinceAttempt.reset();
         await startJob(run, { unit: INSTALL_JOB, args: installArgs(state) });
@@ -89,9 +102,6 @@ async function install(run: Run, follower: JobFollower): Promise<void> {
     await follower.pause(POLL_MS);
   }
 }
-
-const countRouters = (units: PlatformState['expected']): number =>
-  units.filter(({ target }) => target.startsWith('router@')).length;
 
 async function lastJobLines(run: Run, count: number): Promise<string[]> {
   const { job } = run.journal.data;

@@ -4,6 +4,7 @@ import { PRIVATE_SERVICES } from '../../model/exposure';
 import { BUILDER_PORT, HTTP_PORT, ROUTER_PORTS, SSH_PORT } from '../../model/portNumbers';
 import { probePorts, waitUntilClosed } from '../nodes/portProbe';
 import { findFirewall, opensPorts } from '../firewall';
+import { countRouters, readPlatform } from '../platformState';
 
 const PROPAGATION_MS = 60_000;
 /** Docker's API, which Deis' own user data opened. Ours does not. */
@@ -92,13 +93,20 @@ async function findSilent(run: Run): Promise<string[]> {
   const answering = ANSWERING_PORTS.filter((port) => port !== BUILDER_PORT || hasBuilder);
   const wanted = [SSH_PORT, ...(areOpen ? answering : [])];
   const open = await probePorts(run, wanted);
+  // With fewer routers than nodes, some nodes have no web ports.
+  const isAnySilent = open.some(({ ports }) => ports.length < wanted.length);
+  const mustAnswer = areOpen && isAnySilent && (await hasFewerRouters(run)) ? [SSH_PORT] : wanted;
   return run.journal.data.nodes.flatMap(({ name }) => {
     const ports = open.find((candidate) => candidate.name === name)?.ports ?? [];
-    // With fewer routers than nodes, some nodes have no web ports.
-    const mustAnswer = wanted.filter(
-      (port) => port === SSH_PORT || run.journal.data.spec.routerMeshSize >= run.journal.data.nodes.length,
-    );
     const silent = mustAnswer.filter((port) => !ports.includes(port));
     return silent.length === 0 ? [] : [`${name} does not answer from the Internet on port ${silent.join(', ')}.`];
   });
+}
+
+/** The owner may have scaled the routers. While fleet does not answer, the spec counts. */
+async function hasFewerRouters(run: Run): Promise<boolean> {
+  const { spec, nodes } = run.journal.data;
+  const platform = await readPlatform(run).catch(() => undefined);
+  run.signal.throwIfAborted();
+  return (platform === undefined ? spec.routerMeshSize : countRouters(platform.expected)) < nodes.length;
 }

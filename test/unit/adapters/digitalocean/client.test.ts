@@ -226,8 +226,8 @@ describe('Failed requests to DigitalOcean', () => {
     ];
     for (const way of ways) {
       await withLab(way, async (_, cloud) => {
-        for (const call of [cloud.createTag('t'), cloud.getAccount()]) {
-          const error = await rejection(call);
+        for (const call of [() => cloud.createTag('t'), () => cloud.getAccount()]) {
+          const error = await rejection(call());
           assert.doesNotMatch(inspect(error, { depth: 10, showHidden: true }) + JSON.stringify(error), /dop_v1/);
         }
       });

@@ -67,7 +67,7 @@ describe('The scopes of a token', () => {
       await lab.close();
     }
     assert.deepEqual(
-      new Set(CALLS.flatMap(([scopes]) => scopes.split(' and '))),
+      new Set([...CALLS.flatMap(([scopes]) => scopes.split(' and ')), 'vpc:read']),
       new Set(NEEDED_SCOPES),
       'all are on the list, and no more',
     );
@@ -76,7 +76,7 @@ describe('The scopes of a token', () => {
   it('scopes are listed as in the control panel', () => {
     assert.match(
       describeScopes(),
-      /^account, regions, sizes, image, actions \(read\); ssh_key, tag \(read, create, delete\)/,
+      /^account, regions, sizes, image, actions, vpc \(read\); ssh_key, tag \(read, create, delete\)/,
     );
     assert.match(describeScopes(), /; firewall, droplet \(read, create, update, delete\)$/);
   });

@@ -143,6 +143,31 @@ describe('DNS records at DigitalOcean', () => {
     assert.deepEqual(records(), [...before, ...made, 'A new.example.com', 'CNAME *.new.example.com']);
   });
 
+  it('After the owner has set another domain with deisctl, Resume Setup and Configure Platform leave all DNS records alone', async () => {
+    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    harness.world.cluster.etcdKeys.set('/deis/platform/domain', 'www.example.com'); // This name has a record of the owner.
+
+    await operator.platformConfig.change(id, { domain: 'www.example.com', dnsZone: null }, context());
+    await operator.platformConfig.change(id, {}, context());
+    await operator.resume(id, context());
+
+    assert.deepEqual(records(), [...before, ...made]);
+    assert.equal((await harness.journal(id)).domain, 'www.example.com');
+    await operator.destroy(id, context());
+    assert.deepEqual(records(), before);
+  });
+
+  it('Configure Platform that failed to delete the old DNS records deletes them when it is repeated', async () => {
+    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const toOwn = { domain: 'apps.example.org', dnsZone: null };
+    harness.world.cloud.fail('deleteDomainRecord', 'tokenForbidden');
+
+    await assert.rejects(operator.platformConfig.change(id, toOwn, context()));
+    await operator.platformConfig.change(id, toOwn, context());
+
+    assert.deepEqual(records(), before);
+  });
+
   it('A destroy with the token of another team does not take the records for deleted', async () => {
     const { cloud } = harness.world;
     cloud.team = { uuid: 'team-1', name: 'Blue' };

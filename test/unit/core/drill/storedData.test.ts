@@ -10,17 +10,13 @@ import { checkStoredData, waitForData } from '../../../../src/core/drill/storedD
 import { isCancelled } from '../../../../src/core/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
 import type { Run } from '../../../../src/core/plan/step';
-import type { FleetApi } from '../../../../src/core/ports';
 import { disposeClusters } from '../../../../practice/test/unit/node/fakes';
 import { ceph, storeOnFourNodes, type Store } from '../../../../practice/test/unit/node/store';
-import type { NodesRun } from '../../../nodesRun';
+import { installed, type NodesRun } from '../../../nodesRun';
 import { unitSeen } from '../../../samples';
 import { runOnHosts } from '../members/hostsRun';
 
 const MINUTE = 60_000;
-const installed: Partial<FleetApi> = {
-  getUnit: (_node, name) => Promise.resolve({ name, desiredState: 'launched', currentState: 'launched', options: [] }),
-};
 const plan = { nodes: ['deis-4'], reason: '', quorum: '', moving: [], stopping: [], probed: '' };
 
 describe("The platform's data in a fault drill", () => {

@@ -15,6 +15,7 @@ export class FakeClock implements Clock {
   #deadlines: Waiter[] = [];
   #soon: NodeJS.Immediate | undefined;
   #later: NodeJS.Timeout | undefined;
+  #holds = 0;
   /** How long each sleep was, in order. */
   readonly slept: number[] = [];
 
@@ -25,6 +26,17 @@ export class FakeClock implements Clock {
   /** Changes the time, as after the computer slept or its clock was set. */
   jump(ms: number): void {
     this.#now += ms;
+  }
+
+  /** Stops the time until `work` has settled, so that an operation that sleeps can't overtake one that reads real files. */
+  holdUntil(work: Promise<unknown>): void {
+    const release = (): void => {
+      this.#holds -= 1;
+      this.#schedule();
+    };
+    this.#holds += 1;
+    this.#schedule();
+    work.then(release, release);
   }
 
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
@@ -79,6 +91,7 @@ export class FakeClock implements Clock {
   #schedule(): void {
     clearImmediate(this.#soon);
     clearTimeout(this.#later);
+    if (this.#holds > 0) return;
     const tick = (): void => {
       this.#advance();
       this.#schedule();

@@ -278,7 +278,7 @@ export class FakeCloud {
         if (this.#busy.has(id)) {
           throw new ClusterError('Droplet already has a pending event.', { code: 'cloudRefused' });
         }
-        const action: DropletAction = { id: this.#nextId++, type, status: 'completed' };
+        const action: DropletAction = { id: this.#nextId++, type, status: 'completed', dropletId: id };
         const finish = (): void => {
           droplet.isOn = type !== 'power_off' && type !== 'shutdown';
           droplet.bootedAt = droplet.isOn ? this.clock.now() : droplet.bootedAt;
@@ -289,6 +289,7 @@ export class FakeCloud {
           finish();
         } else {
           this.#busy.add(id);
+          this.actions.set(action.id, { ...action, status: 'in-progress' });
           void this.clock.sleep(this.actionMs).then(finish);
         }
         return { ...action, status: 'in-progress' as const };

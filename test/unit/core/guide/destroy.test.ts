@@ -126,15 +126,17 @@ describe('Destroy Cluster', () => {
   });
 
   it('A destroy cancels a running create and deletes everything that it has created', async () => {
-    const { cloud } = harness.world;
+    const { clock, cloud } = harness.world;
     let destroyed: Promise<void> | undefined;
     cloud.onCall = (method) => {
       if (method === 'listDropletsByTag' && cloud.droplets.length > 0 && destroyed === undefined) {
+        clock.holdUntil(created);
         destroyed = operator.destroy(operator.snapshots()[0]?.id ?? '', context());
       }
     };
 
-    await assert.rejects(operator.create(BARE, context(), OWN_KEY), isCancelledByDestroy);
+    const created = operator.create(BARE, context(), OWN_KEY);
+    await assert.rejects(created, isCancelledByDestroy);
 
     await destroyed;
     await assertNothingLeft();

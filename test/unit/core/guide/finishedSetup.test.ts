@@ -29,6 +29,16 @@ describe('Finished setup', () => {
     }
   });
 
+  it('While Resume Setup runs on a finished cluster, its nodes and quorum are still shown', async () => {
+    const { observer, operator: window } = await harness.open();
+    const seen = new Set<string | undefined>();
+    observer.onTrack = ({ activity }) => void seen.add(activity);
+
+    await window.resume(id, context());
+
+    assert.deepEqual([...seen], [undefined]);
+  });
+
   it('A finished setup stays finished when a later Resume Setup is cancelled twice', async () => {
     for (let time = 0; time < 2; time += 1) {
       const cancel = new AbortController();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { createPublicKey, generateKeyPairSync } from 'node:crypto';
+import { createPublicKey, generateKeyPair, generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
+import { promisify } from 'node:util';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { generateHostKey } from '../../../../src/core/guide/userData/hostKey';
 import { ClusterError } from '../../../../src/core/errors';
@@ -90,7 +91,8 @@ describe('SSH key of the cluster', () => {
 
   it('An unusable key is refused with its cause and a remedy, and the message does not quote the key', async () => {
     const pem = await generatePrivateKey();
-    const ed25519 = generateKeyPairSync('ed25519').privateKey;
+    // In Node 20, the JWK export of a key from generateKeyPairSync can deadlock.
+    const { privateKey: ed25519 } = await promisify(generateKeyPair)('ed25519');
     const lockedAs = (cipher: string, type: string): string => {
       const blob = Buffer.concat([sshString(type), sshString('')]);
       const parts = [sshString(cipher), sshString('bcrypt'), sshString(''), Buffer.of(0, 0, 0, 1), sshString(blob)];

@@ -192,11 +192,14 @@ describe('Platform commands', () => {
   it("A second window can't run a command while the first one does", async () => {
     const other = await harness.open();
     let refused: Promise<unknown> | undefined;
-    const report = (): void => {
-      refused ??= assert.rejects(other.operator.platform(id, 'stop', context()), code('locked'));
+    const { fleet } = harness.world.provider;
+    const listUnits = fleet.listUnits.bind(fleet);
+    fleet.listUnits = async (...args) => {
+      await (refused ??= assert.rejects(other.operator.platform(id, 'stop', context()), code('locked')));
+      return await listUnits(...args);
     };
 
-    await operator.platform(id, 'install', { ...context(), report });
+    await operator.platform(id, 'install', context());
 
     assert.ok(refused !== undefined);
     await refused;

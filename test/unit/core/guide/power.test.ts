@@ -126,10 +126,15 @@ describe('Power commands', () => {
 
   it('Power On is possible while a setup waits for the node, and the setup then completes', async () => {
     await operator.power(id, 'deis-5', 'power_off', context());
+    const { clock, cloud } = harness.world;
+    const asked = new Promise<void>((resolve) => {
+      cloud.onCall = (method) => (method === 'actOnDroplet' ? resolve() : undefined);
+    });
     let powered: Promise<void> | undefined;
     const report = (message: string): void => {
-      if (/: 3[0-9] of 41/.test(message)) {
-        powered ??= operator.power(id, 'deis-5', 'power_on', context());
+      if (powered === undefined && /: 3[0-9] of 41/.test(message)) {
+        powered = operator.power(id, 'deis-5', 'power_on', context());
+        clock.holdUntil(Promise.race([asked, powered]));
       }
     };
 
@@ -152,11 +157,14 @@ describe('Power commands', () => {
     harness.world.mute.add('deis-2');
     let destroyed: Promise<void> | undefined;
     const report = (message: string): void => {
-      destroyed ??= message.includes('on SSH') ? destroy() : undefined;
+      if (destroyed !== undefined || !message.includes('on SSH')) return;
+      harness.world.clock.holdUntil(powered);
+      destroyed = destroy();
     };
     await operator.power(id, 'deis-2', 'power_off', context());
 
-    await assert.rejects(operator.power(id, 'deis-2', 'power_on', { ...context(), report }), { name: 'AbortError' });
+    const powered = operator.power(id, 'deis-2', 'power_on', { ...context(), report });
+    await assert.rejects(powered, { name: 'AbortError' });
 
     await destroyed;
     await refused;
@@ -209,6 +217,22 @@ describe('Power commands that would break the quorum', () => {
     const done = names.filter((_, index) => ends[index]?.status === 'fulfilled');
     assert.equal(done.length, 2);
     assert.deepEqual(off(), done);
+  });
+
+  it('A power-off counts the nodes that another window is powering off', async () => {
+    const { operator: other } = await harness.open();
+    const { cloud } = harness.world;
+    cloud.actionMs = 10_000;
+    const areRequested = new Promise<void>((resolve) => {
+      cloud.onCall = (method) => {
+        if (method === 'getAction' && cloud.count('actOnDroplet') === 2) resolve();
+      };
+    });
+    const first = Promise.all(['deis-1', 'deis-2'].map((name) => operator.power(id, name, 'power_off', context())));
+    await areRequested;
+
+    await assert.rejects(other.power(id, 'deis-3', 'power_off', context()), code('breaksQuorum'));
+    await first;
   });
 
   it('Nodes that have just stopped answering do not count as up', async () => {

@@ -28,6 +28,8 @@ describe('Cluster without quorum', () => {
     start: (each) => operator.platform(id, 'start', each),
     stop: (each) => operator.platform(id, 'stop', each),
     uninstall: (each) => operator.platform(id, 'uninstall', each),
+    'configure with a new domain': (each) => operator.platformConfig.change(id, { domain: 'example.com' }, each),
+    'show a unit file': (each) => operator.units.readFile(id, 'deis-router@1.service', each.signal),
     'register swap': (each) => operator.registerSwap(id, each),
     'replace a node': (each) => operator.members.replace(id, 'deis-3', each),
     'add a node': (each) => operator.members.add(id, each),
@@ -44,6 +46,26 @@ describe('Cluster without quorum', () => {
       assert.ok(harness.world.clock.now() - from < TEN_MINUTES_MS);
     });
   }
+});
+
+describe('Cluster whose nodes can not be reached from this computer', () => {
+  it('Commands do not say that quorum is lost while no node can be reached on SSH', async () => {
+    const harness = await Harness.create();
+    try {
+      const { operator } = await harness.open();
+      const { id } = await operator.create({ ...SPEC, openPorts: false }, context(), OWN_KEY);
+      for (const { name } of harness.world.cloud.droplets) harness.world.mute.add(name);
+
+      await assert.rejects(operator.platform(id, 'stop', context()), {
+        code: 'sshBlocked',
+        message: /^None of the nodes answers on SSH.*port 22/,
+      });
+      const { left } = await operator.repairs.find(id, context());
+      assert.match(left.join(), /this computer can't reach any node/);
+    } finally {
+      await harness.dispose();
+    }
+  });
 });
 
 describe('Cluster that loses its quorum during a command', () => {

@@ -2,15 +2,12 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/errors';
 import { cephHealth, leaveCeph } from '../../../../src/core/members/ceph';
-import type { FleetApi } from '../../../../src/core/ports';
 import { disposeClusters } from '../../../../practice/test/unit/node/fakes';
 import { ceph, storeOnFourNodes } from '../../../../practice/test/unit/node/store';
+import { installed } from '../../../nodesRun';
 import { runOnHosts } from './hostsRun';
 
 const LAST = { name: 'deis-4', privateAddress: '10.132.0.4' };
-const installed: Partial<FleetApi> = {
-  getUnit: (_node, name) => Promise.resolve({ name, desiredState: 'launched', currentState: 'launched', options: [] }),
-};
 
 describe('Removing a node from Ceph', () => {
   afterEach(disposeClusters);
@@ -90,6 +87,54 @@ describe('Removing a node from Ceph', () => {
     const minutes = (simulation.timeline.now() - from) / 60_000;
     assert.ok(minutes < 5, `${minutes} minutes`);
     assert.equal((await cephHealth(run))?.osds, 2);
+  });
+
+  it('of three running nodes, one whose copying was interrupted stores data again until all of it is copied', async () => {
+    const { simulation, hosts, first } = await storeOnFourNodes();
+    const { run, commands } = runOnHosts(simulation, hosts, { fleet: installed });
+    await leaveCeph(run, LAST);
+    const id = (await first.run('etcdctl get /deis/store/osds/10.132.0.3')).stdout.trim();
+    await ceph(first, `osd out ${id}`);
+    commands.length = 0;
+
+    await leaveCeph(run, { name: 'deis-3', privateAddress: '10.132.0.3' });
+
+    const order = [`osd in ${id}`, ' ceph status ', `osd out ${id}`, 'docker stop deis-store-daemon'];
+    const places = order.map((words) => commands.findIndex((command) => command.includes(words)));
+    assert.ok(
+      places.every((place, i) => place > (places[i - 1] ?? -1)),
+      commands.join('\n'),
+    );
+  });
+
+  it('a node can be removed from Ceph while the monitors of the others are still starting', async () => {
+    const { simulation, hosts, last } = await storeOnFourNodes();
+    const { run } = runOnHosts(simulation, hosts, { fleet: installed });
+    last.cutPower();
+    const others = hosts.slice(0, 3);
+    await Promise.all(others.map((host) => host.run('systemctl stop deis-store-monitor')));
+
+    const left = leaveCeph(run, LAST);
+    await Promise.all(others.map((host) => host.run('systemctl start deis-store-monitor')));
+    await left;
+
+    assert.equal((await cephHealth(run))?.monitors, 3);
+  });
+
+  it('a node can be removed from Ceph if a majority of monitors forms while the first command waits', async () => {
+    const { simulation, hosts, last } = await storeOnFourNodes();
+    const late = hosts.slice(1, 3);
+    last.cutPower();
+    await Promise.all(late.map((host) => host.run('systemctl stop deis-store-monitor')));
+    const onCommand = (command: string): void => {
+      if (!command.includes(' ceph ')) return;
+      for (const host of late.splice(0)) void host.run('systemctl start deis-store-monitor');
+    };
+    const { run } = runOnHosts(simulation, hosts, { fleet: installed, onCommand });
+
+    await leaveCeph(run, LAST);
+
+    assert.equal((await cephHealth(run))?.monitors, 3);
   });
 
   it('a wait for copies of the data ends within 10 minutes if etcd loses its quorum', async () => {

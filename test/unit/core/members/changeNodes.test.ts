@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ensureQuorum, explainFailure } from '../../../../src/core/guide/explain';
+import { movedUnitsStep } from '../../../../src/core/members/movedUnitsStep';
 import type { Operator } from '../../../../src/core/operator';
+import { JournalFile } from '../../../../src/core/plan/journalFile';
 import type { OperationContext } from '../../../../src/core/requests';
 import { privateKeySecret } from '../../../../src/core/secretKeys';
-import { SPEC } from '../../../samples';
+import { SETTINGS, SPEC } from '../../../samples';
 import { cluster, disposeClusters } from '../../../../practice/test/unit/node/fakes';
 import { runOnHosts } from './hostsRun';
 import { code, context, Harness, OWN_KEY } from '../fakes/harness';
@@ -188,5 +190,26 @@ describe('Changing the nodes of a cluster', () => {
     const refused = { code: 'invalidInput', message: /records on this computer are outdated.*Import Access here/ };
     await assert.rejects(operator.resume(id, context()), refused);
     await assert.rejects(operator.members.replace(id, 'deis-2', context()), refused);
+  });
+});
+
+describe('Remove Node while a unit of the platform can run on no node', () => {
+  it('Remove Node waits for the unit and names it, but ends within ten minutes', async (test) => {
+    const harness = await Harness.create();
+    test.after(() => harness.dispose());
+    const { operator } = await harness.open();
+    const { id } = await operator.create({ ...SPEC, openPorts: false }, context(), OWN_KEY);
+    const { provider, secrets, log, clock } = harness.world;
+    harness.world.cluster.unplaceable.add('deis-logger.service');
+    const journal = new JournalFile(harness.fileOf(id), await harness.journal(id));
+    const reports = new Set<string>();
+    const report = (message: string): void => void reports.add(message);
+    const run = { ...context(), clusterId: id, provider, journal, secrets, log, settings: SETTINGS, report };
+    const startedAt = clock.now();
+
+    await movedUnitsStep('deis-1').apply(run);
+
+    assert.deepEqual([...reports], ['waiting for deis-logger.service']);
+    assert.ok(clock.now() - startedAt < TEN_MINUTES_MS);
   });
 });

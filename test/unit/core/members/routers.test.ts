@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { addRouterStep, findMaxRouters, fitRoutersStep } from '../../../../src/core/members/fitRoutersStep';
+import { ROUTER_COUNT_KEY } from '../../../../src/core/model/routerCount';
 import type { DesiredState, Unit } from '../../../../src/core/model/units';
 import type { NodeChange } from '../../../../src/core/plan/journal';
 import type { FleetApi } from '../../../../src/core/ports';
@@ -18,7 +19,10 @@ const nodeAt = (number: number): BareNode => ({
 });
 
 /** Five nodes, and the units of fleet in a map. */
-function cluster(routers: number, desiredState: DesiredState = 'launched'): { run: Run; units: Map<string, Unit> } {
+function cluster(
+  routers: number,
+  desiredState: DesiredState = 'launched',
+): { run: Run; units: Map<string, Unit>; keys: Map<string, string> } {
   const options = [{ section: 'X-Fleet', name: 'Conflicts', value: 'deis-router@*.service' }];
   const units = new Map<string, Unit>();
   const put = (name: string, state: DesiredState, contents: Unit['options']): void =>
@@ -33,7 +37,9 @@ function cluster(routers: number, desiredState: DesiredState = 'launched'): { ru
     },
   };
   const { run } = runOnNodes(() => [1, 2, 3, 4, 5].map(nodeAt), { clock: new FakeClock(), fleet });
-  return { run, units };
+  const keys = new Map<string, string>();
+  run.provider.etcd.setKey = (_, key, value) => Promise.resolve(void keys.set(key, value));
+  return { run, units, keys };
 }
 
 /** Changes the journal as the first and the last step of the change do. */
@@ -56,15 +62,16 @@ async function change(run: Run, verb: NodeChange['verb'], step: Step): Promise<v
 
 describe('Routers of a cluster whose size changes', () => {
   it('After Remove Node and Add Node, each of five nodes has a router again', async () => {
-    const { run, units } = cluster(5);
+    const { run, units, keys } = cluster(5);
     const before = structuredClone(units);
 
     await change(run, 'remove', fitRoutersStep);
-    assert.equal(units.size, 4);
+    assert.deepEqual([units.size, keys.get(ROUTER_COUNT_KEY)], [4, '4']);
     await change(run, 'add', addRouterStep);
 
     assert.deepEqual(units, before);
     assert.equal(run.journal.data.spec.routerMeshSize, 5);
+    assert.equal(keys.get(ROUTER_COUNT_KEY), '5');
   });
 
   it('A stopped platform gets a stopped router for the new node', async () => {

@@ -108,10 +108,12 @@ describe('Lock of a cluster', () => {
     const longAgo = new Date(Date.now() - 3_600_000);
     await utimes(file, longAgo, longAgo);
 
-    const second = withoutWaiting(t, () => acquireLock(file, 'deis-abcde', 'working'));
-    await utimes(file, new Date(), new Date());
+    const waits = t.mock.method(globalThis, 'setTimeout', (resume: () => void) => {
+      void utimes(file, new Date(), new Date()).then(resume);
+    });
 
-    await assert.rejects(second, code('locked'));
+    await assert.rejects(acquireLock(file, 'deis-abcde', 'working'), code('locked'));
+    assert.equal(waits.mock.callCount(), 1);
   });
 
   it('Exactly one of many processes takes over a stale lock', async () => {

@@ -51,6 +51,8 @@ export class FakeWorld {
   leader = 'deis-1';
   /** The platform's domain in etcd. */
   domain: string | undefined;
+  /** Other keys in etcd. */
+  readonly keys = new Map<string, string>();
   members: EtcdMember[];
   machines: FleetMachine[];
   units: Unit[];
@@ -183,7 +185,8 @@ export class FakeWorld {
         addMember: missing,
         removeMember: missing,
         getCopy: missing,
-        getKey: (node, key) => this.#askEtcd(node, undefined, () => (key === DOMAIN_KEY ? this.domain : missing())),
+        getKey: (node, key) =>
+          this.#askEtcd(node, undefined, () => (key === DOMAIN_KEY ? this.domain : this.keys.get(key))),
         setKey: missing,
         deleteKey: missing,
       },

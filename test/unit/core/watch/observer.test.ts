@@ -114,6 +114,25 @@ describe('The observer', () => {
     assert.deepEqual([cost.isUnknown, cost.hourly, cost.sinceCreation], [true, 0, 0]);
   });
 
+  for (const outcome of ['answers', 'refuses']) {
+    it(`the first check shows the units of a node that ${outcome} only after fleet was read`, async () => {
+      const { world } = bench;
+      const cluster = world.cluster();
+      await bench.watch({
+        async connect(name, signal) {
+          if (name === 'deis-5') {
+            await world.time.sleep(200, new AbortController().signal);
+            if (outcome === 'refuses') throw new Error('Connection refused');
+          }
+          return await cluster.connect(name, signal);
+        },
+      });
+      await world.time.advance(200);
+
+      assert.ok(bench.cluster.units.some(({ node }) => node === 'deis-5'));
+    });
+  }
+
   it('each check reads all droplets with one list call by tag', async () => {
     await bench.watch();
     assert.deepEqual(

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isKnownAsGlobal, platformUnits } from '../../../../src/core/model/platformUnits';
+import { ROUTER_COUNT_KEY } from '../../../../src/core/model/routerCount';
 import type { DesiredState } from '../../../../src/core/model/units';
 import { PRACTICE_SPEC } from '../../../samples';
 import { Bench } from './bench';
@@ -40,6 +41,7 @@ describe('The platform of a cluster', () => {
   });
 
   it('a destroyed unit is reported as missing, but not a router that was removed with deisctl scale', async () => {
+    bench.world.keys.set(ROUTER_COUNT_KEY, '3');
     usePlatform(without('deis-router@4.service', 'deis-router@5.service'));
     await bench.watch({ spec: PRACTICE_SPEC });
     assert.deepEqual([bench.cluster.state, bench.cluster.platform?.state], ['healthy', 'complete']);
@@ -50,6 +52,27 @@ describe('The platform of a cluster', () => {
     assert.equal(bench.cluster.state, 'degraded');
     assert.match(bench.cluster.summary, /deis-logger\.service, deis-router@2\.service are missing from the platform/);
     assert.equal(bench.cluster.isRepairable, true);
+  });
+
+  for (const stored of [undefined, '5', '9999', '0', '-1', '4x', '']) {
+    it(`the last router is missed if etcd has ${JSON.stringify(stored)} as the number of routers`, async () => {
+      if (stored !== undefined) bench.world.keys.set(ROUTER_COUNT_KEY, stored);
+      usePlatform(without('deis-router@5.service'));
+      await bench.watch({ spec: PRACTICE_SPEC });
+
+      const { state, platform, isRepairable } = bench.cluster;
+      assert.deepEqual([state, platform?.missing, isRepairable], ['degraded', ['deis-router@5.service'], true]);
+    });
+  }
+
+  it('a platform that was installed by hand needs as many routers as etcd says, not as the settings say', async () => {
+    usePlatform(platformUnits(3).map(({ name }) => name));
+    await bench.watch({ spec: { ...PRACTICE_SPEC, installPlatform: false } });
+    assert.equal(bench.cluster.state, 'healthy');
+
+    bench.world.keys.set(ROUTER_COUNT_KEY, '4');
+    await bench.nextLook();
+    assert.deepEqual(bench.cluster.platform?.missing, ['deis-router@4.service']);
   });
 
   it('a destroyed unit is missed in a platform that was installed with deisctl on a node', async () => {

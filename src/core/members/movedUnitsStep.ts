@@ -1,0 +1,55 @@
+import { ClusterError } from '../errors';
+import { nodeNamed } from '../guide/nodes/nodes';
+import { isUnavailable, notLaunched, notRunning, readPlatform, routersWithoutNode } from '../guide/platformState';
+import { waitUntil } from '../plan/poll';
+import type { Run, Step } from '../plan/step';
+
+/** The database may need this long to restore its backup. */
+const TIMEOUT_MS = 5 * 60_000;
+
+/**
+ * Part of Remove Node, before the DNS records follow the routers: the node's router gets its new place only after the surplus one is
+ * gone. The droplet is deleted by now, so a unit that does not start must not keep the change from ending. The tree reports it.
+ */
+export const movedUnitsStep = (name: string): Step => ({
+  id: `${name}.movedUnits`,
+  title: `Wait for the units of ${name} on other nodes`,
+
+  observe: async (run) => (await findMoving(run, name)).length === 0,
+
+  async apply(run) {
+    let moving: readonly string[] = [];
+    const haveMoved = async (): Promise<true | undefined> => {
+      moving = await findMoving(run, name);
+      if (moving.length === 0) return true;
+      run.report(`waiting for ${moving.join(', ')}`);
+      return undefined;
+    };
+    try {
+      await waitUntil(haveMoved, {
+        clock: run.provider.clock,
+        signal: run.signal,
+        timeoutMs: TIMEOUT_MS,
+        onTimeout: () => ({ message: `Not running 5 minutes after ${name} was removed: ${moving.join(', ')}.` }),
+      });
+    } catch (error) {
+      if (!ClusterError.is(error, 'timedOut')) throw error;
+      run.log.warn(`${run.clusterId}: ${error.message}`);
+    }
+  },
+
+  verify: () => Promise.resolve(),
+});
+
+/** Launched units that run on none of the remaining nodes, although there is one for them. */
+async function findMoving(run: Run, name: string): Promise<string[]> {
+  const platform = await readPlatform(run);
+  // fleet lists a deleted node and its units for up to 30 s.
+  const machines = platform.machines.filter(({ primaryIp }) => primaryIp !== nodeNamed(run, name).privateAddress);
+  const rows = platform.rows.filter(({ machineId }) => machines.some(({ id }) => id === machineId));
+  const state = { ...platform, machines, rows };
+  const staying = new Set([...notLaunched(state), ...routersWithoutNode(state)].map((unit) => unit.name));
+  return notRunning(state, []) // Without machines, global units don't count.
+    .map(({ unit }) => unit)
+    .filter((unit) => !staying.has(unit) && !isUnavailable(run, unit));
+}

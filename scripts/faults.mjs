@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 
 const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
-/** Resolves with {passed, failed, skipped}. */
+/** Resolves with {passed, failed, skipped, failures}. */
 export async function runFaults({
   short = false,
   only = [],

@@ -7,8 +7,9 @@ import { evaluate, OPERATIONS } from './operations.mjs';
 export const FAILURES = Object.keys(API_FAILURES);
 /** What can happen to the connections of all nodes … */
 const CONNECTION_FAILURES = ['refused before send', 'reply lost', 'time-out', 'cancel'];
-/** … and to a call in them: fleet, etcd and the controller have no quota, and no token of the user's. */
+/** … and to a call in them: fleet, etcd and the controller have no quota, and only the controller checks a token. */
 const NODE_CALL_FAILURES = ['429', '500', 'truncated JSON', 'wrong shape'];
+const isControllerCall = ({ kind }) => kind.includes(' /v1/');
 /** A step that only reads the account can lose nothing, so one failure of each sort is enough. */
 const READ_FAILURES = ['500', 'time-out', 'wrong shape', 'cancel'];
 
@@ -41,6 +42,7 @@ function cellsOfStep({ name: step, heard, nodeCalls, apiCalls }) {
   return [
     ...cells(heard > 0 && !hasEffect ? CONNECTION_FAILURES : [], { heard }),
     ...cells(nodeCalls.length > 0 ? NODE_CALL_FAILURES : [], { nodeCalls }),
+    ...cells(nodeCalls.some(isControllerCall) ? ['401'] : [], { nodeCalls: nodeCalls.filter(isControllerCall) }),
     ...cells(reads.length > 0 ? READ_FAILURES : [], { apiCalls: reads }),
   ];
 }
@@ -50,13 +52,16 @@ const canSuffer = ({ hasBody }, failure) => hasBody || failure !== 'truncated JS
 /** Rejects with what was wrong. */
 export async function runCell(cell, saved, random) {
   // A step may hear less from its nodes than in the clean run, and be over before its failure.
+  const endings = [];
   for (const share of [random() / 2, 0]) {
-    if (await breakOnce(cell, saved, { share, random })) return;
+    const ending = await breakOnce(cell, saved, { share, random });
+    if (ending === undefined) return;
+    endings.push(ending);
   }
-  throw new Error('the failure never happened');
+  throw new Error(`the failure never happened: ${endings.join('; ')}`);
 }
 
-/** Resolves with false when nothing was broken. */
+/** Resolves with how the operation ended when nothing was broken. */
 async function breakOnce(cell, { states, clusters, before }, numbers) {
   const operation = OPERATIONS[cell.operation];
   const computer = await Computer.open(states.get(operation.start));
@@ -65,11 +70,11 @@ async function breakOnce(cell, { states, clusters, before }, numbers) {
     const { uncaught, failed, message, clusters: seen } = await window.ended;
     if (uncaught !== undefined) throw new Error(`uncaught error: ${uncaught}`);
     if (failed === 'unforeseen') throw new Error(`an error without a cause for the user: ${message}`);
-    if (!window.hasFailed()) return false;
+    if (!window.hasFailed()) return message ?? 'the operation succeeded';
     computer.meddler.heal();
     await evaluate(computer, operation, before, seen);
     if (computer.errors !== '') throw new Error(`the practice cloud reported: ${computer.errors.slice(0, 500)}`);
-    return true;
+    return undefined;
   } finally {
     await computer.dispose();
   }

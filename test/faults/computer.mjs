@@ -82,7 +82,8 @@ export class Computer {
       else if (message.uncaught !== undefined) uncaught ??= message.uncaught;
       else if (message.ready === undefined) outcome = message;
     });
-    const ended = once(child, 'exit').then(() => {
+    // The last message may arrive after 'exit'.
+    const ended = once(child, 'close').then(() => {
       this.#windows.delete(child);
       return uncaught === undefined ? outcome : { ...outcome, uncaught };
     });

@@ -12,7 +12,10 @@ import { describeTable } from './table.mjs';
 
 const FULL = { kills: 200, races: 100, replies: 10_000 };
 const SHORT = { kills: 1, races: 1, replies: 300, cells: 1 };
-/** The short form skips the clean runs that find all effects of replace and destroy: each has this one. */
+/**
+ * The short form breaks no step of a create, which takes longest. It skips the clean runs that find all effects of replace and
+ * destroy: each has this one.
+ */
 const SHORT_EFFECTS = {
   destroy: { calls: [{ kind: 'DELETE /v2/droplets/*', hasBody: false }], steps: [], tookMs: 1_500 },
   replace: { calls: [{ kind: 'POST /v2/droplets', hasBody: true }], steps: [] },
@@ -31,10 +34,13 @@ export async function run({ short, only, seed, lanes, table }) {
     if (jobs.length > 0) console.log(`${jobs.length} runs, ${lanes} at once`);
     results.push(...(await runAll(jobs, lanes)));
     const tookS = Math.round((performance.now() - started) / 1000);
-    const failed = results.filter(({ problem }) => problem !== undefined).length;
+    const failures = results
+      .filter(({ problem }) => problem !== undefined)
+      .map(({ group, name, problem }) => `${group}: ${name}: ${problem}`);
+    const failed = failures.length;
     if (table !== undefined) writeFileSync(table, describeTable(results, { seed, tookS, only }));
     console.log(`\n${results.length - failed} passed, ${failed} failed in ${tookS} s, seed ${seed}`);
-    return { passed: results.length - failed, failed };
+    return { passed: results.length - failed, failed, failures };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -59,7 +65,11 @@ async function prepare({ folder, short, amount, only, seed }) {
     if (isWanted(`${group}: ${name}`, only)) jobs.push({ group, name, work: () => work(random(name)) });
   };
   const { replace, destroy } = short ? SHORT_EFFECTS : await findAllEffects(saved);
-  const found = Object.entries({ destroy, create: saved.createEffects, replace });
+  const found = Object.entries({
+    destroy,
+    create: { ...saved.createEffects, ...(short ? { steps: [] } : {}) },
+    replace,
+  });
   for (const [operation, effects] of found) {
     const cells = listCells(operation, effects);
     for (const cell of amount.cells === undefined ? cells : sample(cells, amount.cells, random(operation))) {

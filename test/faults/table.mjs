@@ -10,7 +10,7 @@ const METHOD = `# Fault tests
 
 \`npm run faults\` runs the shipped bundle against the practice cloud at \`--speed max\`. Each cell breaks one call that changes the account, or one step that asks the account or the nodes. A cell in which nothing broke counts as failed. Then Resume Setup must give exactly the planned cluster, and Destroy Cluster must leave nothing of it and everything that was in the account before. A separate client checks the account and the practice cloud's ledger. \`--only TEXT\` runs a part, \`--table FILE\` writes this page.
 
-A step that makes no remote call has no row. A dash stands for a failure that is not tried: nodes know no quota and no API token, an empty reply can't be truncated, and a step that only reads the account gets one failure of each sort.
+A step that makes no remote call has no row. A dash stands for a failure that is not tried: nodes know no quota, only the controller checks a token, an empty reply can't be truncated, and a step that only reads the account gets one failure of each sort.
 `;
 
 export function describeTable(results, { seed, tookS, only }) {

@@ -1,8 +1,6 @@
-const MAX_ERROR_LENGTH = 300;
-
 /**
  * A reporter for Node's test runner: writes {"passed":n,"failed":n,"skipped":n,"failures":[…]} at the end. Suites do not count, tests
- * do. A failure is the test's title after those of its suites, and the start of its error.
+ * do. A failure is the test's title after those of its suites, and its error.
  */
 export default async function* count(source) {
   const total = { passed: 0, failed: 0, skipped: 0, failures: [] };
@@ -13,9 +11,7 @@ export default async function* count(source) {
     if (type === 'test:fail') {
       total.failed += 1;
       const { error } = data.details;
-      const cause = String(error?.cause?.message ?? error?.message)
-        .replace(/\s+/g, ' ')
-        .slice(0, MAX_ERROR_LENGTH);
+      const cause = error?.cause?.stack ?? error?.cause?.message ?? error?.message;
       total.failures.push(`${[...titles.slice(0, data.nesting), data.name].join(' › ')}: ${cause}`);
     } else if (type === 'test:pass' && data.skip !== undefined) total.skipped += 1;
     else if (type === 'test:pass') total.passed += 1;

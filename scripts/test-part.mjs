@@ -79,7 +79,7 @@ try {
   counts = await PARTS[name]();
 } catch (error) {
   console.error(error);
-  counts = { passed: 0, failed: 1, skipped: 0 };
+  counts = { passed: 0, failed: 1, skipped: 0, failures: [String(error?.stack ?? error)] };
 }
 // What a test has left open must not keep this process.
 process.send(counts, () => process.exit(counts.failed > 0 ? 1 : 0));

@@ -27,6 +27,7 @@ const CHECKS = ['types', 'lint', 'format'];
 const LANES = 2;
 /** A part that takes longer hangs. */
 const MAX_PART_MINUTES = 45;
+const MAX_FAILURE_LENGTH = 1000;
 
 const folder = path.dirname(fileURLToPath(import.meta.url));
 const total = { passed: 0, failed: 0, skipped: 0 };
@@ -56,7 +57,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 
 function addUp(name, counts) {
   for (const key of Object.keys(total)) total[key] += counts[key];
-  const titles = counts.failures ?? [];
+  const titles = (counts.failures ?? []).map((text) => text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH));
   if (titles.length > 0) failures.push(...titles.map((title) => `${name}: ${title}`));
   else if (counts.failed > 0) failures.push(name);
 }

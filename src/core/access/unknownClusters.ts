@@ -3,6 +3,7 @@ import { ownerName } from '../guide/owner';
 import type { Billed, UnknownCluster } from '../requests';
 import type { CloudApi, Disposable, Log } from '../ports';
 import type { UserTime } from '../watch/pollInterval';
+import { SharedReads } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { billedFor, taggedClusters } from './billed';
 
@@ -39,7 +40,7 @@ export class UnknownClusters implements Disposable {
   /** The list that listeners have seen. */
   #announced = '[]';
   readonly #loop = new WatchedLoop((signal) => this.#run(signal));
-  #checking: Promise<void> | undefined;
+  readonly #reads = new SharedReads();
   #checkedAt = -Infinity;
 
   constructor(deps: Deps) {
@@ -84,6 +85,7 @@ export class UnknownClusters implements Disposable {
 
   /** Checks the account now. Resolves after a few seconds at most; a slow check continues. Never rejects. */
   async refresh(): Promise<void> {
+    this.#reads.expire();
     const finished = new AbortController();
     void this.#check().then(() => finished.abort());
     await this.#deps.time.sleep(MAX_REFRESH_MS, AbortSignal.any([finished.signal, this.#lifetime.signal]));
@@ -105,18 +107,17 @@ export class UnknownClusters implements Disposable {
   }
 
   #check(): Promise<void> {
-    this.#checking ??= this.#checkOnce()
-      .catch((error: unknown) => {
+    return this.#reads.run('account', async () => {
+      try {
+        await this.#checkOnce();
+      } catch (error) {
         // The last result stays, unless the token is invalid.
         if (ClusterError.is(error, 'tokenRejected', 'tokenMissing')) this.#owner = undefined;
         this.#deps.log.debug(`Can't look for clusters of other computers: ${String(error)}`);
-      })
-      .finally(() => {
-        this.#checking = undefined;
-        this.#checkedAt = this.#deps.time.now();
-        this.#announce();
-      });
-    return this.#checking;
+      }
+      this.#checkedAt = this.#deps.time.now();
+      this.#announce();
+    });
   }
 
   async #checkOnce(): Promise<void> {

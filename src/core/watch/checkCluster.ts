@@ -23,6 +23,8 @@ import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
 import type { UserTime } from './pollInterval';
 import { readFleet } from './readFleet';
+import type { ReadOrder } from './readOrder';
+import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 
 const CLOUD_MS = 20_000;
@@ -32,6 +34,17 @@ const FLEET_MS = 6_000;
 const MAX_WAIT_MS = 1_500;
 const VITALS_INTERVAL_MS = 15_000;
 
+/** Reads fleet for one check. */
+type FleetReader = Failover<NodeConnection>;
+
+/** What the overlapping checks of one cluster have in common. */
+export interface CheckReads {
+  readonly cloud: SharedReads;
+  /** By node name. The check that asked a node also reads fleet. */
+  readonly nodes: SharedReads<FleetReader>;
+  readonly fleet: ReadOrder;
+}
+
 export interface CheckDeps {
   readonly provider: Provider;
   readonly time: UserTime;
@@ -39,8 +52,7 @@ export interface CheckDeps {
   /** Called for each result as it arrives, so that a slow node does not delay the others. */
   update(change: (seen: Observation) => Observation): void;
   seen(): Observation;
-  /** Skips the task while one with the same key is running. */
-  single(key: string, task: () => Promise<void>): Promise<void>;
+  readonly reads: CheckReads;
   readonly isCloudDue: boolean;
   readonly firewalls: FirewallList;
   /** How long a node took to answer everything. */
@@ -49,7 +61,9 @@ export interface CheckDeps {
 
 /** Checks a cluster once: the provider, each node, and fleet through the first node with quorum. */
 export async function checkCluster(deps: CheckDeps, cluster: TrackedCluster, signal: AbortSignal): Promise<void> {
-  const cloud = deps.isCloudDue ? deps.single('cloud', () => checkCloud(deps, cluster, signal)) : Promise.resolve();
+  const cloud = deps.isCloudDue
+    ? deps.reads.cloud.run('droplets', () => checkCloud(deps, cluster, signal))
+    : Promise.resolve();
   if (cluster.activity !== 'destroying') {
     await waitBriefly(deps, cloud, signal);
     await checkNodes(deps, cluster, signal);
@@ -70,8 +84,7 @@ async function checkNodes(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
     if (!(await failover.settled()) && !isEarlierPending && !signal.aborted) {
       deps.update(withFailedCheck);
     }
-    await answers;
-    await failover.settled();
+    await Promise.all((await answers).map((reader) => reader.settled()));
   } finally {
     connections.forEach((connection) => connection.dispose()); // This returns the connections to the pool; the next check uses them again.
   }
@@ -82,7 +95,7 @@ function askNodes(
   deps: CheckDeps,
   { cluster, connect }: Pick<NodeTask, 'cluster' | 'connect'>,
   signal: AbortSignal,
-): { failover: Failover<NodeConnection>; answers: Promise<unknown>; isEarlierPending: boolean } {
+): { failover: FleetReader; answers: Promise<FleetReader[]>; isEarlierPending: boolean } {
   const failover = createFailover<NodeConnection>(
     (connection) => checkFleet(deps, { cluster, connection }, signal),
     (error) => deps.log.debug(`${cluster.name}: fleet could not be read: ${describe(error)}`),
@@ -108,9 +121,10 @@ function askNodes(
   const pending = new Set(nodes);
   const answers = Promise.all(
     nodes.map((node) =>
-      deps.single(node.name, () => {
+      deps.reads.nodes.run(node.name, async () => {
         pending.delete(node);
-        return checkNode(deps, { cluster, node, connect, onAnswer }, signal);
+        await checkNode(deps, { cluster, node, connect, onAnswer }, signal);
+        return failover;
       }),
     ),
   );
@@ -300,9 +314,12 @@ async function checkDomain(deps: CheckDeps, { cluster, connection }: Answering, 
 }
 
 async function checkFleet(deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> {
-  const read = await withDeadline(deps.provider, FLEET_MS, signal, (until) =>
-    readFleet(deps.provider, connection, cluster.spec, until),
+  const read = await deps.reads.fleet.run(() =>
+    withDeadline(deps.provider, FLEET_MS, signal, (until) => readFleet(deps.provider, connection, cluster.spec, until)),
   );
+  if (read === undefined) {
+    return;
+  }
   const now = { at: deps.time.now(), on: deps.provider.clock.now() };
   deps.update((seen) => {
     const crashes = rememberCrashes(seen.fleet, read.instances, now);

@@ -5,16 +5,19 @@ import type { Disposable, Log, Provider } from '../ports';
 import type { Cache } from './cache';
 import { describeCluster } from './describe';
 import { compareSnapshots } from './difference';
-import { checkCluster } from './checkCluster';
+import { checkCluster, type CheckReads } from './checkCluster';
 import { NOTHING_SEEN, without, type Observation } from './observation';
 import type { FirewallList } from './firewallList';
 import { watchHeartbeats } from './heartbeat';
 import { createPollInterval, type UserTime } from './pollInterval';
+import { ReadOrder } from './readOrder';
+import { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 
+type CheckKind = 'poll' | 'refresh';
+
 /** How long to wait for nodes that do not answer. Their own deadlines are longer; they continue in the background. */
-const MAX_CHECK_MS = 3_000;
-const MAX_REFRESH_MS = 5_000;
+const MAX_CHECK_MS: Readonly<Record<CheckKind, number>> = { poll: 3_000, refresh: 5_000 };
 /** 1,800 list calls an hour at most, of the 5,000 that DigitalOcean allows a token. */
 const CLOUD_INTERVAL_MS = 2_000;
 const SAVE_INTERVAL_MS = 5_000;
@@ -34,7 +37,8 @@ export interface WatchDeps {
 export class ClusterWatch implements Disposable {
   readonly #deps: WatchDeps;
   readonly #lifetime = new AbortController();
-  readonly #running = new Map<string, Promise<void>>();
+  readonly #reads: CheckReads = { cloud: new SharedReads(), nodes: new SharedReads(), fleet: new ReadOrder() };
+  readonly #heartbeats = new SharedReads();
   #cluster: TrackedCluster;
   #seen: Observation = NOTHING_SEEN;
   #snapshot: ClusterSnapshot;
@@ -58,7 +62,7 @@ export class ClusterWatch implements Disposable {
     this.#cluster = cluster;
     this.#snapshot = this.#describe();
     this.#published = this.#snapshot;
-    this.#expireCloud();
+    this.#expire();
     void this.#loadCached();
   }
 
@@ -82,7 +86,7 @@ export class ClusterWatch implements Disposable {
     this.#cluster = cluster;
     this.#publish();
     if (hasChanged) {
-      this.#expireCloud();
+      this.#expire();
       this.#pause?.abort();
     }
   }
@@ -105,7 +109,7 @@ export class ClusterWatch implements Disposable {
               this.#pause?.abort(); // Check the consequences at once.
             }
           },
-          single: (key, task) => this.#single(key, task),
+          reads: this.#heartbeats,
         },
         this.#loop.signal,
       );
@@ -120,8 +124,8 @@ export class ClusterWatch implements Disposable {
   }
 
   async refresh(): Promise<void> {
-    this.#expireCloud();
-    await this.#checkWithin(MAX_REFRESH_MS, this.#lifetime.signal);
+    this.#expire();
+    await this.#checkWithin('refresh', this.#lifetime.signal);
     this.#pause?.abort();
     void this.#markOldLater();
   }
@@ -149,7 +153,7 @@ export class ClusterWatch implements Disposable {
     const interval = createPollInterval();
     while (!signal.aborted) {
       this.#slowestMs = 0;
-      await this.#checkWithin(MAX_CHECK_MS, signal);
+      await this.#checkWithin('poll', signal);
       const pause = new AbortController();
       this.#pause = pause;
       const isExpecting = this.#snapshot.nodes.some(({ state }) => state === 'new' || state === 'booting');
@@ -160,21 +164,24 @@ export class ClusterWatch implements Disposable {
     }
   }
 
-  /** Waits for a check, up to `maxMs`. The check continues until its own deadlines. */
-  async #checkWithin(maxMs: number, signal: AbortSignal): Promise<void> {
+  /** Waits for a check for a limited time. The check continues until its own deadlines. */
+  async #checkWithin(kind: CheckKind, signal: AbortSignal): Promise<void> {
     const start = this.#deps.time.now();
+    const isAfterEnding = this.#ending !== undefined;
     const finished = new AbortController();
-    void this.#check().finally(() => finished.abort());
-    await this.#deps.time.sleep(maxMs, AbortSignal.any([finished.signal, signal]));
+    void this.#check(kind).finally(() => finished.abort());
+    await this.#deps.time.sleep(MAX_CHECK_MS[kind], AbortSignal.any([finished.signal, signal]));
     if (this.#hasNewsSince(start)) {
       this.#markCurrent();
     }
-    this.#ending = undefined;
+    if (isAfterEnding || signal.aborted) {
+      this.#ending = undefined;
+    }
     this.#publish();
   }
 
   /** Never rejects: failures are part of the result. A running check continues when the loop stops. */
-  async #check(): Promise<void> {
+  async #check(kind: CheckKind): Promise<void> {
     if (this.#cluster.spec.instances === 0) {
       return; // The journal is damaged, so the provider is unknown.
     }
@@ -193,8 +200,8 @@ export class ClusterWatch implements Disposable {
               this.#update(change(this.#seen));
             }
           },
-          single: (key, task) => this.#single(key, task),
-          isCloudDue: this.#isCloudDue(),
+          reads: this.#reads,
+          isCloudDue: this.#isCloudDue() || kind === 'refresh',
           firewalls: this.#deps.firewalls,
           onAnswer: (tookMs) => (this.#slowestMs = Math.max(this.#slowestMs, tookMs)),
         },
@@ -217,22 +224,15 @@ export class ClusterWatch implements Disposable {
     this.#update({ ...this.#seen, cloudProblem });
   }
 
-  #single(key: string, task: () => Promise<void>): Promise<void> {
-    const running = this.#running.get(key);
-    if (running !== undefined) {
-      return running;
-    }
-    const started = task().finally(() => this.#running.delete(key));
-    this.#running.set(key, started);
-    return started;
-  }
-
   #update(seen: Observation): void {
     this.#seen = seen;
     this.#publish();
   }
 
-  #expireCloud(): void {
+  /** The next check asks everything again, and takes no answer to a call that is already on its way. */
+  #expire(): void {
+    this.#reads.cloud.expire();
+    this.#reads.nodes.expire();
     this.#cloudAskedAt = -Infinity;
     this.#deps.firewalls.expire(this.#cluster.spec.provider);
   }

@@ -4,6 +4,7 @@ import { ClusterError } from '../errors';
 import type { SimulatedFailure } from '../requests';
 import type { Disposable, FaultApi, Log, Provider } from '../ports';
 import type { UserTime } from './pollInterval';
+import { ReadOrder } from './readOrder';
 import { WatchedLoop } from './watchedLoop';
 
 /** A failure may end by itself, and another window or program may start one. */
@@ -23,6 +24,7 @@ export class FaultWatch implements Disposable {
   readonly #deps: FaultWatchDeps;
   readonly #brokenIn = new Set<ProviderName>();
   #known: ReadonlyMap<ProviderName, readonly ActiveFault[]> = new Map();
+  readonly #reads = new ReadOrder();
   readonly #loop = new WatchedLoop((signal) => this.#run(signal));
 
   constructor(deps: FaultWatchDeps) {
@@ -56,7 +58,10 @@ export class FaultWatch implements Disposable {
   /** Never rejects: other checks report a practice cloud that does not answer. */
   async refresh(): Promise<void> {
     const names = [...new Set([...this.#deps.providersInUse(), ...this.#brokenIn])];
-    const lists = await Promise.all(names.map(async (name) => [name, await this.#list(name)] as const));
+    const lists = await this.#reads.run(() =>
+      Promise.all(names.map(async (name) => [name, await this.#list(name)] as const)),
+    );
+    if (lists === undefined) return;
     const failing = lists.filter(([, faults]) => faults.length > 0);
     if (JSON.stringify(failing) === JSON.stringify([...this.#known])) return;
     this.#known = new Map(failing);

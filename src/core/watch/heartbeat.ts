@@ -4,6 +4,7 @@ import type { Log, Provider } from '../ports';
 import { currentStatus, withNode, type EtcdSeen, type Observation } from './observation';
 import { toRole } from './probeNode';
 import type { UserTime } from './pollInterval';
+import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 
 /** Full checks may be 15 seconds apart and wait long for a slow node. These limits detect a dead node within ten seconds. */
@@ -20,8 +21,8 @@ export interface HeartbeatDeps {
   seen(): Observation;
   /** Called only if something has changed. */
   update(change: (seen: Observation) => Observation): void;
-  /** Skips the task while one with the same key is running. */
-  single(key: string, task: () => Promise<void>): Promise<void>;
+  /** By node name. */
+  readonly reads: SharedReads;
 }
 
 /** Checks between two full checks whether the nodes that answered last time still do. */
@@ -34,9 +35,7 @@ export async function watchHeartbeats(deps: HeartbeatDeps, signal: AbortSignal):
     }
     if (provider !== undefined && deps.cluster().activity !== 'destroying') {
       const nodes = deps.cluster().nodes.filter((node) => isDue(deps, node));
-      nodes.forEach(
-        (node) => void deps.single(`heartbeat/${node.name}`, () => checkNode(deps, { provider, node }, signal)),
-      );
+      nodes.forEach((node) => void deps.reads.run(node.name, () => checkNode(deps, { provider, node }, signal)));
     }
   }
 }

@@ -36,6 +36,6 @@ export interface Observer extends Disposable {
   onDidChange(listener: () => void): Disposable;
   /** Polls until the last handle is disposed. */
   watch(): Disposable;
-  /** Checks everything now. Resolves when all reachable nodes have answered, after five seconds at most. */
+  /** Checks everything now. Resolves when all reachable nodes have answered calls made from now on, after five seconds at most. */
   refresh(clusterId?: string): Promise<void>;
 }

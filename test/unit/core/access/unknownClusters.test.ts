@@ -84,6 +84,28 @@ describe('Clusters of other computers', () => {
     assert.deepEqual(first.world.cloud.droplets, []);
   });
 
+  it('a refresh after a change of the token does not take the answer for the old one', async (t) => {
+    const { cloud } = first.world;
+    await operator.refresh();
+    const back = cloud.switchTeam('Blue');
+    const blue = await cloud.api.getAccount();
+    let refreshed: Promise<void> | undefined;
+    const changeToken = async () => {
+      back();
+      refreshed = operator.findUnknownClusters();
+      return blue;
+    };
+    t.mock.method(cloud.api, 'getAccount', changeToken, { times: 1 });
+
+    await operator.findUnknownClusters();
+    await refreshed;
+
+    assert.deepEqual(
+      operator.unknownClusters().map(({ foundIn, isWithinReach }) => [foundIn, isWithinReach]),
+      [['the account someone@example.com', true]],
+    );
+  });
+
   it('an unknown cluster is listed once when the token of a colleague in the same team replaces the first', async () => {
     const { cloud } = first.world;
     const look = async (accountUuid: string, team: { uuid: string; name: string } | undefined): Promise<unknown[]> => {

@@ -47,6 +47,8 @@ export class FakeWorld {
   isCloudMute = false;
   /** How long a node takes for each answer. */
   latencyMs = 0;
+  /** How long the answers of fleet and of the provider are on their way. They tell the state at the time of the call. */
+  readonly delayMs = { fleet: 0, cloud: 0 };
   readonly nodes = new Map<string, FakeNode>();
   leader = 'deis-1';
   /** The platform's domain in etcd. */
@@ -136,7 +138,7 @@ export class FakeWorld {
       if (this.isCloudMute) {
         return new Promise(() => undefined);
       }
-      return this.cloudFailure === undefined ? Promise.resolve().then(answer) : Promise.reject(this.cloudFailure);
+      return this.cloudFailure === undefined ? this.#deliver('cloud', answer) : Promise.reject(this.cloudFailure);
     };
     const cloud: Partial<Provider['cloud']> = {
       getAccount: () => asked('getAccount', () => this.account),
@@ -312,7 +314,15 @@ export class FakeWorld {
     if (fleet === 'mute') {
       await silence(signal);
     }
-    return answer();
+    return await this.#deliver('fleet', answer);
+  }
+
+  async #deliver<T>(from: 'fleet' | 'cloud', answer: () => T): Promise<T> {
+    const value = answer();
+    if (this.delayMs[from] > 0) {
+      await this.time.sleep(this.delayMs[from]);
+    }
+    return value;
   }
 }
 

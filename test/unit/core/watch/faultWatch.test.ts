@@ -51,6 +51,17 @@ describe('The list of simulated failures', () => {
     assert.deepEqual([watch.active, changes], [[], 2]);
   });
 
+  it('a late list from before a failure does not hide it', async (t) => {
+    t.mock.method(faults, 'list', () => time.sleep(1_000).then(() => []), { times: 1 });
+    void watch.refresh();
+    await time.settle();
+
+    await watch.add('practice', HANGS);
+    await time.advance(1_000);
+
+    assert.deepEqual([watch.active.length, changes], [1, 1]);
+  });
+
   it('failures of other windows are listed while there are watchers', async () => {
     const handle = watch.watch();
     await time.advance(1);

@@ -1,0 +1,36 @@
+interface Read<T> {
+  readonly result: Promise<T>;
+  /** It began before something changed. A read that still waits for its turn is never outdated. */
+  state: 'waiting' | 'current' | 'outdated';
+}
+
+/** Runs one read at a time for each key. Callers share the running read, so that a slow node does not collect calls. */
+export class SharedReads<T = void> {
+  readonly #last = new Map<string, Read<T>>();
+
+  /** Later callers no longer share the reads that run now. They share one that follows. */
+  expire(): void {
+    for (const read of this.#last.values()) {
+      if (read.state === 'current') read.state = 'outdated';
+    }
+  }
+
+  run(key: string, task: () => Promise<T>): Promise<T> {
+    const last = this.#last.get(key);
+    if (last !== undefined && last.state !== 'outdated') {
+      return last.result;
+    }
+    const begin = (): Promise<T> => {
+      read.state = 'current';
+      return task();
+    };
+    const read: Read<T> = {
+      state: last === undefined ? 'current' : 'waiting',
+      result: (last === undefined ? task() : last.result.then(begin, begin)).finally(() => {
+        if (this.#last.get(key) === read) this.#last.delete(key);
+      }),
+    };
+    this.#last.set(key, read);
+    return read.result;
+  }
+}

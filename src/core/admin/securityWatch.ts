@@ -7,6 +7,7 @@ import type { OperatorParts } from '../operatorParts';
 import type { Disposable } from '../ports';
 import type { Run } from '../plan/step';
 import { realTime, type UserTime } from '../watch/pollInterval';
+import { SharedReads } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { readRegistrationMode } from './registration';
 import { SecurityFiles, type SecuritySeen } from './securityFiles';
@@ -26,7 +27,7 @@ interface Reading {
 export class SecurityWatch implements Disposable {
   readonly #seen = new Map<string, SecuritySeen>();
   readonly #readings = new Map<string, Reading>();
-  readonly #running = new Map<string, Promise<void>>();
+  readonly #reads = new SharedReads();
   readonly #lifetime = new AbortController();
   readonly #files: SecurityFiles;
   readonly #loop = new WatchedLoop((signal) => this.#run(signal));
@@ -48,9 +49,8 @@ export class SecurityWatch implements Disposable {
 
   /** Never rejects. */
   async refresh(clusterId: string): Promise<void> {
-    await this.#running.get(clusterId);
-    const cluster = this.parts.deps.observer.snapshots().find(({ id }) => id === clusterId);
-    if (cluster !== undefined) await this.#read(cluster);
+    this.#reads.expire(clusterId);
+    await this.#read(clusterId);
   }
 
   dispose(): void {
@@ -62,7 +62,7 @@ export class SecurityWatch implements Disposable {
     while (!signal.aborted) {
       const clusters = this.parts.deps.observer.snapshots();
       for (const cluster of clusters) {
-        if (this.#isDue(cluster)) void this.#read(cluster);
+        if (this.#isDue(cluster)) void this.#read(cluster.id);
       }
       for (const id of this.#readings.keys()) {
         if (!clusters.some((cluster) => cluster.id === id)) this.#forget(id);
@@ -85,14 +85,13 @@ export class SecurityWatch implements Disposable {
     return isReadable(cluster) && (hasChanged || this.time.now() - last.at >= INTERVAL_MS);
   }
 
-  /** One reading of a cluster at a time. */
-  #read(cluster: ClusterSnapshot): Promise<void> {
-    const running = this.#running.get(cluster.id);
-    if (running !== undefined) return running;
-    this.#readings.set(cluster.id, { at: this.time.now(), state: stateOf(cluster) });
-    const started = this.#update(cluster).finally(() => this.#running.delete(cluster.id));
-    this.#running.set(cluster.id, started);
-    return started;
+  #read(clusterId: string): Promise<void> {
+    return this.#reads.run(clusterId, async () => {
+      const cluster = this.parts.deps.observer.snapshots().find(({ id }) => id === clusterId);
+      if (cluster === undefined) return;
+      this.#readings.set(clusterId, { at: this.time.now(), state: stateOf(cluster) });
+      await this.#update(cluster);
+    });
   }
 
   async #update(cluster: ClusterSnapshot): Promise<void> {

@@ -4,6 +4,7 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import type { Run } from '../plan/step';
 import type { Disposable, Log } from '../ports';
 import type { UserTime } from '../watch/pollInterval';
+import { SharedReads } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { readDetails } from './appDetails';
 import type { Controller } from './controllerApi';
@@ -37,7 +38,9 @@ export class AppWatch implements Disposable {
   readonly #details = new Map<string, KnownDetails>();
   /** When the tree last asked for the details of an app. */
   readonly #askedAt = new Map<string, number>();
-  readonly #running = new Map<string, Promise<void>>();
+  readonly #reads = new SharedReads();
+  /** Clusters whose next read takes no details as known. */
+  readonly #changed = new Set<string>();
   /** By cluster, the units of its apps at the last check. */
   readonly #marks = new Map<string, string>();
   readonly #lifetime = new AbortController();
@@ -79,10 +82,8 @@ export class AppWatch implements Disposable {
 
   /** Reads the apps of a cluster again after a change. Never rejects. */
   async refresh(clusterId: string): Promise<void> {
-    for (const [key, known] of this.#details) {
-      if (key.startsWith(`${clusterId}/`)) this.#details.set(key, { ...known, mark: '' });
-    }
-    await this.#running.get(clusterId); // It may have started before the change.
+    this.#changed.add(clusterId);
+    this.#reads.expire(clusterId);
     await this.#check(clusterId);
   }
 
@@ -103,15 +104,18 @@ export class AppWatch implements Disposable {
   }
 
   #check(clusterId: string): Promise<void> {
-    const running = this.#running.get(clusterId);
-    if (running !== undefined) return running;
-    const started = this.#read(clusterId).finally(() => this.#running.delete(clusterId));
-    this.#running.set(clusterId, started);
-    return started;
+    return this.#reads.run(clusterId, () => this.#read(clusterId));
+  }
+
+  #expireDetails(clusterId: string): void {
+    for (const [key, known] of this.#details) {
+      if (key.startsWith(`${clusterId}/`)) this.#details.set(key, { ...known, mark: '' });
+    }
   }
 
   async #read(clusterId: string): Promise<void> {
     const { signal } = this.#lifetime;
+    if (this.#changed.delete(clusterId)) this.#expireDetails(clusterId);
     const before = JSON.stringify(this.#stateOf(clusterId));
     try {
       const run = await this.deps.open(clusterId, signal);

@@ -8,10 +8,10 @@ interface Read<T> {
 export class SharedReads<T = void> {
   readonly #last = new Map<string, Read<T>>();
 
-  /** Later callers no longer share the reads that run now. They share one that follows. */
-  expire(): void {
-    for (const read of this.#last.values()) {
-      if (read.state === 'current') read.state = 'outdated';
+  /** Later callers no longer share the read that runs now. They share one that follows. Without a key: all reads. */
+  expire(key?: string): void {
+    for (const read of key === undefined ? this.#last.values() : [this.#last.get(key)]) {
+      if (read?.state === 'current') read.state = 'outdated';
     }
   }
 

@@ -15,10 +15,12 @@ describe('The apps that the tree shows', () => {
   let units: ClusterSnapshot['units'][number][];
   let changes: number;
   let isLoggedIn: boolean;
+  let shop: ReturnType<FakeController['add']>;
   let watch: AppWatch;
   beforeEach(() => {
     [time, controller, units, changes, isLoggedIn] = [new FakeTime(), new FakeController(), [], 0, true];
-    controller.add('shop', 1).config = { TOKEN: 'secret' };
+    shop = controller.add('shop', 1);
+    shop.config = { TOKEN: 'secret' };
     watch = new AppWatch({
       // Nothing else of the snapshot and the run is used.
       clusters: () => [{ id: 'c', platform: { state: 'complete' }, units }] as unknown as ClusterSnapshot[],
@@ -63,6 +65,17 @@ describe('The apps that the tree shows', () => {
     const before = count();
     await time.advance(120_000);
     assert.equal(count(), before, 'the row is closed');
+  });
+
+  it('A change is shown at once, although the details were being read just before it', async () => {
+    watch.detailsOf('c', 'shop');
+    watch.watch();
+    for (let turns = 0; !controller.calls.includes('getConfig') && turns < 1_000; turns++) await Promise.resolve();
+    shop.config = { COLOUR: 'red' };
+
+    await watch.refresh('c');
+
+    assert.deepEqual(watch.detailsOf('c', 'shop')?.configNames, ['COLOUR']);
   });
 
   it('The last known apps stay while the controller is away', async () => {

@@ -90,10 +90,10 @@ describe('Clusters of other computers', () => {
     const back = cloud.switchTeam('Blue');
     const blue = await cloud.api.getAccount();
     let refreshed: Promise<void> | undefined;
-    const changeToken = async () => {
+    const changeToken = () => {
       back();
       refreshed = operator.findUnknownClusters();
-      return blue;
+      return Promise.resolve(blue);
     };
     t.mock.method(cloud.api, 'getAccount', changeToken, { times: 1 });
 

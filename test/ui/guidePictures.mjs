@@ -43,7 +43,10 @@ export async function saveQuorum(page, step) {
   const headline = ui.webview(page).locator('h1');
   await headline.filter({ hasText: /\w/ }).waitFor();
   await headline.evaluate(({ ownerDocument }) => ownerDocument.scrollingElement.scrollTo(0, 0));
-  await savePictures(page, step, EDITOR);
+  const { y: top } = await page.locator(EDITOR.selector).first().boundingBox();
+  const buttons = await ui.webview(page).locator('fieldset.speed').boundingBox();
+  const isCut = buttons.y + buttons.height > top + EDITOR.height;
+  await savePictures(page, step, { ...EDITOR, height: isCut ? buttons.y - top : EDITOR.height });
 }
 
 /** The tree with the four processes of an app. */

@@ -1,6 +1,10 @@
 import type { LineData } from '../../ui/quorum/pageData';
 import { element, setText } from '../shared/dom';
 
+/** Browsers wrap after a hyphen, and "deis-" above "2 after 65 s" is hard to read. */
+const keepNamesWhole = (text: string): (string | HTMLElement)[] =>
+  text.split(/( )/).map((word) => (word.includes('-') ? element('span', { class: 'whole' }, word) : word));
+
 /** The timeline in words. Screen readers say each new line once. */
 export class TimeLine {
   readonly root = element('section', { class: 'news' });
@@ -36,7 +40,8 @@ export class TimeLine {
   }
 
   #rowOf({ id, time, text }: LineData): HTMLElement {
-    const row = this.#rows.get(id) ?? element('li', {}, element('span', { class: 'time' }, time), ' ', text);
+    const row =
+      this.#rows.get(id) ?? element('li', {}, element('span', { class: 'time' }, time), ' ', ...keepNamesWhole(text));
     this.#rows.set(id, row);
     return row;
   }

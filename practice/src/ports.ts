@@ -14,6 +14,8 @@ export type Cancel = () => void;
 export interface Timeline {
   /** Virtual milliseconds since the epoch. */
   now(): number;
+  /** This computer's monotonic time. Replays stop it, so that a busy machine can't change the order of events. */
+  realNow(): number;
   /**
    * `Infinity` for `max`: then time jumps to the next thing that was waited for by `sleep` or `after`. It may change at any moment,
    * so a duration in real time must not be kept.

@@ -47,7 +47,7 @@ export class VirtualTimeline implements Timeline {
   constructor(
     speed: number,
     start: number,
-    private readonly realNow: () => number = () => performance.now(),
+    readonly realNow: () => number = () => performance.now(),
   ) {
     this.#speed = speed;
     this.#anchorReal = realNow();

@@ -79,7 +79,7 @@ async function dd(context: ProgramContext): Promise<number> {
 }
 
 async function transfer(
-  { signal }: ProgramContext,
+  { signal, timeline }: ProgramContext,
   { most, from }: Operands,
   source: Source,
   sink: Sink,
@@ -90,7 +90,7 @@ async function transfer(
       return most;
     }
   }
-  const turns = new Turns();
+  const turns = new Turns(timeline);
   let done = 0;
   while (done < most && !signal.aborted) {
     await turns.give();

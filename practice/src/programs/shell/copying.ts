@@ -6,7 +6,7 @@ import type { Output } from './output';
 import { sendBytes } from './output';
 import type { SessionFiles } from './sessionFiles';
 import { reasonOf } from './tools/toolMessages';
-import { Turns } from './turns';
+import type { Turns } from './turns';
 
 const PIECE = 256 * 1024;
 
@@ -101,9 +101,8 @@ async function copyOne(word: string, sink: Sink, facts: Copying): Promise<string
 }
 
 /** `head -c N /dev/zero` */
-export async function sendZeros(bytes: number, output: Output, signal: AbortSignal): Promise<number> {
+export async function sendZeros(bytes: number, output: Output, turns: Turns, signal: AbortSignal): Promise<number> {
   const piece = new Uint8Array(PIECE);
-  const turns = new Turns();
   for (let left = bytes; left > 0 && !signal.aborted; left -= PIECE) {
     sendBytes(output, left < PIECE ? piece.subarray(0, left) : piece);
     await output.drained?.();

@@ -20,7 +20,7 @@ import { selectCommands, withSelect } from './select';
 import { Stopwatch } from './stopwatch';
 import { copyAll, copyToFile, sendZeros } from './copying';
 import { TimeHold } from './timeHold';
-import { withTurns } from './turns';
+import { Turns, withTurns } from './turns';
 import type { Mask } from './umask';
 import { DEFAULT_MASK } from './umask';
 
@@ -43,6 +43,7 @@ export class Execution {
   #trapContext: Pick<ResolvedCommandContext, 'env' | 'exportedEnv' | 'cwd'> | undefined;
   readonly #mask: Mask;
   readonly #hold: TimeHold;
+  readonly #turns: Turns;
   readonly #stopwatch: Stopwatch;
   #isOuter = true;
 
@@ -55,6 +56,7 @@ export class Execution {
     this.environment = options.environment;
     const { host, simulation } = parts;
     this.#hold = new TimeHold(simulation.timeline);
+    this.#turns = new Turns(simulation.timeline);
     this.#stopwatch = new Stopwatch(simulation.timeline);
     this.#permissions = new Permissions(host, options.user);
     this.#mask = options.mask ?? { value: DEFAULT_MASK };
@@ -71,6 +73,7 @@ export class Execution {
       permissions: this.#permissions,
       mask: this.#mask,
       device: (path) => this.#devices.find(path),
+      turns: this.#turns,
       scriptFor: (path) => this.#scriptFor(path),
       isCommand: (name) => isHidden(name) || BUILTIN_NAMES.has(name),
     });
@@ -229,7 +232,7 @@ export class Execution {
       defineCommand(HIDDEN.background, ([script = ''], context) => runner.inBackground(script, context)),
       defineCommand(HIDDEN.copy, (words, context) => this.#copy(words, context)),
       defineCommand(HIDDEN.endless, ([bytes, routes = '']) =>
-        runner.streamed(routes, (output, signal) => sendZeros(Number(bytes), output, signal)),
+        runner.streamed(routes, (output, signal) => sendZeros(Number(bytes), output, this.#turns, signal)),
       ),
       defineCommand(HIDDEN.mayWrite, (paths, context) =>
         checkRedirectTargets(paths, context, {

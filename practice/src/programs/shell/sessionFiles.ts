@@ -6,7 +6,7 @@ import type { OpenFile } from '../../node/files/openFile';
 import { encodingOf, type TextEncoding } from '../../node/files/textEncoding';
 import type { Permissions } from './permissions';
 import { parentOf } from './permissions';
-import { Turns } from './turns';
+import type { Turns } from './turns';
 import type { Mask } from './umask';
 import { DEFAULT_MASK } from './umask';
 
@@ -23,6 +23,8 @@ export interface SessionFileParts {
   readonly mask?: Mask | undefined;
   /** Undefined for what is no device of this session. */
   device(path: string): Device | undefined;
+  /** Absent without devices. */
+  readonly turns?: Turns;
   /** What the interpreter must find in a native program when it takes it for a script. */
   scriptFor(path: string): string | undefined;
   /** Whether the interpreter finds a command in /usr/bin though no file is there. */
@@ -39,7 +41,6 @@ const denied = (call: string, path: string): FileError => new FileError('EACCES'
 export class SessionFiles implements IFileSystem {
   readonly denials = new Set<string>();
   readonly #parts: SessionFileParts;
-  readonly #turns = new Turns();
 
   constructor(parts: SessionFileParts) {
     this.#parts = parts;
@@ -213,7 +214,7 @@ export class SessionFiles implements IFileSystem {
   ): Promise<void> {
     const device = this.#parts.device(path);
     if (device !== undefined) {
-      await this.#turns.give(); // Each command opens the session's streams, also one that writes nothing.
+      await this.#parts.turns?.give(); // Each command opens the session's streams, also one that writes nothing.
       const bytes = typeof content === 'string' ? Buffer.from(content, encodingOf(how.options)) : Buffer.from(content);
       if (bytes.length > 0) {
         await device.write?.(bytes);

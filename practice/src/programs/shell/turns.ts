@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CommandNode, ScriptNode, SimpleCommandNode } from 'just-bash';
+import type { Timeline } from '../../ports';
 import { DEVICES } from './devices';
 import { literalOf, redirection, type CompoundCommand } from './nodes';
 
@@ -7,12 +8,16 @@ const MAX_TURN_MS = 20;
 
 /** Work that may never wait, such as a script's endless loop, awaits `give` again and again: otherwise all nodes would stand still. */
 export class Turns {
-  #since = performance.now();
+  #since: number;
+
+  constructor(private readonly timeline: Pick<Timeline, 'realNow'>) {
+    this.#since = timeline.realNow();
+  }
 
   async give(): Promise<void> {
-    if (performance.now() - this.#since < MAX_TURN_MS) return;
+    if (this.timeline.realNow() - this.#since < MAX_TURN_MS) return;
     await nextTurn();
-    this.#since = performance.now();
+    this.#since = this.timeline.realNow();
   }
 }
 

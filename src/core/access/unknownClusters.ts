@@ -122,6 +122,7 @@ export class UnknownClusters implements Disposable {
 
   async #checkOnce(): Promise<void> {
     const { signal } = this.#lifetime;
+    signal.throwIfAborted();
     await this.#noteHere();
     const cloud = await this.#deps.openCloud();
     if (cloud === undefined) {

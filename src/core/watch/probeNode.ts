@@ -122,6 +122,7 @@ export async function withDeadline<T>(
   signal: AbortSignal,
   run: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
+  signal.throwIfAborted();
   const deadline = provider.clock.deadline(ms, signal);
   try {
     return await run(deadline.signal);

@@ -87,4 +87,22 @@ describe('A refresh while other checks run', () => {
     assert.ok(world.count('connect deis-3') <= 2);
     assert.equal(world.leases, 0);
   });
+
+  it('a check that waits for its turn makes no call after the window was closed', async () => {
+    const { world } = bench;
+    world.node('deis-3').ssh = 'mute';
+    world.delayMs.cloud = 10_000;
+    await bench.watch();
+    void bench.observer.refresh();
+    await world.time.advance(2_000);
+    world.calls.length = 0;
+
+    bench.observer.dispose();
+    await world.time.advance(60_000);
+
+    assert.deepEqual(
+      world.calls.filter((call) => /^(connect|listDropletsByTag)/.test(call)),
+      [],
+    );
+  });
 });

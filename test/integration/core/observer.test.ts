@@ -110,7 +110,8 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
     await until('web.service moves', () => web()?.isStale === false && web()?.sub === 'running');
     assert.notEqual(web()?.node, home);
     await until('its row of swapon.service goes', () => !cluster().units.some((row) => row.node === home));
-    assert.equal(swapRows(), 4);
+    // fleet can't renew unit states during an election, so the others may have expired for a moment too.
+    await until('the other four rows are there', () => swapRows() === 4);
     assert.equal(cluster().state, 'degraded');
     assert.equal(node(home).machineId?.length, 32);
   });

@@ -5,8 +5,8 @@ import type { Run } from '../plan/step';
 import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports';
 
-const CONTAINER = 'deis-store-monitor';
-const UNIT = `${CONTAINER}.service`;
+export const MONITOR_CONTAINER = 'deis-store-monitor';
+const UNIT = `${MONITOR_CONTAINER}.service`;
 /** Ceph's client takes seconds on a node that swaps, and hangs for five minutes if too few monitors are up. */
 const TIMEOUT_MS = 60_000;
 /** After the nodes have booted, on nodes that swap. */
@@ -71,13 +71,16 @@ async function runInAnyMonitor(run: Run, command: readonly string[], lost?: stri
 /** Undefined if the container does not run. */
 async function runInContainer(run: Run, node: NodeConnection, command: readonly string[]): Promise<string | undefined> {
   const { signal } = run;
-  const dockerCommand = ['docker', 'exec', CONTAINER, ...command];
+  const dockerCommand = ['docker', 'exec', MONITOR_CONTAINER, ...command];
   try {
     const result = await node.exec(dockerCommand, { signal, timeoutMs: TIMEOUT_MS });
     if (result.exitCode === 0) {
       return result.stdout;
     }
-    if (!NOT_STARTED.test(result.stderr) && (await succeeds(node, ['docker', 'exec', CONTAINER, 'true'], signal))) {
+    if (
+      !NOT_STARTED.test(result.stderr) &&
+      (await succeeds(node, ['docker', 'exec', MONITOR_CONTAINER, 'true'], signal))
+    ) {
       const error = commandFailed(node, command, result);
       throw /^Error connecting to cluster/m.test(result.stderr) ? noQuorum(error) : error;
     }

@@ -161,7 +161,8 @@ export interface DiscoveryApi {
 /** Result of checking a file or image on the Internet. `unknown`: no answer, or a refusal such as 429. */
 export type Finding =
   | { readonly state: 'available'; readonly where?: string }
-  | { readonly state: 'missing' }
+  /** `isOci`: the image exists, but only in the OCI format, which Docker on the nodes can't pull. */
+  | { readonly state: 'missing'; readonly isOci?: true }
   | { readonly state: 'unknown'; readonly reason: string };
 
 /**

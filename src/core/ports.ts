@@ -34,6 +34,13 @@ export interface Clock {
   deadline(ms: number, signal?: AbortSignal): Deadline;
   /** Asks the provider for its time, where `now()` is only an estimate. Absent: `now()` is exact. */
   resync?(signal: AbortSignal): Promise<void>;
+  /**
+   * Waits for `ms` real milliseconds in which a simulated provider could answer: longer while the computer is too busy for it.
+   * Resolves early when aborted. Absent: all real time counts.
+   */
+  waitForAnswer?(ms: number, signal: AbortSignal): Promise<void>;
+  /** True while a simulated provider as a whole is silent. A call that fails then says nothing about a node. */
+  isHung?(): boolean;
 }
 
 export interface Deadline extends Disposable {
@@ -141,6 +148,8 @@ export type Speed = number | 'max';
 export interface SpeedApi {
   /** As last announced by the practice cloud. Undefined while it is not open. */
   current(): Speed | undefined;
+  /** The speed that is really reached while the computer is too busy for `current`. 0: time stands still. */
+  slowedTo?(): number | undefined;
   /** Timers and leases keep their remaining time. */
   change(speed: Speed, signal?: AbortSignal): Promise<void>;
   /** Also called when another window has changed it. */

@@ -37,6 +37,8 @@ export interface NodeSnapshot {
   readonly etcd: 'leader' | 'follower' | 'member' | 'proxy' | 'down' | 'unknown';
   /** The node answers, but its etcd can't reach enough other members, so nothing can be changed through it. */
   readonly lacksQuorum?: boolean;
+  /** The droplet has the name of a member of etcd, but is another machine. Replace Node makes it a member. */
+  readonly isNoMember?: boolean;
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
   /** When the node last answered, in milliseconds since the epoch. Absent: never. */
@@ -105,6 +107,8 @@ export interface ClusterSnapshot {
     readonly restartingSince?: number;
     /** It has restarted, but has not run for long enough to tell whether it stays up. */
     readonly isRecovering?: boolean;
+    /** fleet has just loaded it on this node and is about to start it. */
+    readonly isMoving?: boolean;
   })[];
   /** Launched units without an instance: no node fits, or they are not scheduled yet. */
   readonly missingUnits: readonly string[];

@@ -111,6 +111,8 @@ export interface CloudApi {
   getAction(id: number, signal?: AbortSignal): Promise<DropletAction | undefined>;
   /** The latest actions in the account, newest first, at most 200. */
   listActions(signal?: AbortSignal): Promise<DropletAction[]>;
+  /** All actions of one droplet. */
+  listDropletActions(id: number, signal?: AbortSignal): Promise<DropletAction[]>;
 
   /** The names of the account's domains. */
   listDomains(signal?: AbortSignal): Promise<string[]>;

@@ -23,6 +23,7 @@ type DropletCalls = Pick<
   | 'actOnDroplet'
   | 'getAction'
   | 'listActions'
+  | 'listDropletActions'
 >;
 
 export function droplets(access: Access): DropletCalls {
@@ -98,6 +99,12 @@ export function droplets(access: Access): DropletCalls {
       const request = (library: Library): Promise<unknown> => library.actions.getAllActions();
       const spec: CallSpec = { what: 'listing the latest actions', query: { per_page: '200' }, request, signal };
       return (await call(access, spec)).parse(ActionsReply).actions;
+    },
+    async listDropletActions(id, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.droplets.getDropletActions(id);
+      const spec: CallSpec = { what: `listing the actions of the droplet ${id}`, request, signal };
+      return (await callAllPages(access, spec, ActionsReply)).flatMap((page) => page.actions);
     },
   };
 }

@@ -34,15 +34,63 @@ function startOfNextMonth(at: number): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 1);
 }
 
-/** The cost of one droplet between two times (milliseconds since the epoch). */
-export function accruedCost(price: Price, from: number, to: number): number {
-  if (!(to > from)) {
-    return price.hourly > 0 ? MIN_COST : 0;
-  }
+/** A price that a droplet had until it was resized. */
+export interface PastPrice extends Price {
+  readonly until: number;
+  /** The price or its end is not known. */
+  readonly isGuess?: true;
+}
+
+export interface PriceHistory {
+  /** The oldest first. */
+  readonly pastPrices?: readonly PastPrice[];
+}
+
+/** The time between two listings of a droplet. */
+interface Pause {
+  readonly from: number;
+  readonly to: number;
+  /** Undefined: not known. */
+  readonly before: Price | undefined;
+  readonly after: Price;
+  /** When the droplet was resized. */
+  readonly resizes: readonly number[];
+}
+
+/** Whether this hourly price adds up to a cent in this time. */
+export const isWorthACent = (hourly: number, ms: number): boolean => (Math.abs(hourly) * ms) / MS_PER_HOUR >= MIN_COST;
+
+/** Adds the prices that ended during a pause. */
+export function extendHistory(history: PriceHistory, { from, to, before, after, resizes }: Pause): PriceHistory {
+  const isSame = before?.hourly === after.hourly;
+  if (isSame && resizes.length < 2) return history;
+  const price = before ?? after;
+  // The sizes between the first resize and the last are not known. Without any, the middle is the least wrong.
+  const until = resizes.length === 0 ? (from + to) / 2 : Math.max(...resizes);
+  const isGuess =
+    before === undefined ||
+    resizes.length > 1 ||
+    (resizes.length === 0 && isWorthACent(after.hourly - price.hourly, to - from));
+  return { pastPrices: [...(history.pastPrices ?? []), { ...price, until, ...(isGuess && { isGuess }) }] };
+}
+
+function costBetween(price: Price, from: number, to: number): number {
   let total = 0;
   for (let at = from; at < to;) {
     const end = Math.min(to, startOfNextMonth(at));
     total += Math.min(((end - at) / MS_PER_HOUR) * price.hourly, price.monthly);
+    at = end;
+  }
+  return total;
+}
+
+/** The cost of one droplet between two times (milliseconds since the epoch). Each past price counts for its own time. */
+export function accruedCost(price: Price, from: number, to: number, pastPrices: readonly PastPrice[] = []): number {
+  let total = 0;
+  let at = from;
+  for (const period of [...pastPrices, { ...price, until: to }]) {
+    const end = Math.max(at, Math.min(period.until, to));
+    total += costBetween(period, at, end);
     at = end;
   }
   return price.hourly > 0 ? Math.max(total, MIN_COST) : 0;
@@ -60,3 +108,7 @@ export function formatMoney(amount: number): string {
  */
 export const formatPrice = (price: Price): string =>
   `$${price.hourly.toFixed(3)} an hour (${formatMoney(price.monthly)} a month)`;
+
+/** `$12.40`, or `about $12.40`. */
+export const formatCostSoFar = (cost: { sinceCreation: number; isEstimate?: boolean }): string =>
+  `${cost.isEstimate === true ? 'about ' : ''}${formatMoney(cost.sinceCreation)}`;

@@ -80,6 +80,8 @@ export interface CostSnapshot {
   readonly hourly: number;
   readonly monthly: number;
   readonly sinceCreation: number;
+  /** True if `sinceCreation` contains a size or a time that the account does not tell. Absent: false. */
+  readonly isEstimate?: boolean;
   /** True until the account has been read. The prices are 0 then, but the droplets may be billed. Absent: false. */
   readonly isUnknown?: boolean;
 }

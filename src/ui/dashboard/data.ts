@@ -3,7 +3,7 @@ import { SWAP_UNIT } from '../../core/bases/shared/swapUnit';
 import { findPeriods, type Period } from '../../core/history/availability';
 import type { Sample } from '../../core/history/sample';
 import { isBilled } from '../../core/model/cluster';
-import { formatMoney, formatPrice } from '../../core/model/cost';
+import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
 
@@ -99,7 +99,8 @@ function costSoFar({ provider, cost }: ClusterSnapshot): string {
   if (cost.isUnknown === true) {
     return 'The price is unknown until the account has been read. The droplets are billed.';
   }
-  return `${formatMoney(cost.sinceCreation)} since the cluster was created. Now ${price ?? 'nothing is billed'}.`;
+  const soFar = formatCostSoFar(cost).replace(/^a/, 'A');
+  return `${soFar} since the cluster was created. Now ${price ?? 'nothing is billed'}.`;
 }
 
 const hasNodes = ({ nodes }: Sample): boolean => Object.keys(nodes).length > 0;

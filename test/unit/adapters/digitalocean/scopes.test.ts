@@ -44,6 +44,7 @@ const CALLS: readonly (readonly [scope: string, call: (cloud: CloudApi) => Promi
   ['droplet:read', (cloud) => cloud.listDropletsByName('a')],
   ['droplet:read', (cloud) => cloud.listDropletNames()],
   ['droplet:read', (cloud) => cloud.getDroplet(1)],
+  ['droplet:read', (cloud) => cloud.listDropletActions(1)],
   ['droplet:create', (cloud) => cloud.createDroplets(droplets)],
   ['droplet:update', (cloud) => cloud.actOnDroplet(1, 'power_on')],
   ['droplet:delete', (cloud) => cloud.deleteDroplet(1)],

@@ -296,6 +296,8 @@ export class FakeCloud {
       }),
     getAction: (id) => this.#call('getAction', () => this.actions.get(id)),
     listActions: () => this.#call('listActions', () => [...this.actions.values()].reverse()),
+    listDropletActions: (id) =>
+      this.#call('listDropletActions', () => [...this.actions.values()].filter(({ dropletId }) => dropletId === id)),
     listDomains: () => this.#call('listDomains', () => [...this.domains.keys()]),
     createDomain: (name) => this.#call('createDomain', () => void this.domains.set(name, [])),
     listDomainRecords: (domain) => this.#call('listDomainRecords', () => this.domains.get(domain)),

@@ -126,7 +126,7 @@ class ClusterOperator implements Operator, OperatorParts {
     this.apps = createAppOperations(this);
     this.deploys = withDeployStep(createDeployOperations(this), this.lessons);
     this.dns = createDnsOperations(this);
-    this.drills = withDrillStep(createDrillOperations(this), this.lessons);
+    this.drills = withDrillStep(createDrillOperations(this, this.dns), this.lessons);
     this.history = createHistoryOperations(this);
     this.speeds = createSpeedOperations({ deps, changed: () => this.#announce() });
     this.quorum = createQuorumOperations(this);

@@ -48,6 +48,7 @@ const report: DrillReport = {
   ...{
     offSeconds: 60,
     parts: [],
+    livingRouters: {} as DrillReport['livingRouters'], // The command does not read it.
     moved: [],
     notMoved: [],
     notBack: [],
@@ -191,6 +192,16 @@ describe('Run Fault Drill', function () {
     await runFaultDrill(services(), { ...onCluster });
 
     assert.match(boxes.shown[0]?.text ?? '', /This takes 5 to 15 minutes\./);
+  });
+
+  it('Run Fault Drill says where the name points before it starts, and afterwards that times are simulated', async () => {
+    change = { cluster: { provider: 'practice' }, plan: { addresses: 'shop.example.com points only to deis-2' } };
+    boxes = answerBoxes('Run Fault Drill');
+
+    await runFaultDrill(services(), { ...onCluster });
+
+    assert.match(boxes.shown[0]?.text ?? '', /shop\.example\.com points only to deis-2\./);
+    assert.equal(boxes.shown[1]?.text, 'shop kept answering. The times are simulated.');
   });
 
   it('Run Fault Drill warns before it starts on a cluster that is not healthy, and starts nothing without an answer', async () => {

@@ -1,6 +1,7 @@
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import { ClusterError } from '../../core/errors';
+import { isRefused } from '../../core/isRefused';
 import { SSH_PORT } from '../../core/model/portNumbers';
 import type { Clock, Dialer } from '../../core/ports';
 import { abortReason } from './abort';
@@ -65,8 +66,7 @@ export function nodeCode(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : 'UNKNOWN';
 }
 
-export const isRefused = (error: unknown): boolean =>
-  error instanceof Error && nodeCode(error.cause) === 'ECONNREFUSED';
+export { isRefused };
 
 /**
  * The first packet to a booting machine is lost, and the system repeats it only after 1, 2, 4 and 8 seconds. So a new attempt

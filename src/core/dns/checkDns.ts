@@ -5,6 +5,7 @@ import { HEALTH_CHECK_PATH } from '../model/routers';
 import { hasOpenedPorts } from '../guide/firewall';
 import type { Journal } from '../plan/journal';
 import type { Run } from '../plan/step';
+import { describeStrayApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
 
 /** A server to which the platform's names point. */
@@ -38,6 +39,8 @@ export interface DnsFacts {
   readonly controller: readonly string[];
   /** Of another name below the domain, which only a wildcard covers. */
   readonly app: readonly string[];
+  /** The own name of each app. Undefined: the apps are unknown. */
+  readonly apps: readonly AppName[] | undefined;
   readonly servers: readonly DnsServer[];
   readonly isControllerUp: boolean;
   /** The addresses to which the names should point. */
@@ -64,13 +67,16 @@ export async function checkDns(run: Run, domain: string, choice: DnsChoice): Pro
     }),
   );
   const router = servers.find(({ address, answers }) => answers && controller.includes(address));
+  const isControllerUp = router !== undefined && (await isController(run, router.address, controllerName));
+  const apps = router === undefined ? undefined : await resolveApps(run, { domain, choice, isControllerUp });
   const facts: DnsFacts = {
     domain,
     choice,
     controller,
     app,
+    apps,
     servers,
-    isControllerUp: router !== undefined && (await isController(run, router.address, controllerName)),
+    isControllerUp,
     nodes: data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []),
     arePortsOpened: hasOpenedPorts(data),
   };
@@ -81,6 +87,7 @@ export async function checkDns(run: Run, domain: string, choice: DnsChoice): Pro
     names: [
       { name: controllerName, addresses: controller },
       { name: appName, addresses: app },
+      ...(apps ?? []).map(({ name, addresses }) => ({ name, addresses })),
     ],
     servers,
     ...(localUrl === undefined ? {} : { localUrl }),
@@ -112,6 +119,7 @@ export function evaluateDns(facts: DnsFacts): Verdict {
     checkName(facts) ??
     checkAnswers(facts) ??
     checkWildcard(facts) ??
+    checkApps(facts) ??
     checkSilentServers(facts) ??
     describeWorking(facts)
   );
@@ -172,12 +180,18 @@ function describeCorrection(choice: DnsChoice, nodes: readonly string[]): string
   }
 }
 
-function checkWildcard({ domain, app }: DnsFacts): Verdict | undefined {
-  return app.length > 0
-    ? undefined
-    : limited(
-        `deis.${domain} works, but other names below ${domain} do not exist, so apps can't be reached. Create the record *.${domain}, or add each app to the hosts file.`,
-      );
+function checkWildcard({ domain, app, apps = [] }: DnsFacts): Verdict | undefined {
+  if (app.length > 0) return undefined;
+  const missing = apps.filter(({ addresses }) => addresses.length === 0);
+  const lost = missing.length === apps.length ? 'apps' : missing.length === 0 ? 'new apps' : 'some apps';
+  return limited(
+    `deis.${domain} works, but ${domain} has no wildcard record, so ${lost} can't be reached. Create the record *.${domain}, or add each app to the hosts file.`,
+  );
+}
+
+function checkApps({ domain, app, apps = [] }: DnsFacts): Verdict | undefined {
+  const problem = describeStrayApps(apps, domain, app);
+  return problem === undefined ? undefined : limited(problem);
 }
 
 function checkSilentServers({ domain, choice, servers, isControllerUp }: DnsFacts): Verdict | undefined {
@@ -198,15 +212,17 @@ function checkSilentServers({ domain, choice, servers, isControllerUp }: DnsFact
       );
 }
 
-function describeWorking({ domain, servers }: DnsFacts): Verdict {
+function describeWorking({ domain, servers, apps }: DnsFacts): Verdict {
+  const names = `deis.${domain} and ${apps === undefined ? `*.${domain}` : 'the names of all apps'}`;
+  const unknown = apps === undefined ? " The apps can't be listed now, so their own names were not checked." : '';
   const [only] = servers;
   if (servers.length === 1 && only?.node !== undefined) {
     return limited(
-      `deis.${domain} and the names of all apps point to ${only.node}. They can't be reached while this node is down. Use DNS records for several nodes to be fault tolerant.`,
+      `${names} point to ${only.node}. They can't be reached while this node is down. Use DNS records for several nodes to be fault tolerant.${unknown}`,
     );
   }
   return {
     state: 'working',
-    message: `deis.${domain} and the names of all apps point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.`,
+    message: `${names} point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.${unknown}`,
   };
 }

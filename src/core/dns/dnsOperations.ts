@@ -1,4 +1,3 @@
-import { withController } from '../apps/withController';
 import { ClusterError } from '../errors';
 import { readPlatformConfig } from '../guide/steps/configureStep';
 import { isBilled, type ClusterSpec, type ProviderName } from '../model/cluster';
@@ -6,6 +5,7 @@ import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../operatorParts';
 import type { Run } from '../plan/step';
 import type { CloudApi, Disposable } from '../ports';
+import { listApps } from './appNames';
 import { checkDns, type DnsReport } from './checkDns';
 import { renderHosts, renderRecords } from './renderRecords';
 import { dnsChoiceOf, type DnsChoice } from './dnsChoice';
@@ -23,6 +23,8 @@ export type DnsName = Required<Pick<ClusterSpec, 'domain' | 'dnsZone'>>;
 export interface DnsOperations extends Disposable {
   /** While the returned handle is open, DNS records at DigitalOcean follow the routers. The tree calls it while it is visible. */
   watch(): Disposable;
+  /** For long work that holds the cluster's lock and leaves its DNS records alone: they follow the routers meanwhile too. */
+  followDuring<T>(run: Run, work: () => Promise<T>): Promise<T>;
 
   /** The domains of the account. A practice account without a domain gets one. */
   listZones(provider: ProviderName, signal?: AbortSignal): Promise<readonly string[]>;
@@ -74,6 +76,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
 
   return {
     watch: () => follower.watch(),
+    followDuring: (run, work) => follower.during(run, work),
     dispose: () => follower.dispose(),
     listZones,
 
@@ -172,15 +175,4 @@ async function findAddresses(run: Run): Promise<string[]> {
     code: 'notFound',
     remedy: 'resumeSetup',
   });
-}
-
-/** Undefined if the controller can't be asked, for example without a login. */
-async function listApps(run: Run): Promise<string[] | undefined> {
-  try {
-    return (await withController(run, (controller) => controller.listApps())).map(({ id }) => id);
-  } catch (error) {
-    run.signal.throwIfAborted();
-    run.log.debug(`${run.clusterId}: the apps are unknown: ${String(error)}`);
-    return undefined;
-  }
 }

@@ -1,7 +1,10 @@
 import { ClusterError, isCancelled } from '../errors';
+import { ensureSameAccount } from '../guide/account';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../operatorParts';
 import type { Journal } from '../plan/journal';
+import { runPlan } from '../plan/runPlan';
+import type { Run } from '../plan/step';
 import type { Disposable } from '../ports';
 import { dnsRecordsStep } from './dnsSteps';
 import { isRunningRouter } from './routerNodes';
@@ -14,6 +17,8 @@ const AFTER_FAILURE_MS = 10 * 60_000;
 /** Updates the DNS records of the clusters that are watched when routers have moved to other nodes. */
 export class RecordFollower {
   readonly #following = new Set<string>();
+  /** By cluster: the operation under whose lock the records may change, and the latest such change. */
+  readonly #hosts = new Map<string, { readonly run: Run; update?: Promise<void> }>();
   #stop = new AbortController();
   #watchers = 0;
 
@@ -32,6 +37,17 @@ export class RecordFollower {
         if (--this.#watchers === 0) this.#stop.abort();
       },
     };
+  }
+
+  async during<T>(run: Run, work: () => Promise<T>): Promise<T> {
+    this.#hosts.set(run.clusterId, { run });
+    try {
+      return await work();
+    } finally {
+      const { update } = this.#hosts.get(run.clusterId) ?? {};
+      this.#hosts.delete(run.clusterId);
+      await update?.catch(() => undefined); // The follower has logged it.
+    }
   }
 
   dispose(): void {
@@ -57,20 +73,13 @@ export class RecordFollower {
   }
 
   async #follow(id: string, provider: ClusterSnapshot['provider'], signal: AbortSignal): Promise<void> {
-    const { deps, jobs } = this.parts;
+    const { deps } = this.parts;
     const { clock } = await deps.openProvider(provider);
     for (let pauseMs = SETTLED_MS; ;) {
       await clock.sleep(pauseMs, signal);
       if (!this.#isOutdated(id)) return;
       try {
-        const context = { signal, report: () => undefined };
-        await jobs.run({
-          clusterId: id,
-          activity: 'working',
-          context,
-          needsQuorum: true,
-          steps: () => [dnsRecordsStep],
-        });
+        await this.#update(id, signal);
         this.parts.changed();
         // Still outdated: the owner has pointed the name elsewhere.
         pauseMs = this.#isOutdated(id) ? AFTER_FAILURE_MS : SETTLED_MS;
@@ -82,6 +91,19 @@ export class RecordFollower {
         pauseMs = isBusy ? SETTLED_MS : AFTER_FAILURE_MS;
       }
     }
+  }
+
+  async #update(clusterId: string, signal: AbortSignal): Promise<void> {
+    const host = this.#hosts.get(clusterId);
+    if (host === undefined) {
+      const context = { signal, report: () => undefined };
+      const steps = () => [dnsRecordsStep];
+      await this.parts.jobs.run({ clusterId, activity: 'working', context, needsQuorum: true, steps });
+      return;
+    }
+    const run = { ...host.run, signal: AbortSignal.any([signal, host.run.signal]) };
+    const options = { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount };
+    await (host.update = runPlan([dnsRecordsStep], run, options));
   }
 }
 

@@ -1,3 +1,4 @@
+import type { DnsOperations } from '../dns/dnsOperations';
 import type { OperatorParts } from '../operatorParts';
 import type { Disposable } from '../ports';
 import type { OperationContext } from '../requests';
@@ -26,7 +27,7 @@ export interface DrillOperations extends Disposable {
   watch(): Disposable;
 }
 
-export function createDrillOperations(parts: OperatorParts): DrillOperations {
+export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperations, 'followDuring'>): DrillOperations {
   const { deps, jobs, operations } = parts;
   const records = new DrillRecords(deps.storageFolder);
   const restorer = createNodeRestorer(parts, records);
@@ -52,7 +53,7 @@ export function createDrillOperations(parts: OperatorParts): DrillOperations {
           const report: OperationContext['report'] = (message, fraction) => {
             if (message !== last) context.report((last = message), fraction);
           };
-          const measured = await runDrill({ run, prepared, records, report });
+          const measured = await dns.followDuring(run, () => runDrill({ run, prepared, records, report }));
           const { spec } = run.journal.data;
           return createReport(measured, clusterId, spec, deps.speedOf?.(spec.provider)?.current());
         });

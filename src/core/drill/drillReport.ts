@@ -7,15 +7,17 @@ export interface DrillReport {
   readonly nodes: readonly string[];
   /** Absent: no app is deployed, so the health check of the routers was requested. */
   readonly app?: string;
-  /** Whether every request from the power-off on was answered, at the latest by another router. */
+  /** Whether a visitor got an answer to every request from the power-off on, without waiting for a dead address. */
   readonly keptAnswering: boolean;
-  /** The result in a sentence or two. */
+  /** The result as a visitor, then at the living routers. */
   readonly summary: string;
   readonly offSeconds: number;
   /** How long this computer was asleep or offline after the power-off. Absent: not at all. */
   readonly notMeasuredSeconds?: number;
-  /** `web` first. With an app also `routers`, which answer when as many do as can run. */
+  /** `web` first, which is what a visitor got. With an app also `routers`, which answer when as many do as can run. */
   readonly parts: readonly PartReport[];
+  /** The same page as `web`, requested without DNS from the routers that stayed on. */
+  readonly livingRouters: PartReport;
   /** Units that moved, in the order in which they ran again. */
   readonly moved: readonly MoveReport[];
   /** Units that did not run on another node before the nodes were powered on. */
@@ -39,8 +41,9 @@ export interface PartReport {
   /** From the power-off on. */
   readonly requests: number;
   readonly failed: number;
-  /** Answered, but not by the router that was tried first. */
+  /** Answered, but not by the router that was tried first. A visitor tries another only after a refusal. */
   readonly answeredByAnother: number;
+  /** Zero only if no request failed. */
   readonly longestGapSeconds: number;
   /** When it did not answer, in seconds after the power-off. A null end: not again. */
   readonly gaps: readonly { readonly from: number; readonly to: number | null }[];

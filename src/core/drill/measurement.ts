@@ -3,9 +3,10 @@ import type { MovedUnit } from './monitor';
 import type { Part } from './parts';
 import type { PreparedDrill } from './prepareDrill';
 import type { Sample } from './samples';
+import type { NameChange } from './visitor';
 
 /** Everything that a drill has measured. Times are the provider's milliseconds since the epoch. */
-export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placement' | 'target'> {
+export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placement' | 'target' | 'visited'> {
   readonly startedAt: number;
   /** When the first node was off. */
   readonly offAt: number;
@@ -13,6 +14,7 @@ export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placemen
   readonly onAt: number;
   readonly endedAt: number;
   readonly samples: Readonly<Record<Part, readonly Sample[]>>;
+  readonly nameChanges: readonly NameChange[];
   readonly moved: readonly MovedUnit[];
   /** Units that could move but had not when the nodes were powered on. */
   readonly notMoved: readonly string[];

@@ -9,7 +9,8 @@ import { partsOf, type Part } from './parts';
 import { AdaptiveTimeout } from './adaptiveTimeout';
 import { areRoutersUp, type RouterSites } from './routerProbe';
 import type { Sample } from './samples';
-import { requestPage, type WebTarget } from './webProbe';
+import { Visitor, type NameChange, type VisitedName } from './visitor';
+import { requestPage, type PageAnswer, type WebTarget } from './webProbe';
 import type { UnitInstance } from '../model/units';
 import { readUnitStart } from '../units/readUnitStart';
 
@@ -17,8 +18,9 @@ import { readUnitStart } from '../units/readUnitStart';
 export const INTERVAL_MS = 1_000;
 const FLEET_INTERVAL_MS = 2_000;
 const ANSWER_MS = 5_000;
+const STEADY_ANSWERS = 3;
 /** Requests at once. An SSH connection has eight channels. */
-const MAX_WAITING: Readonly<Record<Part, number>> = { web: 20, routers: 20, controller: 4, etcd: 3 };
+const MAX_WAITING: Readonly<Record<Part, number>> = { web: 20, livingRouters: 20, routers: 20, controller: 4, etcd: 3 };
 
 type Answer = Omit<Sample, 'sentAt'>;
 
@@ -35,6 +37,7 @@ export interface MovedUnit {
 interface MonitorInput {
   readonly run: Run;
   readonly target: WebTarget;
+  readonly visited: VisitedName;
   /** Names of the nodes that stay on. The controller, etcd and fleet are asked through them. */
   readonly staying: readonly string[];
   readonly placement: Placement;
@@ -44,13 +47,21 @@ interface MonitorInput {
 
 /** Probes all parts of a platform until it is stopped. */
 export class Monitor {
-  readonly samples: Readonly<Record<Part, Sample[]>> = { web: [], routers: [], controller: [], etcd: [] };
+  readonly samples: Readonly<Record<Part, Sample[]>> = {
+    web: [],
+    livingRouters: [],
+    routers: [],
+    controller: [],
+    etcd: [],
+  };
   readonly #parts: readonly Part[];
   readonly moved = new Map<string, MovedUnit>();
   /** fleet's latest answer. */
   instances: readonly UnitInstance[] = [];
   readonly #input: MonitorInput;
+  /** For visitors too: answers of the living routers show that a dead address is not just slow. */
   readonly #webTimeout: AdaptiveTimeout;
+  readonly #visitor: Visitor;
   /** Of their own, because a health check is answered much faster than most pages. */
   readonly #routerTimeout: AdaptiveTimeout;
   readonly #sshTimeout: AdaptiveTimeout;
@@ -60,6 +71,7 @@ export class Monitor {
   /** Requests without an answer yet. */
   readonly #waiting: Readonly<Record<Part, Set<Promise<void>>>> = {
     web: new Set(),
+    livingRouters: new Set(),
     routers: new Set(),
     controller: new Set(),
     etcd: new Set(),
@@ -77,6 +89,8 @@ export class Monitor {
     this.#own = new OwnConnection(input.run.provider);
     this.#lastSentAt = input.run.provider.clock.now();
     this.#signal = AbortSignal.any([input.run.signal, this.#stop.signal]);
+    const probe = { ...input.run, target: input.target, timeout: this.#webTimeout, signal: this.#signal };
+    this.#visitor = new Visitor(probe, input.visited);
     this.#loops = Promise.all([
       this.#repeat(INTERVAL_MS, () => this.#probeAll()),
       this.#repeat(FLEET_INTERVAL_MS, () => this.#readFleet()),
@@ -87,12 +101,18 @@ export class Monitor {
     return this.#input.run;
   }
 
-  /** The parts whose last requests were not all answered. */
-  silentParts(count = 3): Part[] {
-    return this.#parts.filter((part) => {
-      const last = this.samples[part].toSorted((a, b) => a.sentAt - b.sentAt).slice(-count);
-      return last.length < count || last.some(({ isAnswered }) => !isAnswered);
-    });
+  get nameChanges(): readonly NameChange[] {
+    return this.#visitor.changes;
+  }
+
+  /** The parts of the platform whose last requests were not all answered. What visitors get also depends on DNS, so it is none. */
+  silentParts(): Part[] {
+    return this.#parts.filter((part) => part !== 'web' && !this.isAnswering(part));
+  }
+
+  isAnswering(part: Part): boolean {
+    const last = this.samples[part].toSorted((a, b) => a.sentAt - b.sentAt).slice(-STEADY_ANSWERS);
+    return last.length === STEADY_ANSWERS && last.every(({ isAnswered }) => isAnswered);
   }
 
   /** Waits for the answers to requests that are on their way. */
@@ -117,7 +137,8 @@ export class Monitor {
       for (const part of this.#parts) this.samples[part].push(asleep);
     }
     this.#lastSentAt = sentAt;
-    this.#send('web', sentAt, () => this.#requestPage());
+    this.#send('web', sentAt, () => this.#request(() => this.#visitor.request()));
+    this.#send('livingRouters', sentAt, () => this.#request(() => this.#requestAtRouters()));
     if (this.#parts.includes('routers')) this.#send('routers', sentAt, () => this.#askRouters());
     this.#send('controller', sentAt, () => this.#ask((node, until) => controllers.isUp(node, until)));
     this.#send('etcd', sentAt, () => this.#ask((node, until) => etcd.isHealthy(node, until)));
@@ -135,12 +156,16 @@ export class Monitor {
     void request.finally(() => waiting.delete(request));
   }
 
-  async #requestPage(): Promise<Answer> {
-    const { run, target } = this.#input;
+  async #request(send: () => Promise<PageAnswer>): Promise<Answer> {
     const startedAt = this.#own.time.now();
-    const probe = { provider: run.provider, timeout: this.#webTimeout, target, signal: this.#signal };
-    const answer = await requestPage(probe, this.#turn++);
+    const answer = await send();
     return answer.status === undefined ? await this.#explainSilence(startedAt) : answer;
+  }
+
+  #requestAtRouters(): Promise<PageAnswer> {
+    const { run, target } = this.#input;
+    const probe = { provider: run.provider, timeout: this.#webTimeout, target, signal: this.#signal };
+    return requestPage(probe, this.#turn++);
   }
 
   async #askRouters(): Promise<Answer> {

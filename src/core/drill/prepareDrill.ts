@@ -1,3 +1,4 @@
+import { dnsChoiceOf } from '../dns/dnsChoice';
 import { ClusterError } from '../errors';
 import { readMemberStatus, type MemberStatus } from '../guide/nodes/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from '../guide/powerForecast';
@@ -10,9 +11,11 @@ import type { Run } from '../plan/step';
 import type { PowerOffForecast } from '../requests';
 import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
+import { describeAddresses } from './explainVerdict';
 import { findWaiting, lostUnits, type Placement } from './moves';
 import { findRouterSites, type RouterSites } from './routerProbe';
 import { checkStoredData, type StoredDataState } from './storedData';
+import { lookUp, type VisitedName } from './visitor';
 import type { WebTarget } from './webProbe';
 
 /** What a drill will do, for the user to confirm. */
@@ -28,6 +31,8 @@ export interface DrillPlan {
   readonly stopping: readonly string[];
   /** What the requests are sent to: an app's name, or the routers. */
   readonly probed: string;
+  /** Where the name that visitors type leads. */
+  readonly addresses?: string;
   /** Absent: no app is deployed. */
   readonly app?: string;
   /** All apps that can be requested, if there are several. */
@@ -40,6 +45,7 @@ export interface DrillPlan {
 export interface PreparedDrill {
   readonly plan: DrillPlan;
   readonly target: WebTarget;
+  readonly visited: VisitedName;
   readonly placement: Placement;
   readonly routers: RouterSites;
   readonly dataBefore: StoredDataState;
@@ -77,7 +83,9 @@ export async function prepareDrill(run: Run, cluster: ClusterSnapshot, request: 
 
   const placement = placementOf(cluster, choice.nodes);
   const waiting = findWaiting(placement, []);
-  const target = await findTarget(run, cluster, app?.name);
+  const routers = findRouterSites(cluster, choice.nodes);
+  const visited = await findVisitedName(run, cluster, app?.name);
+  const target = { ...findRouters(cluster, routers), ...(app === undefined ? {} : { host: visited.name }) };
   const dataBefore = await checkStoredData(run);
   const weaknesses = [
     ...(cluster.state === 'healthy' ? [] : [cluster.summary]),
@@ -89,15 +97,17 @@ export async function prepareDrill(run: Run, cluster: ClusterSnapshot, request: 
       quorum,
       moving: waiting,
       stopping: lostUnits(placement).flatMap(({ name }) => (waiting.includes(name) ? [] : [name])),
-      probed: target.host ?? `the health check of ${target.routers.length} routers`,
+      probed: target.host ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
+      addresses: describeAddresses(visited),
       ...(app === undefined ? {} : { app: app.name }),
       ...(apps.length < 2 ? {} : { apps: apps.map(({ name }) => name) }),
       ...(weaknesses.length === 0 ? {} : { weakness: weaknesses.join('; ') }),
     },
     target,
+    visited,
     placement,
     dataBefore,
-    routers: findRouterSites(cluster, choice.nodes),
+    routers,
     staying: cluster.nodes.flatMap(({ name, state }) =>
       state === 'ready' && !choice.nodes.includes(name) ? [name] : [],
     ),
@@ -161,9 +171,22 @@ export function placementOf(cluster: Pick<ClusterSnapshot, 'nodes' | 'units'>, o
   };
 }
 
-async function findTarget(run: Run, cluster: ClusterSnapshot, app: string | undefined): Promise<WebTarget> {
-  const routers = nodesWithRouter(cluster).flatMap(({ publicAddress }) => publicAddress ?? []);
-  if (app === undefined) return { routers };
+function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites): WebTarget {
+  const all = nodesWithRouter(cluster).flatMap(({ publicAddress }) => publicAddress ?? []);
+  const routers = all.filter((address) => !leaving.includes(address));
+  return { routers, others: [...staying.filter((address) => !all.includes(address)), ...leaving] };
+}
+
+/** Without an app, the controller's name leads to the routers. */
+async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
   const domain = (await readPlatformConfig(run)).domain ?? domainOf(run);
-  return { routers, host: `${app}.${domain}` };
+  const name = `${app}.${domain}`;
+  return {
+    name,
+    addresses: (await lookUp(run, name)) ?? [],
+    nodes: new Map(
+      nodes.flatMap((node) => (node.publicAddress === undefined ? [] : [[node.publicAddress, node.name]])),
+    ),
+    isManaged: dnsChoiceOf(run.journal.data, domain).kind === 'digitalocean',
+  };
 }

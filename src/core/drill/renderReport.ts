@@ -1,12 +1,14 @@
 import type { Speed } from '../ports';
 import type { DrillMeasurement } from './measurement';
-import { ANSWER_MS } from './webProbe';
+import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';
 import type { Part } from './parts';
 import type { Availability } from './samples';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../model/formatDuration';
-import { nameOfPart } from './parts';
+import { PART_NAMES } from './parts';
+import { explainName, findAdvice } from './explainVerdict';
+import { CONNECT_MS } from './visitor';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;
@@ -18,23 +20,30 @@ interface Input {
 }
 
 export function renderReport(input: Input): string {
-  const { facts } = input;
+  const { facts, measured, isBilled, speed } = input;
+  const advice = findAdvice(measured);
   return [
     `# Fault drill on ${facts.cluster}`,
+    isBilled
+      ? undefined
+      : `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
-    describeDetours(facts.parts[0]),
+    explainName(measured),
+    advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
     describeNodes(input),
     `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(drawTimeline(input))})`,
     '## What answered',
     table(
       ['Part', 'Requests', 'Failed', 'Longest gap', 'Answered again after the power-off'],
-      facts.parts.map((part) => [
-        nameOfPart(part.part, facts.app),
-        String(part.requests),
-        String(part.failed),
-        part.failed === 0 ? 'none' : formatDuration(part.longestGapSeconds * 1000),
-        describeRecovery(part),
-      ]),
+      facts.parts
+        .toSpliced(1, 0, facts.livingRouters)
+        .map((part) => [
+          PART_NAMES[part.part],
+          String(part.requests),
+          String(part.failed),
+          part.failed === 0 ? 'none' : formatGap(part.longestGapSeconds),
+          describeRecovery(part, facts.offSeconds),
+        ]),
     ),
     '## What moved',
     facts.moved.length === 0
@@ -57,14 +66,7 @@ export function renderReport(input: Input): string {
     .concat('\n');
 }
 
-function describeDetours(web: PartReport | undefined): string | undefined {
-  if (web === undefined || web.answeredByAnother === 0) return undefined;
-  const { answeredByAnother: detoured, failed } = web;
-  return (
-    `${detoured} requests got no answer from the first router they were sent to, and were answered by another one. A browser does ` +
-    `the same: it tries the next address of the domain after a delay. For a client that tries only one address, ${detoured + failed} requests failed.`
-  );
-}
+export const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
 
 function describeNodes({ facts, measured }: Input): string {
   const { nodes, offSeconds, notBack } = facts;
@@ -90,10 +92,14 @@ function describeData({ data }: Input['facts']): string {
   );
 }
 
-function describeRecovery({ failed, recoveredAfterSeconds: after }: PartReport): string {
-  if (after === null) return 'not before the power-on';
+function describeRecovery(part: PartReport, offSeconds: number): string {
+  const { requests, failed, gaps, recoveredAfterSeconds: after } = part;
+  if (requests === 0) return 'not measured';
   if (failed === 0) return 'did not stop';
-  return after === 0 ? 'at once' : formatDuration(after * 1000);
+  if (after === null) return 'not before the power-on';
+  if (after === 0) return 'failed only after the power-on';
+  const failsAgain = gaps.some(({ from }) => from >= offSeconds && from > after);
+  return `${formatGap(after)}${failsAgain ? '; failed again after the power-on' : ''}`;
 }
 
 function describeRest({ notMoved }: DrillReport | Input['facts']): string | undefined {
@@ -102,16 +108,20 @@ function describeRest({ notMoved }: DrillReport | Input['facts']): string | unde
     : `Not moved: ${notMoved.map(code).join(', ')}. A node has at most one router, so a router moves only to a node without one.`;
 }
 
-function describeMethod({ facts, measured, availability, isBilled, speed }: Input): string {
-  const { target, startedAt, endedAt } = measured;
-  const page = target.host === undefined ? 'the health check of the routers' : code(`http://${target.host}/`);
+function describeMethod({ facts, measured, availability, isBilled }: Input): string {
+  const { target, visited, offAt, endedAt } = measured;
+  const page = code(`http://${visited.name}${pageOf(visited.name, target.host).path}`);
+  const { answeredByAnother } = facts.livingRouters;
+  const detours = answeredByAnother === 0 ? '' : ` That saved ${answeredByAnother} requests.`;
   const pause = Math.max(...Object.values(availability).map(({ longestPauseMs }) => longestPauseMs));
   const { before, unmeasuredMs } = availability.web;
   const { status = 200 } = target;
   const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the power-off too`;
   return [
-    `- For ${formatDuration(endedAt - startedAt)}, ${page} was requested about once a second from this computer, on a new connection each time, at port 80 of ${target.routers.length} routers in turn.`,
-    `- A router that did not answer within ${ANSWER_MS / 1000} s counted as down, and the next one was tried. An error page counted as a failure${exception}.`,
+    `- Requests count for ${formatDuration(endedAt - offAt)}, from the power-off until the nodes were back. At most one a second was sent to each part, from this computer.`,
+    `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
+    `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.${detours}`,
+    `- An error page counted as a failure${exception}.`,
     ...(facts.app === undefined
       ? []
       : [
@@ -119,16 +129,13 @@ function describeMethod({ facts, measured, availability, isBilled, speed }: Inpu
         ]),
     '- The controller and etcd were asked over SSH, through nodes that stayed on. Start times of units are from systemd on their new nodes.',
     `- Times count from the moment at which the provider reported the first node as off. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
-    `- Only requests from the power-off on count. Before it, ${before.failed} of ${before.sent} requests to ${page} failed.`,
+    `- Before the power-off, ${before.failed} of ${before.sent} requests to ${page} failed.`,
     ...(unmeasuredMs === 0
       ? []
       : [
           `- This computer was asleep or offline for ${formatDuration(unmeasuredMs)}. That time was not measured and is gray in the timeline.`,
         ]),
-    '- DNS was not tested: a domain that points to a single node stops with that node.',
-    ...(isBilled
-      ? ['- Powered-off droplets are still billed.']
-      : [`- ${facts.cluster} is simulated. Times are in its own time${describeSpeed(speed)}.`]),
+    ...(isBilled ? ['- Powered-off droplets are still billed.'] : []),
   ].join('\n');
 }
 

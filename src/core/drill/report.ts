@@ -4,11 +4,12 @@ import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf, type Part } from './parts';
 import { lostUnits } from './moves';
-import { renderReport } from './renderReport';
-import { formatDuration } from '../model/formatDuration';
+import { formatGap, renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
+/** A gap is never rounded to nothing. */
+const gapSeconds = (ms: number): number => Math.max(0.1, seconds(ms));
 
 /** `speed` is that of a practice cloud. */
 export function createReport(
@@ -21,40 +22,31 @@ export function createReport(
   const evaluate = (part: Part): Availability => evaluateSamples(samples[part], measured);
   const availability = {
     web: evaluate('web'),
+    livingRouters: evaluate('livingRouters'),
     routers: evaluate('routers'),
     controller: evaluate('controller'),
     etcd: evaluate('etcd'),
   };
-  const parts = partsOf(plan).map((part): PartReport => {
-    const { sent, failed, detoured, outages, longestOutageMs, longestPauseMs } = availability[part];
-    const recovered = recoveryMs(outages, offAt, onAt);
-    return {
-      part,
-      requests: sent,
-      failed,
-      answeredByAnother: detoured,
-      longestGapSeconds: seconds(longestOutageMs),
-      gaps: outages.map(({ from, to }) => ({
-        from: seconds(from - offAt),
-        to: to === undefined ? null : seconds(to - offAt),
-      })),
-      recoveredAfterSeconds: recovered === undefined ? null : seconds(recovered),
-      precisionSeconds: seconds(
-        outages.length === 0 ? longestPauseMs : Math.max(...outages.map((each) => each.precisionMs)),
-      ),
-    };
-  });
+  const describe = (part: Part): PartReport => describePart(part, availability[part], measured);
+  const [web, livingRouters] = [describe('web'), describe('livingRouters')];
+  const { unmeasuredMs } = availability.web;
   const moved = describeMoves(measured);
   const { stopping } = plan;
   const facts: Omit<DrillReport, 'markdown'> = {
     cluster,
     nodes: plan.nodes,
     ...(plan.app === undefined ? {} : { app: plan.app }),
-    keptAnswering: availability.web.sent > 0 && availability.web.failed === 0,
-    summary: summarize(measured, availability.web),
+    keptAnswering: web.requests > 0 && web.failed === 0,
+    summary: [
+      summarize(measured, web, livingRouters),
+      ...(unmeasuredMs === 0 || web.requests === 0
+        ? []
+        : [`${formatGap(gapSeconds(unmeasuredMs))} were not measured, because this computer was asleep or offline.`]),
+    ].join(' '),
     offSeconds: seconds(onAt - offAt),
-    ...(availability.web.unmeasuredMs === 0 ? {} : { notMeasuredSeconds: seconds(availability.web.unmeasuredMs) }),
-    parts,
+    ...(unmeasuredMs === 0 ? {} : { notMeasuredSeconds: gapSeconds(unmeasuredMs) }),
+    parts: partsOf(plan).flatMap((part) => (part === 'livingRouters' ? [] : [describe(part)])),
+    livingRouters,
     moved,
     notMoved: [...measured.notMoved, ...stopping.filter((name) => !moved.some(({ unit }) => unit === name))],
     notBack: measured.notBack,
@@ -62,6 +54,26 @@ export function createReport(
   };
   const markdown = renderReport({ facts, measured, availability, isBilled: isBilled(spec), speed });
   return { ...facts, markdown };
+}
+
+function describePart(part: Part, availability: Availability, { offAt, onAt }: DrillMeasurement): PartReport {
+  const { sent, failed, detoured, outages, longestOutageMs, longestPauseMs } = availability;
+  const recovered = recoveryMs(outages, offAt, onAt);
+  return {
+    part,
+    requests: sent,
+    failed,
+    answeredByAnother: detoured,
+    longestGapSeconds: failed === 0 ? 0 : gapSeconds(longestOutageMs),
+    gaps: outages.map(({ from, to }) => ({
+      from: seconds(from - offAt),
+      to: to === undefined ? null : gapSeconds(to - offAt),
+    })),
+    recoveredAfterSeconds: recovered === undefined ? null : recovered === 0 ? 0 : gapSeconds(recovered),
+    precisionSeconds: seconds(
+      outages.length === 0 ? longestPauseMs : Math.max(...outages.map((each) => each.precisionMs)),
+    ),
+  };
 }
 
 function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveReport[] {
@@ -78,16 +90,23 @@ function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveRepor
     .sort((a, b) => a.afterSeconds - b.afterSeconds);
 }
 
-/** The beginning of the report: whether the app kept answering. */
-function summarize({ plan }: DrillMeasurement, { sent, failed, longestOutageMs, unmeasuredMs }: Availability): string {
-  const subject = plan.app ?? 'The routers';
-  const during = `while ${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} powered off`;
-  if (sent === 0) return `Nothing was measured ${during}, because this computer was asleep or offline.`;
+/** The beginning of the report: what a visitor got, and then whether the cluster could have answered. */
+function summarize({ plan, visited }: DrillMeasurement, web: PartReport, livingRouters: PartReport): string {
+  const during = `while ${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} powered off and on`;
+  if (web.requests === 0) return `Nothing was measured ${during}, because this computer was asleep or offline.`;
+  const isNeverAnswered = web.failed === web.requests;
+  const verdict = web.failed === 0 ? 'kept answering' : isNeverAnswered ? 'did not answer' : 'did not always answer';
   const result =
-    failed === 0
-      ? `${subject} kept answering ${during}: all ${sent} requests were answered.`
-      : `${subject} did not always answer ${during}: ${failed} of ${sent} requests failed, and the longest gap was ${formatDuration(longestOutageMs)}.`;
-  return unmeasuredMs === 0
-    ? result
-    : `${result} ${formatDuration(unmeasuredMs)} were not measured, because this computer was asleep or offline.`;
+    isNeverAnswered && visited.addresses.length === 0
+      ? `all ${web.requests} requests failed, because ${visited.name} does not resolve`
+      : countRequests(web);
+  const visitor = `As a visitor, ${plan.app ?? 'the routers'} ${verdict} ${during}: ${result}.`;
+  return `${visitor} At the living routers, ${countRequests(livingRouters)}.`;
+}
+
+function countRequests({ requests, failed, longestGapSeconds }: PartReport): string {
+  if (requests === 0) return 'nothing was measured';
+  return failed === 0
+    ? `all ${requests} requests were answered`
+    : `${failed} of ${requests} requests failed, and the longest gap was ${formatGap(longestGapSeconds)}`;
 }

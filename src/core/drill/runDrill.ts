@@ -68,8 +68,8 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
         onProgress: (message) => drill.report(message, 0.9),
       });
       await recordDrillEnd(untilDestroyed(run), records, { ...record, nodes: [] });
-      const { samples, moved } = monitor;
-      const measured = { ...prepared, ...times, target, startedAt, samples, moved: [...moved.values()] };
+      const { samples, nameChanges, moved } = monitor;
+      const measured = { ...prepared, ...times, target, startedAt, samples, nameChanges, moved: [...moved.values()] };
       return data === undefined ? measured : { ...measured, data };
     } catch (error) {
       drill.report(`Stopping: powering on ${nodes.join(' and ')}`);
@@ -97,7 +97,7 @@ function stopped(error: unknown, nodes: string, left: readonly LeftOff[]): Clust
 
 function ensureAnswering({ plan }: PreparedDrill, silent: readonly Part[]): void {
   if (silent.length > 0 && plan.weakness === undefined) {
-    const names = silent.map((part) => (part === 'web' ? plan.probed : part)).join(' and ');
+    const names = silent.map((part) => (part === 'livingRouters' ? plan.probed : part)).join(' and ');
     throw new ClusterError(
       `No node was powered off: ${names} did not answer reliably before the drill. Refresh, then try again.`,
       {
@@ -115,6 +115,7 @@ async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): 
   const { run, prepared } = drill;
   const { placement, plan } = prepared;
   const names = plan.nodes.join(' and ');
+  const hadVisitors = monitor.isAnswering('web');
   drill.report(`Powering off ${names}`, 0.1);
   const powerOffs = plan.nodes.map(async (name) => {
     const at = await powerOff(run, name);
@@ -138,16 +139,17 @@ async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): 
   const onAt = await readExactTime(run.provider.clock, run.signal);
   await Promise.all(plan.nodes.map((name) => runNodePlan(run, name, 'power_on')));
   const missing = (): string[] => findMissing(placement, monitor.instances);
+  const silent = (): Part[] => (hadVisitors && !monitor.isAnswering('web') ? ['web'] : monitor.silentParts());
   await waitForRecovery(run, {
     maxMs: MAX_RETURN_MS,
-    isDone: () => missing().length === 0 && monitor.silentParts().length === 0,
-    onWait: () => drill.report(describeWaiting(missing(), monitor.silentParts()), 0.8),
+    isDone: () => missing().length === 0 && silent().length === 0,
+    onWait: () => drill.report(describeWaiting(missing(), silent()), 0.8),
   });
   return { offAt, onAt, endedAt: await readExactTime(run.provider.clock, run.signal), notMoved, notBack: missing() };
 }
 
 function describeWaiting(units: readonly string[], silent: readonly Part[]): string {
-  const parts = silent.map((part) => (part === 'web' ? 'web requests' : part));
+  const parts = silent.map((part) => (part === 'web' || part === 'livingRouters' ? 'web requests' : part));
   const names = [...parts, ...units.map((name) => withoutSuffix(name))];
   if (names.length === 0) return 'Everything answers. Still measuring';
   return `Waiting for ${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;

@@ -49,7 +49,7 @@ export function evaluateSamples(
   samples: readonly Sample[],
   { offAt, endedAt }: { readonly offAt: number; readonly endedAt: number },
 ): Availability {
-  const sorted = samples.toSorted((a, b) => a.sentAt - b.sentAt);
+  const sorted = samples.filter(({ sentAt }) => sentAt < endedAt).sort((a, b) => a.sentAt - b.sentAt);
   const unmeasured = findUnmeasured(sorted, endedAt).flatMap(({ from, to }) =>
     to > offAt ? [{ from: Math.max(from, offAt), to }] : [],
   );
@@ -58,10 +58,7 @@ export function evaluateSamples(
   const isEarlier = (sample: Sample): boolean => (sample.endedAt ?? sample.sentAt) < offAt;
   const earlier = measured.filter(isEarlier);
   const counted = measured.filter((sample) => !isEarlier(sample));
-  const outages = findOutages(counted, earlier.at(-1)?.sentAt).map((outage) => ({
-    ...outage,
-    from: Math.max(outage.from, offAt),
-  }));
+  const outages = findOutages(counted, earlier.at(-1)?.sentAt, offAt);
   return {
     sent: counted.length,
     failed: countFailed(counted),
@@ -98,16 +95,16 @@ function findUnmeasured(sorted: readonly Sample[], endedAt: number): Span[] {
 const overlapMs = (spans: readonly Span[], { from, to }: Span): number =>
   spans.reduce((ms, span) => ms + Math.max(0, Math.min(span.to, to) - Math.max(span.from, from)), 0);
 
-/** `before` is the time of the request before the first sample. */
-function findOutages(sorted: readonly Sample[], before?: number): Outage[] {
+/** `before` is the time of the request before the first sample. No outage begins before `earliest`, and each ends after it began. */
+function findOutages(sorted: readonly Sample[], before?: number, earliest = -Infinity): Outage[] {
   const outages: Outage[] = [];
   let open: Outage | undefined;
   for (const { sentAt, endedAt = sentAt, isAnswered } of sorted) {
     const pauseMs = sentAt - (before ?? sentAt);
     before = sentAt;
     if (!isAnswered) {
-      open ??= { from: sentAt, precisionMs: pauseMs };
-    } else if (open !== undefined) {
+      open ??= { from: Math.max(sentAt, earliest), precisionMs: pauseMs };
+    } else if (open !== undefined && sentAt > open.from) {
       // The part may have begun to answer while this request waited.
       outages.push({ ...open, to: sentAt, precisionMs: Math.max(open.precisionMs, pauseMs, endedAt - sentAt) });
       open = undefined;
@@ -116,6 +113,9 @@ function findOutages(sorted: readonly Sample[], before?: number): Outage[] {
   return open === undefined ? outages : [...outages, open];
 }
 
+/** A part of which only some requests fail has not recovered between two of them. */
+const STEADY_MS = 30_000;
+
 /**
  * How long after `offAt` the part answered again without another failure until `until`. Zero: it did not stop. Undefined: it did not
  * recover.
@@ -123,5 +123,7 @@ function findOutages(sorted: readonly Sample[], before?: number): Outage[] {
 export function recoveryMs(outages: readonly Outage[], offAt: number, until: number): number | undefined {
   const last = outages.findLast(({ from, to = Infinity }) => to > offAt && from < until);
   if (last === undefined) return 0;
-  return last.to === undefined || last.to > until ? undefined : last.to - offAt;
+  const { to = Infinity } = last;
+  const failsAgain = outages.some(({ from }) => from >= until && from - to < STEADY_MS);
+  return to > until || failsAgain ? undefined : to - offAt;
 }

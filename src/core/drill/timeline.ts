@@ -1,13 +1,12 @@
 import type { DrillMeasurement } from './measurement';
-import { partsOf, type Part } from './parts';
+import { PART_NAMES, partsOf, type Part } from './parts';
 import type { DrillReport } from './drillReport';
 import type { Availability } from './samples';
 import { formatDuration } from '../model/formatDuration';
 import { withoutSuffix } from '../model/units';
-import { nameOfPart } from './parts';
 
 interface Input {
-  readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes'>;
+  readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;
   readonly measured: Pick<DrillMeasurement, 'startedAt' | 'offAt' | 'onAt' | 'endedAt'>;
   readonly availability: Readonly<Record<Part, Availability>>;
 }
@@ -43,16 +42,16 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
     Math.round((LEFT + (Math.min(Math.max(at, startedAt), endedAt) - startedAt) * scale) * 10) / 10;
   const lanes: Lane[] = [
     ...partsOf(facts).map((part): Lane => {
-      const { before, outages, failed, sent, unmeasured } = availability[part];
+      const { before, outages, unmeasured } = availability[part];
       const gaps = [
         ...before.outages.map(({ from, to = offAt }) => ({ from, to })),
         ...outages.map(({ from, to = endedAt }) => ({ from, to })),
       ];
       return {
-        label: nameOfPart(part, facts.app),
+        label: PART_NAMES[part],
         gaps,
         unmeasured,
-        note: failed === 0 ? 'no failure' : `${failed} of ${sent} failed`,
+        note: describeFailures(availability[part]),
       };
     }),
     ...facts.moved.slice(0, MAX_UNITS).map(({ unit, to, afterSeconds }): Lane => ({
@@ -61,6 +60,7 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
       note: `on ${to}`,
     })),
   ];
+  const offFor = formatDuration(facts.offSeconds * 1000);
   const height = TOP + lanes.length * LANE + 28;
   const foot = height - 12;
   const bar = (from: number, to: number, y: number, fill: string): string =>
@@ -71,12 +71,7 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" font-family="system-ui,sans-serif" font-size="12" fill="#1f2328">`,
     `<rect width="${WIDTH}" height="${height}" rx="6" fill="#ffffff"/>`,
     `<rect x="${x(offAt)}" y="28" width="${(x(onAt) - x(offAt)).toFixed(1)}" height="${height - 56}" fill="#e3e6ea"/>`,
-    text(
-      x(offAt) + 4,
-      20,
-      `${facts.nodes.join(' and ')} off for ${formatDuration(onAt - offAt)}`,
-      ' font-weight="600"',
-    ),
+    text(x(offAt) + 4, 20, `${facts.nodes.join(' and ')} off for ${offFor}`, ' font-weight="600"'),
     ...lanes.flatMap(({ label, gaps, unmeasured = [], note }, i) => {
       const y = TOP + i * LANE;
       return [
@@ -88,11 +83,17 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
       ];
     }),
     text(12, foot, 'Red: no answer'),
-    ...[offAt, onAt, endedAt].map((at) =>
-      text(x(at), foot, at === offAt ? 'power-off' : formatDuration(at - offAt), ' text-anchor="middle"'),
-    ),
+    text(x(offAt), foot, 'power-off', ' text-anchor="middle"'),
+    text(x(onAt), foot, 'power-on', ' text-anchor="middle"'),
+    text(WIDTH - RIGHT + 8, foot, formatDuration(endedAt - offAt)),
     '</svg>',
   ].join('');
+}
+
+function describeFailures({ sent, failed, before }: Availability): string {
+  if (sent === 0) return 'not measured';
+  if (failed > 0) return `${failed} of ${sent} failed`;
+  return before.failed === 0 ? 'no failure' : 'failed only before';
 }
 
 const shorten = (label: string): string => (label.length > 27 ? `${label.slice(0, 26)}…` : label);

@@ -10,8 +10,10 @@ export const ANSWER_MS = 10_000;
 
 /** What is requested, through the public ports of the routers. */
 export interface WebTarget {
-  /** Public addresses of the nodes with a router, as DNS lists them. */
+  /** Public addresses of the nodes with a router that stay on. */
   readonly routers: readonly string[];
+  /** Asked when none of these answers: nodes to which a router may move, then those that go off. */
+  readonly others?: readonly string[];
   /** The name of the app. Absent: the health check of the routers. */
   readonly host?: string;
   /** The status of a good answer. Absent: all below 400 are good. */
@@ -32,17 +34,24 @@ export interface PageAnswer extends Omit<Sample, 'sentAt'> {
 }
 
 /**
- * Sends one request as a browser does: to one of the routers, and to the next if it does not answer. An error page is an answer, so it
- * is not tried again. `turn` chooses the first router.
+ * Sends one request without DNS: to one of the routers, and to the next if it does not answer. An error page is an answer, so it is
+ * not tried again. `turn` chooses the first router.
  */
 export async function requestPage(probe: WebProbe, turn: number, path = '/'): Promise<PageAnswer> {
-  const { routers, status: expected, host } = probe.target;
-  for (let detours = 0; detours < routers.length; detours++) {
-    const status = await askRouter(probe, routers[(turn + detours) % routers.length] ?? '', host, path);
-    if (status !== undefined) return { isAnswered: status < 400 || status === expected, detours, status };
+  const { routers, others = [], host } = probe.target;
+  const inTurn = routers.map((_, i) => routers[(turn + i) % routers.length] ?? '');
+  for (const [detours, address] of [...inTurn, ...others].entries()) {
+    const status = await askRouter(probe, address, host, path);
+    if (status !== undefined) return { isAnswered: isGoodAnswer(probe.target, status), detours, status };
   }
   return { isAnswered: false };
 }
+
+export const isGoodAnswer = (target: WebTarget, status: number): boolean => status < 400 || status === target.status;
+
+/** A page of the app `host`, or without one the health check of the router at `server`. */
+export const pageOf = (server: string, host: string | undefined, path = '/'): PageRequest =>
+  host === undefined ? { host: server, path: HEALTH_CHECK_PATH } : { host, path };
 
 /** The status of a page of the app, or without `host` of the router's health check. Undefined: the router does not answer. */
 export async function askRouter(
@@ -51,7 +60,7 @@ export async function askRouter(
   host?: string,
   path = '/',
 ): Promise<number | undefined> {
-  const page: PageRequest = host === undefined ? { host: address, path: HEALTH_CHECK_PATH } : { host, path };
+  const page = pageOf(address, host, path);
   try {
     return await timeout.run(ANSWER_MS, signal, async (until) => {
       const stream = await provider.dialer.connect(address, HTTP_PORT, until);

@@ -126,7 +126,8 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
       : [`The cluster is not healthy: ${plan.weakness}. The drill may cause an outage.`]),
     `${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? 'No unit has to move' : `${count} ${count === 1 ? 'unit moves' : 'units move'} to other nodes`}.`,
-    `Meanwhile ${plan.probed} is requested once a second. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(speed)}.`,
+    ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
+    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(speed)}.`,
     isBilled(cluster) ? 'Powered-off droplets are still billed.' : 'The droplets are simulated and free.',
   ].join('\n\n');
 }
@@ -137,14 +138,15 @@ function describeDuration(speed: Speed = 'max'): string {
   return `${minutes(5, 1)} to ${minutes(15, 2)} minutes`;
 }
 
-async function offerToSave(cluster: ClusterSnapshot, { summary, markdown }: DrillReport): Promise<void> {
+async function offerToSave(cluster: ClusterSnapshot, report: DrillReport): Promise<void> {
   const save = 'Save Report…';
-  if ((await vscode.window.showInformationMessage(summary, save)) !== save) return;
+  const show = report.keptAnswering ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
+  if ((await show(`${report.summary}${isBilled(cluster) ? '' : ' The times are simulated.'}`, save)) !== save) return;
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file(os.homedir());
   const file = await vscode.window.showSaveDialog({
     title: 'Save Report',
     filters: { Markdown: ['md'] },
     defaultUri: vscode.Uri.joinPath(folder, `fault-drill-${cluster.name}.md`),
   });
-  if (file !== undefined) await saveText(file, markdown);
+  if (file !== undefined) await saveText(file, report.markdown);
 }

@@ -21,6 +21,7 @@ import { openReadyCluster, type ReadyCluster } from '../readyCluster';
 /** At speed `max` the time jumps, and everything would have recovered between two requests. */
 const SETTING = { practiceSpeed: 60 } as const;
 const MEASURED_SPEED = 20;
+const SLOW_SPEED = 10;
 
 describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
   let ready: ReadyCluster;
@@ -46,12 +47,13 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     }
   }
 
-  async function callPractice(where: string): Promise<unknown> {
+  async function callPractice(where: string, body?: object): Promise<unknown> {
     const { computer } = ready;
     const facts: unknown = JSON.parse(readFileSync(path.join(computer.folder, 'practice', 'process.json'), 'utf8'));
     const token = (await computer.secrets.get(tokenSecret('practice'))) ?? '';
     const reply = await fetch(`${String(at(facts, 'api'))}${where}`, {
-      headers: { authorization: `Bearer ${token}`, connection: 'close' },
+      headers: { authorization: `Bearer ${token}`, connection: 'close', 'content-type': 'application/json' },
+      ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
     });
     return await reply.json();
   }
@@ -101,7 +103,7 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     assert.equal(report.app, 'shop');
     assert.deepEqual([report.notBack, await dropletStates()], [[], Array(5).fill('active')]);
     assert.equal(report.data?.replicatedPercent, 100);
-    assert.match(report.markdown, /^# Fault drill on .*\n\n\*\*shop /);
+    assert.match(report.markdown, /^# Fault drill on .*\n\n_Simulated time.*\n\n\*\*As a visitor, shop /);
     const actions = listAt(await callPractice('/practice/ledger'), 'delays').filter(
       (delay) => at(delay, 'kind') === 'action' && nodes.includes(String(at(delay, 'subject'))),
     );
@@ -125,6 +127,53 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
     node.dispose();
     return stdout;
   }
+
+  it('A fault drill fails for visitors while the only node of the sslip.io name is off, though other routers answer', async () => {
+    await settled();
+
+    const report = await ready.operator.drills.run(ready.id, { nodes: ['deis-1'], allowDegraded: true }, context());
+
+    const { keptAnswering, parts, livingRouters, offSeconds, markdown } = report;
+    assert.deepEqual([keptAnswering, parts[0]?.recoveredAfterSeconds], [false, null]);
+    assert.ok((parts[0]?.longestGapSeconds ?? 0) + (parts[0]?.precisionSeconds ?? 0) >= offSeconds, markdown);
+    assert.ok(livingRouters.failed < livingRouters.requests, markdown);
+    assert.match(markdown, /shop\.[\d-]+\.sslip\.io points only to deis-1, which was off\./);
+  });
+
+  it('The DNS records at DigitalOcean drop a node during a fault drill, and visitors of that node fail until then', async () => {
+    const [dnsZone = ''] = await ready.operator.dns.listZones('practice');
+    await ready.operator.platformConfig.change(ready.id, { domain: `paas.${dnsZone}`, dnsZone }, context());
+    const journal = path.join(ready.computer.folder, 'clusters', `${ready.id}.json`);
+    const countAddresses = (): number => readFileSync(journal, 'utf8').match(/"type": "A"/g)?.length ?? 0;
+    await settled();
+    const watching = ready.operator.watch();
+    const node = nodeOf('deis-database.service');
+    let fewest = countAddresses();
+    // Slowly until the records have changed, so that a busy computer notices the lost router before it is back.
+    await ready.operator.speeds.change('practice', SLOW_SPEED);
+    const subscription = ready.operator.onDidChange(() => {
+      if (countAddresses() >= fewest) return;
+      fewest = countAddresses();
+      void ready.operator.speeds.change('practice', SETTING.practiceSpeed);
+    });
+
+    const report = await ready.operator.drills.run(ready.id, { nodes: [node], allowDegraded: true }, context());
+    subscription.dispose();
+    watching.dispose();
+
+    assert.deepEqual([fewest, report.keptAnswering], [4, false]);
+    assert.match(report.markdown, new RegExp(`${node} was off, and a browser waits`));
+  });
+
+  it('Check DNS finds the TXT record that hides the wildcard from an app', async () => {
+    const record = { type: 'TXT', name: '_acme-challenge.shop.paas', data: 'proof' };
+    await callPractice('/v2/domains/practice.example/records', record);
+
+    const { state, message, names } = await ready.operator.dns.check(ready.id);
+
+    assert.deepEqual([state, names.at(-1)], ['limited', { name: 'shop.paas.practice.example', addresses: [] }]);
+    assert.match(message, /the TXT record of _acme-challenge\.shop\.paas\.practice\.example hides the wildcard/);
+  });
 
   it('A cancelled fault drill powers the nodes on again and says so', async () => {
     const controller = new AbortController();

@@ -142,7 +142,7 @@ function renderFaultTolerance(spec: ClusterSpec): string {
             'The database, controller, registry, builder and logger have one instance each. When its node fails, a service is down for a few minutes, and the database may lose the last minute of data.',
             spec.dnsZone === undefined
               ? 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.'
-              : 'The DNS name has an address for each node with a router, so browsers try another one when a node is down.',
+              : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.',
           ]
         : []),
     ]),

@@ -10,6 +10,7 @@ const WORKING: DnsFacts = {
   choice: { kind: 'own' },
   controller: [ONE, TWO],
   app: [ONE, TWO],
+  apps: [{ name: 'shop.example.com', addresses: [TWO, ONE] }],
   servers: [
     { address: ONE, node: 'deis-1', answers: true },
     { address: TWO, node: 'deis-2', answers: true },
@@ -19,12 +20,18 @@ const WORKING: DnsFacts = {
   arePortsOpened: true,
 };
 const nothing = { controller: [], app: [], servers: [], isControllerUp: false };
+const hidden = { name: 'blog.example.com', addresses: [] };
 const silent = { address: ONE, node: 'deis-1', answers: false };
 
 describe('Check DNS', () => {
   it('names that point to two routers work', () => {
     const { state, message } = evaluateDns(WORKING);
     assert.deepEqual([state, message.includes('point to 2 routers, and all answer')], ['working', true]);
+  });
+
+  it('nothing is said of all apps if they are unknown', () => {
+    const { message } = evaluateDns({ ...WORKING, apps: undefined });
+    assert.match(message, /^deis\.example\.com and \*\.example\.com point to .* their own names were not checked\.$/);
   });
 
   it('each problem is explained in a sentence, with what to do', () => {
@@ -36,7 +43,28 @@ describe('Check DNS', () => {
         'failed',
         /name servers of example\.com at your registrar/,
       ],
-      [{ app: [] }, 'limited', /apps can't be reached\. Create the record \*\.example\.com/],
+      [
+        { apps: [hidden] },
+        'limited',
+        /^blog\.example\.com has no address.*hides the wildcard\. Delete.*CNAME record to deis\./,
+      ],
+      [
+        { apps: [{ ...hidden, hiddenBy: { type: 'TXT', name: hidden.name, data: 'x' } }] },
+        'limited',
+        /the TXT record of blog\.example\.com hides the wildcard.*the A records of deis\./,
+      ],
+      [
+        { apps: [{ ...hidden, addresses: [ELSEWHERE] }] },
+        'limited',
+        /^blog\.example\.com points to 192\.0\.2\.9, unlike/,
+      ],
+      [
+        { apps: [{ name: 'a.example.com', addresses: [ONE] }, hidden] },
+        'limited',
+        /^blog\.example\.com has no address.*does not cover a\.example\.com either/,
+      ],
+      [{ app: [] }, 'limited', /so new apps can't be reached/],
+      [{ app: [], apps: [hidden] }, 'limited', /so apps can't be reached\. Create the record \*\.example\.com/],
       [{ controller: [] }, 'failed', /hides the wildcard/],
       [
         { servers: [{ address: ELSEWHERE, answers: false }] },

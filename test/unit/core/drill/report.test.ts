@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import fc from 'fast-check';
 import type { DrillMeasurement } from '../../../../src/core/drill/measurement';
 import { parseStartTime } from '../../../../src/core/units/readUnitStart';
 import { createReport } from '../../../../src/core/drill/report';
 import type { Sample } from '../../../../src/core/drill/samples';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';
 
+const [ON, OFF] = ['192.0.2.3', '192.0.2.2'];
 const OFF_AT = 100_000;
 const probe = (isAnswered: (second: number) => boolean, detours = 0): Sample[] =>
   Array.from({ length: 300 }, (_, i) => ({
@@ -36,6 +38,16 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
       ]),
     },
     target: { routers: ['192.0.2.1', '192.0.2.2'], ...(app === undefined ? {} : { host: `${app}.example.com` }) },
+    visited: {
+      name: `${app ?? 'deis'}.example.com`,
+      addresses: [ON],
+      nodes: new Map([
+        [ON, 'deis-3'],
+        [OFF, 'deis-2'],
+      ]),
+      isManaged: false,
+    },
+    nameChanges: [],
     startedAt: 0,
     offAt: OFF_AT,
     onAt: 200_000,
@@ -44,6 +56,7 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
     notBack: [],
     samples: {
       web,
+      livingRouters: probe(() => true, 1),
       routers: probe((second) => second < 102 || second >= 140),
       controller: probe((second) => second < 101 || second > 160),
       etcd: probe(() => true),
@@ -55,23 +68,59 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
 }
 
 describe('The report of a fault drill', () => {
-  it('The drill report says first that the app kept answering, and counts what a client with one address would have lost', () => {
+  it('The drill report says first that a visitor got every answer, and that the one node of the name stayed on', () => {
     const report = createReport(
       measure(
-        probe(() => true, 1),
+        probe(() => true),
         'shop',
       ),
       'deis',
       SPEC,
     );
-    assert.equal(report.keptAnswering, true);
-    const [, summary, detours] = report.markdown.split('\n\n');
+    assert.deepEqual([report.keptAnswering, report.livingRouters.answeredByAnother], [true, 99]);
+    const [, summary, name] = report.markdown.split('\n\n');
     assert.equal(
       summary,
-      '**shop kept answering while deis-2 and deis-4 were powered off: all 200 requests were answered.**',
+      '**As a visitor, shop kept answering while deis-2 and deis-4 were powered off and on: all 200 requests were answered. ' +
+        'At the living routers, all 200 requests were answered.**',
     );
-    assert.match(detours ?? '', /^99 requests got no answer from the first router .* 99 requests failed\.$/);
+    assert.match(
+      name ?? '',
+      /points only to deis-3, which stayed on\. While that node is off, no visitor gets an answer\./,
+    );
     assert.match(report.markdown, /Powered-off droplets are still billed\./);
+  });
+
+  it('The drill report says why visitors got no answer, and what would help', () => {
+    const measured = measure(
+      probe((second) => second < 100),
+      'shop',
+    );
+    const reportOf = (addresses: string[], isManaged = false, more: Partial<DrillMeasurement> = {}): string =>
+      createReport({ ...measured, visited: { ...measured.visited, addresses, isManaged }, ...more }, 'deis', SPEC)
+        .markdown;
+
+    assert.match(reportOf([OFF]), /points only to deis-2, which was off\.\n\n.*would help.*Configure Platform/);
+    assert.match(reportOf([OFF, ON]), /deis-2 was off, and a browser waits .*\n\n.*Remove the address of a lost node/);
+    assert.match(
+      reportOf([OFF, ON], true, { nameChanges: [{ at: OFF_AT + 80_000, addresses: [ON] }] }),
+      /80 s after the power-off, the name pointed to deis-3\.\n\n.*only while the Clusters view is open/,
+    );
+    assert.match(reportOf([]), /all 200 requests failed, because shop\.example\.com does not resolve.*Run Check DNS/s);
+    assert.match(reportOf(['198.51.100.1']), /198\.51\.100\.1 \(outside of this cluster\).*Run Check DNS/s);
+    const processesOn = (...machines: string[]): Partial<DrillMeasurement> => ({
+      placement: {
+        ...measured.placement,
+        before: machines.map((machineId, i) => ({ name: `shop_v2.cmd.${i + 1}.service`, machineId, isGlobal: false })),
+      },
+    });
+    assert.match(reportOf([ON], false, processesOn('b', 'd')), /no process on a node that stayed on/);
+    assert.doesNotMatch(reportOf([ON], false, processesOn('b', 'c')), /no process/);
+  });
+
+  it('The drill report does not call it a recovery when every other request still fails', () => {
+    const everyOther = probe((second) => second < 100 || second > 240 || second % 2 === 1);
+    assert.equal(createReport(measure(everyOther, 'shop'), 'deis', SPEC).parts[0]?.recoveredAfterSeconds, null);
   });
 
   it('The drill report says first that the app failed, with the number of requests and the longest gap', () => {
@@ -86,7 +135,7 @@ describe('The report of a fault drill', () => {
     assert.equal(report.keptAnswering, false);
     assert.match(
       report.summary,
-      /^shop did not always answer .*: 23 of 200 requests failed, and the longest gap was 23 s\.$/,
+      /^As a visitor, shop did not always answer .*: 23 of 200 requests failed, and the longest gap was 23 s\. At the living routers, all 200 requests were answered\.$/,
     );
   });
 
@@ -94,7 +143,7 @@ describe('The report of a fault drill', () => {
     const flaky = probe((second) => second < 50 || second > 52);
     const { keptAnswering, parts, markdown } = createReport(measure(flaky, 'shop'), 'deis', SPEC);
     assert.deepEqual([keptAnswering, parts[0]?.failed, parts[0]?.gaps], [true, 0, []]);
-    assert.match(markdown, /Before it, 3 of 100 requests to `http:\/\/shop\.example\.com\/` failed\./);
+    assert.match(markdown, /Before the power-off, 3 of 100 requests to `http:\/\/shop\.example\.com\/` failed\./);
   });
 
   it('The drill report says how long was not measured because this computer was asleep or offline', () => {
@@ -103,7 +152,10 @@ describe('The report of a fault drill', () => {
     );
     const { keptAnswering, summary, notMeasuredSeconds } = createReport(measure(asleep, 'shop'), 'deis', SPEC);
     assert.deepEqual([keptAnswering, notMeasuredSeconds], [true, 30]);
-    assert.match(summary, /all 170 requests were answered\. 30 s were not measured, because this computer was asleep/);
+    assert.match(
+      summary,
+      /all 170 requests were answered\. At the .*\. 30 s were not measured, because this computer was asleep/,
+    );
   });
 
   it('The drill report names the error page that counts as an answer, because the app always gives it', () => {
@@ -115,10 +167,10 @@ describe('The report of a fault drill', () => {
     assert.match(createReport({ ...measured, target }, 'deis', SPEC).markdown, /a failure, but not status 404, which/);
   });
 
-  it('The drill report says how fast the time of a practice cloud runs', () => {
+  it('The drill report says at the top how fast the time of a practice cloud runs', () => {
     const methodAt = (speed: number): string =>
-      createReport(measure(probe(() => true)), 'deis', PRACTICE_SPEC, speed).markdown;
-    assert.match(methodAt(1), /in its own time, which runs as fast as real time\./);
+      createReport(measure(probe(() => true)), 'deis', PRACTICE_SPEC, speed).markdown.split('\n\n')[1] ?? '';
+    assert.match(methodAt(1), /^_Simulated time: .* in its own time, which runs as fast as real time\./);
     assert.match(methodAt(60), /in its own time, which runs at 60 times the speed of real time\./);
   });
 
@@ -150,7 +202,7 @@ describe('The report of a fault drill', () => {
         ['etcd', 0],
       ],
     );
-    assert.match(markdown, /\| Routers \| 200 \| 38 \| 38 s \| 40 s \|/);
+    assert.match(markdown, /\| Health of the routers \| 200 \| 38 \| 38 s \| 40 s \|/);
   });
 
   it("The drill report says whether all of the platform's data is replicated, or how much of it", () => {
@@ -179,6 +231,59 @@ describe('The report of a fault drill', () => {
     const svg = Buffer.from(data, 'base64').toString();
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg".*deis-2 and deis-4 off for 1 min 40 s.*<\/svg>$/);
     assert.doesNotMatch(svg, /NaN|undefined/);
+  });
+
+  it('The numbers of a drill report agree with each other, whatever was measured', () => {
+    const sample = fc.record({
+      // Crowded around the power-off, the power-on and the end, where requests are on their way.
+      sentAt: fc
+        .tuple(
+          fc.constantFrom(OFF_AT, 150_000, 200_000, 300_000),
+          fc.constantFrom(1, 30, 3000),
+          fc.integer({ min: -9, max: 9 }),
+        )
+        .map(([near, step, steps]) => near + step * steps),
+      tookMs: fc.constantFrom(0, 20, 10_000),
+      kind: fc.constantFrom('answered', 'answered', 'failed', 'failed', 'unmeasured'),
+    });
+    const samples = fc.array(
+      sample.map(({ sentAt, tookMs, kind }): Sample => ({
+        sentAt,
+        endedAt: sentAt + tookMs,
+        isAnswered: kind === 'answered',
+        ...(kind === 'unmeasured' ? { isUnmeasured: true } : {}),
+      })),
+      { maxLength: 30, size: 'max' },
+    );
+    const measured = measure([], 'shop');
+    fc.assert(
+      fc.property(samples, (web) => {
+        const { parts, keptAnswering, summary, markdown } = createReport(
+          { ...measured, samples: { web, livingRouters: web, routers: [], controller: [], etcd: [] } },
+          'deis',
+          SPEC,
+        );
+        assert.ok(parts[0] !== undefined);
+        const { requests, failed, gaps, longestGapSeconds: longest, recoveredAfterSeconds: recovered } = parts[0];
+        const [, ...cells] = /As a visitor \| (\d+) \| (\d+) \| (.+) \| (.+) \|/.exec(markdown) ?? [];
+        const [, , gap = '', again = ''] = cells;
+
+        assert.deepEqual(cells.slice(0, 2).map(Number), [requests, failed]);
+        assert.equal(keptAnswering, requests > 0 && failed === 0);
+        assert.equal(summary.includes('kept answering'), keptAnswering);
+        assert.equal(again === 'did not stop', keptAnswering);
+        assert.deepEqual([longest > 0, gaps.length > 0, gap !== 'none'], Array(3).fill(failed > 0));
+        assert.ok(gaps.length <= failed && failed <= requests);
+        assert.ok(gaps.every(({ from, to }) => from >= 0 && (to ?? 200) >= from));
+        // Each of the three numbers is rounded to a tenth.
+        assert.ok(longest <= Math.max(0, ...gaps.map(({ from, to }) => (to ?? 200) - from + 0.21)));
+        assert.ok(!summary.includes(' 0 s') && gap !== '0 s' && !again.startsWith('0 s'));
+        if (failed === 0) return;
+        assert.ok(summary.includes(`${failed} of ${requests} requests failed, and the longest gap was ${gap}.`));
+        assert.ok(again.includes('the power-on') || (recovered !== null && longest <= recovered && recovered <= 100));
+      }),
+      { seed: 2016, numRuns: 500 },
+    );
   });
 
   it('A fault drill reads the start time of a unit only in UTC', () => {

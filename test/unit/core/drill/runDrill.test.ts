@@ -55,6 +55,16 @@ describe('A fault drill', () => {
     assert.deepEqual(report.notBack, []);
   });
 
+  it('A fault drill on a name that does not resolve says so first, and still measures the routers', async () => {
+    const { keptAnswering, summary, offSeconds } = await operator.drills.run(id, request, context());
+
+    assert.match(
+      summary,
+      /^As a visitor, .* does not resolve\. At the living routers, all \d+ requests were answered\.$/,
+    );
+    assert.deepEqual([keptAnswering, offSeconds < 120], [false, true]);
+  });
+
   it('A fault drill powers no node off if another one has failed since its start', async () => {
     const failing = harness.world.cloud.droplets.find(({ name }) => name === 'deis-1');
     assert.ok(failing !== undefined);

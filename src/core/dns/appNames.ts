@@ -1,0 +1,97 @@
+import { withController } from '../apps/withController';
+import { onAnyNode } from '../guide/nodes/nodes';
+import { parseProcessUnit } from '../model/apps';
+import type { Run } from '../plan/step';
+import type { DnsChoice } from './dnsChoice';
+import { isWithin, type DomainRecord } from './records';
+
+/** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
+const AT_ONCE = 4;
+const MAX_NAMED = 3;
+
+/** The own name of an app, such as `blog.apps.example.com`. */
+export interface AppName {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  /** Of a name without an address: a record at DigitalOcean that makes the name exist, so that no wildcard covers it (RFC 4592, 2.2). */
+  readonly hiddenBy?: DomainRecord;
+}
+
+/** Undefined if the controller can't be asked, for example without a login. */
+export const listApps = (run: Run): Promise<string[] | undefined> =>
+  tolerate(run, 'the apps', async () => (await withController(run, (api) => api.listApps())).map(({ id }) => id));
+
+/** The apps with a process. That needs neither the controller nor a login. */
+const listAppsInFleet = (run: Run): Promise<string[] | undefined> =>
+  tolerate(run, 'the units', async () => {
+    const units = await onAnyNode(run, (node) => run.provider.fleet.listInstances(node, run.signal));
+    return [...new Set(units.flatMap(({ name }) => parseProcessUnit(name)?.app ?? []))];
+  });
+
+async function tolerate<T>(run: Run, what: string, read: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    run.signal.throwIfAborted();
+    run.log.debug(`${run.clusterId}: ${what} are unknown: ${String(error)}`);
+    return undefined;
+  }
+}
+
+interface Platform {
+  readonly domain: string;
+  readonly choice: DnsChoice;
+  readonly isControllerUp: boolean;
+}
+
+/** Undefined: the apps are unknown. */
+export async function resolveApps(run: Run, platform: Platform): Promise<AppName[] | undefined> {
+  const { domain, choice, isControllerUp } = platform;
+  const { names, cloud } = run.provider;
+  const apps = (isControllerUp ? await listApps(run) : undefined) ?? (await listAppsInFleet(run));
+  if (apps === undefined) return undefined;
+  const left = apps.toSorted().map((app) => `${app}.${domain}`);
+  const resolve = async (name: string): Promise<AppName> => ({
+    name,
+    addresses: await names.resolve(name, run.signal),
+  });
+  const found: AppName[] = [];
+  while (left.length > 0) found.push(...(await Promise.all(left.splice(0, AT_ONCE).map(resolve))));
+  if (choice.kind !== 'digitalocean' || found.every(({ addresses }) => addresses.length > 0)) return found;
+  const records = await tolerate(run, 'the DNS records', () => cloud.listDomainRecords(choice.zone, run.signal));
+  return found.map((app) => {
+    const hiddenBy = app.addresses.length > 0 ? undefined : records?.find(({ name }) => isWithin(name, app.name));
+    return hiddenBy === undefined ? app : { ...app, hiddenBy };
+  });
+}
+
+/** Which apps don't get the addresses of the wildcard, and what to do about the first. Undefined: all get them. */
+export function describeStrayApps(
+  apps: readonly AppName[],
+  domain: string,
+  wildcard: readonly string[],
+): string | undefined {
+  const isCovered = ({ addresses }: AppName): boolean =>
+    addresses.every((address) => wildcard.includes(address)) && wildcard.every((one) => addresses.includes(one));
+  const [first, ...others] = apps
+    .filter((app) => !isCovered(app))
+    .sort((a, b) => Number(a.addresses.length > 0) - Number(b.addresses.length > 0));
+  if (first === undefined) return undefined;
+  const named = others.slice(0, MAX_NAMED).map(({ name }) => name);
+  const more = others.length > MAX_NAMED ? ` and ${others.length - MAX_NAMED} more` : '';
+  const rest = others.length === 0 ? '' : ` The wildcard does not cover ${named.join(', ')}${more} either.`;
+  return `${describeStrayApp(first, domain)}${rest}`;
+}
+
+function describeStrayApp({ name, addresses, hiddenBy }: AppName, domain: string): string {
+  if (addresses.length > 0) {
+    return `${name} points to ${addresses.join(', ')}, unlike other names below ${domain}. If that is not intended, delete its own record, or its line in the hosts file.`;
+  }
+  const record =
+    hiddenBy === undefined
+      ? `a record at or below this name, such as a TXT record for _acme-challenge.${name},`
+      : `the ${hiddenBy.type} record of ${hiddenBy.name}`;
+  // A name with a CNAME can't have other records.
+  const addition = hiddenBy?.name === name ? 'the A records of' : 'a CNAME record to';
+  return `${name} has no address, so this app can't be reached: ${record} hides the wildcard. Delete that record, or give ${name} ${addition} deis.${domain}.`;
+}

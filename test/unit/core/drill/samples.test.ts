@@ -51,6 +51,12 @@ describe('Evaluating the probes of a fault drill', () => {
     assert.deepEqual(outages, [{ from: 2500, to: 5000, precisionMs: 1000 }]);
   });
 
+  it('An outage does not end with the answer to a request that was sent before the power-off', () => {
+    const hanging = { sentAt: -1000, endedAt: 9000, isAnswered: false };
+    const { failed, longestOutageMs } = evaluateSamples([hanging, ...samples('...')], { offAt: 500, endedAt: 9000 });
+    assert.deepEqual([failed, longestOutageMs], [1, 500]);
+  });
+
   it('The end of an outage is as uncertain as the answer that ended it was slow', () => {
     const answered = { sentAt: 5000, endedAt: 8000, isAnswered: true };
     const { outages } = evaluateSamples([...samples('..xxx'), answered], { offAt: 1500, endedAt: 9000 });

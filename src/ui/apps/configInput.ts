@@ -4,6 +4,9 @@ import { list } from '../words';
 
 const PROMPT = 'Type a name, or paste NAME=value, also several lines of an .env file.';
 
+/** An .env file may also have `NAME: value`. */
+const hasValue = (text: string): boolean => /[=:]/.test(text);
+
 /**
  * Asks for a name, or for names with values. As soon as the text has a value, it is masked. Undefined: the user cancelled.
  */
@@ -15,7 +18,7 @@ export async function askForConfigLines(app: string): Promise<string | Readonly<
   box.ignoreFocusOut = true;
   let shown = 0;
   const show = async (value: string): Promise<void> => {
-    box.password = value.includes('=');
+    box.password = hasValue(value);
     const turn = ++shown;
     const answer = readAnswer(await restoreLines(value));
     if (turn !== shown) return; // Another change came first.
@@ -41,14 +44,14 @@ export async function askForConfigLines(app: string): Promise<string | Readonly<
 
 /** An input box joins pasted lines. The clipboard still has them. */
 async function restoreLines(value: string): Promise<string> {
-  if (!value.includes('=')) return value;
+  if (!hasValue(value)) return value;
   const copied = await vscode.env.clipboard.readText();
   const isPasted = /[\r\n]/.test(copied.trim()) && copied.replace(/\s/g, '') === value.replace(/\s/g, '');
   return isPasted ? copied : value;
 }
 
 function readAnswer(text: string): ParsedConfig | { readonly name: string } {
-  if (text.includes('=')) return parseConfigLines(text);
+  if (hasValue(text)) return parseConfigLines(text);
   const name = text.trim();
   const problem = configKeyProblem(name);
   return problem === undefined ? { name } : { problem };

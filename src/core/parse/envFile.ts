@@ -1,0 +1,62 @@
+/** Reads an .env file by the rules of Docker Compose, but expands no `$`. */
+
+export type EnvFile = { readonly values: ReadonlyMap<string, string> } | { readonly problem: string };
+
+const MAX_LENGTH = 1_000_000;
+
+/** Before the value: `export NAME = `, or `NAME: `. */
+const NAME = /(?:export[^\S\n]+)?([^=:\n]*)[=:]([^\S\n]*)/y;
+const BLANK_OR_COMMENT = /\s+|#[^\n]*/y;
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
+const REST_OF_LINE = /[^\n]*/y;
+
+const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
+
+/** A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. */
+export function parseEnvFile(given: string): EnvFile {
+  if (given.length > MAX_LENGTH) {
+    return { problem: `The text has ${given.length} characters, at most ${MAX_LENGTH} allowed.` };
+  }
+  const text = given.replaceAll(/\r\n?/g, '\n');
+  const values = new Map<string, string>();
+  let at = 0;
+  const take = (pattern: RegExp): RegExpExecArray | null => {
+    pattern.lastIndex = at;
+    const found = pattern.exec(text);
+    at += found?.[0].length ?? 0;
+    return found;
+  };
+  const refuse = (problem: string): EnvFile => ({ problem: `Line ${text.slice(0, at).split('\n').length} ${problem}` });
+
+  let closedAt = -1;
+  while (at < text.length) {
+    if (take(BLANK_OR_COMMENT) !== null) continue;
+    const [start, name = '', blank = ''] = take(NAME) ?? [];
+    if (start === undefined) {
+      return closedAt < 0 || text.slice(closedAt, at).includes('\n')
+        ? refuse('has no "=". Enter NAME=value, one on each line.')
+        : refuse('has text after the closing quote. Put the whole value in quotes, and \\ before a quote in it.');
+    }
+    if (/["']/.test(text.charAt(at))) {
+      const quoted = take(QUOTED)?.[0];
+      if (quoted === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
+      values.set(name.trim(), unquote(quoted));
+      closedAt = at;
+    } else {
+      values.set(name.trim(), withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''));
+    }
+  }
+  return { values };
+}
+
+/** `a#b` and `#fff` are values. `NAME= # fill in` has none, as Compose's manual says, although its program keeps the comment. */
+const withoutComment = (value: string, isAfterBlank: boolean): string =>
+  isAfterBlank && /^#+(?:\s|$)/.test(value) ? '' : (value.split(/\s#/, 1)[0] ?? '').trimEnd();
+
+function unquote(quoted: string): string {
+  const inner = quoted.slice(1, -1);
+  if (quoted.startsWith("'")) return inner.replaceAll(/\\./gs, (pair) => (pair === "\\'" ? "'" : pair));
+  return inner.replaceAll(/\\(0[0-3][0-7]{2}|[abfnrtv$"\\])/g, (_pair, code: string) =>
+    code.startsWith('0') ? String.fromCharCode(parseInt(code, 8)) : (ESCAPES[code] ?? code),
+  );
+}

@@ -10,6 +10,8 @@ export interface ArchiveEntry {
   /** On this computer. */
   readonly file: string;
   readonly target?: string;
+  /** Sent in place of what the file has. */
+  readonly content?: Buffer;
 }
 
 /** Windows has no such bits, and scripts would not start without them. */
@@ -29,7 +31,7 @@ export function createArchive(entries: readonly ArchiveEntry[]): Readable {
   return Readable.from(archive, { objectMode: false });
 }
 
-async function add(archive: Pack, { name, type, file, target }: ArchiveEntry): Promise<void> {
+async function add(archive: Pack, { name, type, file, target, content }: ArchiveEntry): Promise<void> {
   if (type === 'symlink') {
     archive.entry({ name, type, ...(target === undefined ? {} : { linkname: target }) });
     return;
@@ -40,6 +42,10 @@ async function add(archive: Pack, { name, type, file, target }: ArchiveEntry): P
   const header: Headers = { name, type, mtime, mode: process.platform === 'win32' ? WINDOWS_MODE : mode & 0o7777 };
   if (type === 'directory') {
     archive.entry(header);
+    return;
+  }
+  if (content !== undefined) {
+    archive.entry(header, content);
     return;
   }
   const handle = await open(file).catch(() => {
@@ -57,9 +63,9 @@ async function add(archive: Pack, { name, type, file, target }: ArchiveEntry): P
         return;
       }
       // Only as much as the header says, even if the file grows meanwhile. A shorter file is an error of the sink.
-      const content = handle.createReadStream({ start: 0, end: size - 1, autoClose: false });
-      content.on('error', () => reject(changed(name)));
-      content.pipe(sink);
+      const source = handle.createReadStream({ start: 0, end: size - 1, autoClose: false });
+      source.on('error', () => reject(changed(name)));
+      source.pipe(sink);
     });
   } finally {
     await handle.close();

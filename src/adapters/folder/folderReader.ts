@@ -1,76 +1,78 @@
 import type { Dirent } from 'node:fs';
-import { readFile, readlink, readdir, stat } from 'node:fs/promises';
+import { readlink, readdir, realpath } from 'node:fs/promises';
 import path from 'node:path';
-import createIgnore from '@balena/dockerignore';
-import { ClusterError } from '../../core/errors';
 import type { FolderReader, PackedFolder } from '../../core/deploy/deployTools';
-import { MAX_FOLDER_BYTES, MAX_FOLDER_FILES } from './folderLimits';
 import { createArchive, type ArchiveEntry } from './archive';
+import { parseDockerignore, type Verdict } from './dockerignore';
+import { invalid, unreadable } from './folderErrors';
+import { checkLimits } from './folderLimits';
+import { DOCKERFILE, readTextFile, type TextFile } from './textFile';
 
-const MAX_TEXT_BYTES = 1024 * 1024;
-const ALWAYS = ['Dockerfile', '.dockerignore'];
+const DOCKERIGNORE = '.dockerignore';
+/** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
+const MAX_ENTRIES = 200_000;
 
-export const folderReader: FolderReader = { readText, pack };
+export const folderReader = { readText, locate, pack } satisfies FolderReader & { locate: unknown };
 
 async function readText(folder: string, name: string): Promise<string | undefined> {
-  const file = path.join(folder, name);
-  try {
-    const { size } = await stat(file);
-    if (size > MAX_TEXT_BYTES) throw invalid(`${file} is larger than 1 MB.`);
-    return await readFile(file, 'utf8');
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw ClusterError.is(error) ? error : unreadable(file, error);
-  }
+  return (await readTextFile(folder, name))?.content.toString();
+}
+
+async function locate(folder: string, name: string): Promise<string | undefined> {
+  const found = await readTextFile(folder, name);
+  if (found === undefined) return undefined;
+  // Below the folder as the window knows it, although that may be a link too.
+  const [realFolder, realFile] = await Promise.all([realpath(folder), realpath(path.join(folder, found.name))]);
+  const inside = path.relative(realFolder, realFile);
+  return isOutside(inside) ? realFile : path.join(folder, inside);
 }
 
 async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> {
-  const rules = (await readText(folder, '.dockerignore')) ?? '';
-  const ignored = createIgnore().add(rules);
-  const hasExceptions = /^\s*!/m.test(rules);
-  const entries: ArchiveEntry[] = [];
-  /** What each entry of the folder itself adds. */
-  const sizes = new Map<string, number>();
-  let bytes = 0;
-
-  async function add(name: string): Promise<void> {
-    signal.throwIfAborted();
-    for (const found of await list(path.join(folder, name))) {
-      const inner = name === '' ? found.name : `${name}/${found.name}`;
-      if (inner === '.git') continue;
-      const isIgnored = !ALWAYS.includes(inner) && ignored.ignores(inner);
-      if (found.isDirectory()) {
-        // A later line of .dockerignore may bring back a part of an ignored folder.
-        if (!isIgnored) entries.push({ name: inner, type: 'directory', file: path.join(folder, inner) });
-        if (!isIgnored || hasExceptions) await add(inner);
-      } else if (!isIgnored) {
-        await addFile(inner, found.isSymbolicLink(), found.isFile());
-      }
-    }
-  }
-
-  async function addFile(name: string, isLink: boolean, isFile: boolean): Promise<void> {
-    const file = path.join(folder, name);
-    if (isLink) {
-      entries.push({ name, type: 'symlink', file, target: await readTarget(folder, name) });
-    } else if (isFile) {
-      const { size } = await stat(file).catch((error: unknown) => {
-        throw unreadable(file, error);
-      });
-      entries.push({ name, type: 'file', file });
-      bytes += size;
-      const top = name.split('/')[0] ?? name;
-      sizes.set(top, (sizes.get(top) ?? 0) + size);
-    }
-    // Sockets and pipes have no content to send.
-    if (bytes > MAX_FOLDER_BYTES || entries.length > MAX_FOLDER_FILES) throw tooLarge(bytes > MAX_FOLDER_BYTES, sizes);
-  }
-
-  await add('');
+  const dockerfile = await readTextFile(folder, DOCKERFILE);
+  // As in Docker, the Dockerfile's own list comes first.
+  const ignoreFile =
+    (await readTextFile(folder, `${dockerfile?.name ?? DOCKERFILE}${DOCKERIGNORE}`)) ??
+    (await readTextFile(folder, DOCKERIGNORE));
+  const ignoreName = ignoreFile?.name ?? DOCKERIGNORE;
+  const rules = parseDockerignore(ignoreFile?.content.toString() ?? '', ignoreName);
+  const skipped = new Set(['.git', DOCKERFILE, dockerfile?.name, ignoreFile?.name]);
   // docker recognizes an archive by its first entry, which must have a short name.
-  entries.sort((a, b) => Number(b.name === 'Dockerfile') - Number(a.name === 'Dockerfile'));
-  const files = entries.filter(({ type }) => type !== 'directory').length;
-  return { files, bytes, open: () => createArchive(entries) };
+  const entries: ArchiveEntry[] = [];
+  if (dockerfile !== undefined) entries.push({ ...entryOf(dockerfile), name: DOCKERFILE });
+  if (ignoreFile !== undefined) entries.push(entryOf(ignoreFile));
+
+  function entryOf({ name, content }: TextFile): ArchiveEntry {
+    return { name, type: 'file', file: path.join(folder, name), content };
+  }
+
+  async function add(parent: string, parentVerdict: Verdict): Promise<void> {
+    signal.throwIfAborted();
+    for (const found of await list(path.join(folder, parent))) {
+      if (entries.length > MAX_ENTRIES) return;
+      const name = parent === '' ? found.name : `${parent}/${found.name}`;
+      if (skipped.has(name)) continue;
+      const verdict = parentVerdict.of(found.name);
+      const file = path.join(folder, name);
+      if (!verdict.isIgnored) {
+        // Sockets and pipes have no content to send.
+        if (found.isDirectory()) entries.push({ name, type: 'directory', file });
+        else if (found.isFile()) entries.push({ name, type: 'file', file });
+        else if (found.isSymbolicLink())
+          entries.push({ name, type: 'symlink', file, target: await readTarget(folder, name) });
+      }
+      if (found.isDirectory() && verdict.maySendBelow()) await add(name, verdict);
+    }
+  }
+
+  await add('', rules);
+  const names = entries.filter(({ type }) => type !== 'directory').map(({ name }) => name);
+  const bytes = await checkLimits(folder, names, ignoreName);
+  if (entries.length > MAX_ENTRIES) {
+    throw invalid(
+      `The folder has more than ${MAX_ENTRIES} files and folders. Name what the app does not need in ${ignoreName}.`,
+    );
+  }
+  return { files: names.length, bytes, open: () => createArchive(entries) };
 }
 
 async function list(folder: string): Promise<Dirent[]> {
@@ -89,8 +91,7 @@ async function readTarget(folder: string, name: string): Promise<string> {
   const target = await readlink(path.join(folder, name));
   const parent = path.resolve(folder, path.dirname(name));
   const linked = path.resolve(parent, target);
-  const inside = path.relative(folder, linked);
-  if (path.isAbsolute(inside) || inside.split(path.sep)[0] === '..') {
+  if (isOutside(path.relative(folder, linked))) {
     throw invalid(
       `The link ${name} leads out of the folder, to ${target}. Replace it with the file itself, or name it in .dockerignore.`,
     );
@@ -100,21 +101,4 @@ async function readTarget(folder: string, name: string): Promise<string> {
   return relative.replaceAll(path.sep, '/');
 }
 
-function tooLarge(isBytes: boolean, sizes: ReadonlyMap<string, number>): ClusterError {
-  const [largest = ['', 0]] = [...sizes].sort(([, a], [, b]) => b - a);
-  const limit = isBytes ? `${MAX_FOLDER_BYTES / 1024 / 1024} MB` : `${MAX_FOLDER_FILES} files`;
-  return invalid(
-    `The folder has more than ${limit}. Name what the app does not need in .dockerignore, such as ${largest[0]} (${Math.ceil(largest[1] / 1024 / 1024)} MB).`,
-  );
-}
-
-const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
-
-const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : '');
-const isMissing = (error: unknown): boolean => ['ENOENT', 'ENOTDIR', 'EISDIR'].includes(codeOf(error));
-
-function unreadable(file: string, error: unknown): ClusterError {
-  return invalid(
-    `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
-  );
-}
+const isOutside = (relative: string): boolean => path.isAbsolute(relative) || relative.split(path.sep)[0] === '..';

@@ -1,7 +1,7 @@
-import { mkdir, stat, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../../core/errors';
-import { MAX_FOLDER_BYTES, MAX_FOLDER_FILES } from '../folder/folderLimits';
+import { checkLimits } from '../folder/folderLimits';
 import { runGitOrThrow, type GitFolder } from './repository';
 import type { GitRun } from './runGit';
 
@@ -70,19 +70,7 @@ async function checkSize(run: GitRun): Promise<void> {
   if (names.length === 0) {
     throw new ClusterError(`${run.folder} has no files to deploy.`, { code: 'invalidInput' });
   }
-  let bytes = 0;
-  for (const name of names.slice(0, MAX_FOLDER_FILES)) {
-    bytes += await stat(path.join(run.folder, name)).then(
-      ({ size }) => size,
-      () => 0,
-    );
-  }
-  if (names.length > MAX_FOLDER_FILES || bytes > MAX_FOLDER_BYTES) {
-    throw new ClusterError(
-      `The folder has more than ${MAX_FOLDER_BYTES / 1024 / 1024} MB or ${MAX_FOLDER_FILES} files. Name what the app does not need, such as node_modules, in .gitignore.`,
-      { code: 'invalidInput' },
-    );
-  }
+  await checkLimits(run.folder, names, '.gitignore');
 }
 
 /** git refuses to commit without a name. */

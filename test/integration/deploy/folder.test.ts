@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
@@ -44,6 +54,14 @@ describe('the archive of a folder', () => {
     return error.message;
   };
 
+  async function expectDockerfile(content: string, realName: string, others: readonly string[]): Promise<void> {
+    const found = await unpack();
+    assert.deepEqual([...found.keys()], ['Dockerfile', ...others]);
+    assert.deepEqual([found.get('Dockerfile')?.type, found.get('Dockerfile')?.text], ['file', content]);
+    assert.equal(await folderReader.readText(folder, 'Dockerfile'), content);
+    assert.equal(await folderReader.locate(folder, 'Dockerfile'), path.join(folder, realName));
+  }
+
   beforeEach(() => {
     folder = mkdtempSync(path.join(os.tmpdir(), 'deis-folder-'));
     write('Dockerfile', 'FROM busybox\r\n');
@@ -75,6 +93,71 @@ describe('the archive of a folder', () => {
     write('src/app.js', '');
     write('src/debug.log', '');
     assert.deepEqual([...(await unpack()).keys()].sort(), ['.dockerignore', 'Dockerfile', 'src', 'src/app.js']);
+  });
+
+  it('Dockerfile.dockerignore comes before .dockerignore', async () => {
+    write('.dockerignore', 'a\n');
+    write('Dockerfile.dockerignore', 'b\n');
+    write('a', '');
+    write('b', '');
+    const found = await unpack();
+    assert.deepEqual([found.has('a'), found.has('b')], [true, false]);
+  });
+
+  it('A Dockerfile and a .dockerignore in UTF-16, as PowerShell writes them, are read', async () => {
+    writeFileSync(path.join(folder, 'Dockerfile'), '\uFEFFFROM busybox\r\n', 'utf16le');
+    writeFileSync(path.join(folder, '.dockerignore'), Buffer.from('\uFEFF.env\r\n', 'utf16le').swap16());
+    write('.env', 'A=1');
+    await expectDockerfile('FROM busybox\r\n', 'Dockerfile', ['.dockerignore']);
+  });
+
+  it('A file named dockerfile is the Dockerfile, also if .dockerignore names it', async () => {
+    rmSync(path.join(folder, 'Dockerfile'));
+    write('dockerfile', 'FROM lower\n');
+    await expectDockerfile('FROM lower\n', 'dockerfile', []);
+    write('.dockerignore', '*ockerfile\n');
+    await expectDockerfile('FROM lower\n', 'dockerfile', ['.dockerignore']);
+  });
+
+  it('A folder named dockerfile is no Dockerfile', async () => {
+    rmSync(path.join(folder, 'Dockerfile'));
+    write('dockerfile/web', 'FROM busybox\n');
+    assert.equal(await folderReader.readText(folder, 'Dockerfile'), undefined);
+  });
+
+  it('A Dockerfile that is a link is sent as a file, also if .dockerignore names it and its target', async () => {
+    rmSync(path.join(folder, 'Dockerfile'));
+    write('docker/web', 'FROM linked\n');
+    symlinkSync('docker/web', path.join(folder, 'Dockerfile'));
+    await expectDockerfile('FROM linked\n', 'docker/web', ['docker', 'docker/web']);
+    write('.dockerignore', 'Dockerfile\ndocker\n');
+    await expectDockerfile('FROM linked\n', 'docker/web', ['.dockerignore']);
+  });
+
+  it('A Dockerfile may be a link to one that several folders share', async () => {
+    const app = path.join(folder, 'app');
+    mkdirSync(app);
+    symlinkSync('../Dockerfile', path.join(app, 'dockerfile'));
+    assert.equal((await folderReader.pack(app, signal)).files, 1);
+    assert.equal(await folderReader.locate(app, 'Dockerfile'), realpathSync(path.join(folder, 'Dockerfile')));
+  });
+
+  it('Files are counted, not folders, and the folder with the most files is named', async () => {
+    const fill = (name: string, folders: number): void => {
+      for (let index = 0; index < folders; index++) {
+        mkdirSync(path.join(folder, name, String(index)), { recursive: true });
+        for (let file = 0; file < 9; file++)
+          linkSync(path.join(folder, 'Dockerfile'), path.join(folder, name, `${index}/${file}`));
+      }
+    };
+    write('big/video', 'x'.repeat(1_000_000));
+    write('web/index.js', '');
+    fill('assets', 1200);
+    fill('src', 800);
+    assert.equal((await folderReader.pack(folder, signal)).files, 18_003);
+    // The limit is passed when only a few of these have been counted.
+    fill('web/node_modules', 1300);
+    assert.match(await refusal(), /more than 20000 files.* \.dockerignore, such as web\/node_modules \(11700 files\)/);
   });
 
   it('A link that leaves the folder is refused by name, unless .dockerignore names it', async () => {

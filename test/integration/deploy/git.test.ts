@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
@@ -67,6 +76,12 @@ describe("deploying with the user's own git", SUITE_LIMIT, () => {
   after(async () => {
     await ssh.close();
     rmSync(root, { recursive: true, force: true });
+  });
+
+  it('A folder that is too large for git push is refused with the name of its largest part', async () => {
+    write('videos/one.mp4', '');
+    truncateSync(path.join(folder, 'videos/one.mp4'), 300 * 1024 * 1024);
+    await assert.rejects(push(), /more than 256 MB.* \.gitignore, such as videos \(300 MB\)/);
   });
 
   it('A folder without a repository is pushed with its hidden files and without what .gitignore names, and gets no .git', async () => {

@@ -1,0 +1,11 @@
+import { ClusterError } from '../../core/errors';
+
+export const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
+
+const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : '');
+export const isMissing = (error: unknown): boolean => ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
+
+export const unreadable = (file: string, error: unknown): ClusterError =>
+  invalid(
+    `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
+  );

@@ -5,7 +5,7 @@
  *   import { buildTests }                test files, one bundle each, packages left outside
  */
 import { rmSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { globSync } from './files.mjs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -116,14 +116,36 @@ const oneVscode = {
   },
 };
 
+/** git on Windows may have checked files out with CRLF. A node can't run such a script. */
+const withoutCr = (text) => text.replaceAll('\r\n', '\n');
+
+/** Shell scripts are bundled as their text. Texts in TypeScript need no care: the language reads CRLF as LF. */
+const shellScripts = {
+  name: 'shell-scripts',
+  setup(build) {
+    build.onLoad({ filter: /\.sh$/ }, async ({ path: file }) => ({
+      contents: withoutCr(await readFile(file, 'utf8')),
+      loader: 'text',
+    }));
+  },
+};
+
+/** The sample app is shipped and deployed from where it is. */
+async function correctSample() {
+  for (const file of globSync(path.join(ROOT, 'media', 'sample'), () => true)) {
+    const text = await readFile(file, 'utf8');
+    const isBinary = text.includes('\0');
+    if (!isBinary && text !== withoutCr(text)) await writeFile(file, withoutCr(text));
+  }
+}
+
 const common = {
   bundle: true,
   platform: 'node',
   target: 'node20',
   absWorkingDir: ROOT,
   logLevel: 'warning',
-  loader: { '.sh': 'text' },
-  plugins: [noNative],
+  plugins: [noNative, shellScripts],
   metafile: true,
 };
 
@@ -135,6 +157,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
   if (clean)
     for (const part of ['practice', 'extension.js', 'commands.js', 'engine.js', 'pages'])
       rmSync(path.join(ROOT, 'dist', part), { recursive: true, force: true });
+  await correctSample();
   const shared = { ...common, minify, sourcemap, sourcesContent: false };
   const [extension, practice, pages] = await Promise.all([
     // The first entry point registers and paints. The others are required when first used: the commands, and the engine (ssh2,
@@ -145,7 +168,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
       outdir: 'dist',
       format: 'cjs',
       external: ['vscode', './engine.js', './commands.js'],
-      plugins: [noNative, noFileTypes, oneVscode],
+      plugins: [...common.plugins, noFileTypes, oneVscode],
     }),
     buildPractice({ minify, sourcemap }),
     // The pages of webviews, each with its style sheet.
@@ -168,7 +191,7 @@ export function buildPractice({ minify = true, sourcemap = true, outdir = 'dist/
     minify,
     sourcemap,
     sourcesContent: false,
-    plugins: [noNative, sessionByField, onlyUsedTools],
+    plugins: [...common.plugins, sessionByField, onlyUsedTools],
     entryPoints: { main: 'practice/src/main.ts' },
     outdir,
     outExtension: { '.js': '.mjs' },

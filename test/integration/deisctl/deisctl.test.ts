@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
+import { correctDeisctl } from '../../../src/core/bases/deisctl/correctDeisctl';
 import { UNIT_FILES } from '../../../src/core/bases/sources';
 import { Stage } from './stage';
 
 const isMissing = ['bash', 'etcd', 'etcdctl'].find((program) => spawnSync(program, ['--version']).error !== undefined);
+const LINUX_ONLY = { skip: process.platform !== 'linux' && 'needs the script and sed of Linux' };
 
 describe('our deisctl, with real bash and a real etcd', { skip: isMissing && `${isMissing} is not installed` }, () => {
   let stage: Stage;
@@ -59,6 +61,30 @@ describe('our deisctl, with real bash and a real etcd', { skip: isMissing && `${
       const { exitCode, stdout, stderr } = await stage.deisctl(verb, 'controller');
       assert.deepEqual([exitCode, stdout, stderr], [0, '● deis-controller.service\n', '']);
     }
+  });
+
+  it('deisctl status and deisctl journal end by themselves in a terminal', LINUX_ONLY, async () => {
+    await stage.deisctl('install', 'platform');
+
+    for (const verb of ['status', 'journal']) {
+      const { exitCode, stdout } = await stage.typeInTerminal(`deisctl ${verb} controller`);
+      assert.deepEqual([exitCode, stdout], [0, '● deis-controller.service\r\n']);
+    }
+  });
+
+  it('The deisctl of an older node is corrected, and a correct one is not written', LINUX_ONLY, async () => {
+    const node = { exec: ([program = '', ...args]: readonly string[]) => stage.run(program, ...args) };
+    const current = readFileSync(stage.script, 'utf8');
+    writeFileSync(stage.script, current.replace(/^ {2}\(cd \/ .*/m, '  (cd / && timeout 60 fleetctl "$@")'));
+    assert.notEqual(readFileSync(stage.script, 'utf8'), current);
+
+    await correctDeisctl(node, stage.script);
+
+    assert.equal(readFileSync(stage.script, 'utf8'), current);
+    const { ino, mode } = statSync(stage.script);
+    assert.equal(mode & 0o777, 0o755);
+    await correctDeisctl(node, stage.script);
+    assert.equal(statSync(stage.script).ino, ino);
   });
 
   it('deisctl names the setting that is missing or wrong', async () => {

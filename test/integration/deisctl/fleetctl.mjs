@@ -94,6 +94,11 @@ else if (verb === 'start') set('launched');
 else if (verb === 'status' || verb === 'journal') {
   // The unit runs on another node, whose key is unknown.
   if (!process.argv.includes(TRUSTING)) end('Unable to SSH to remote host: ssh: handshake failed: unauthorized host');
+  // For ssh, fleetctl makes a terminal raw. That stops a process that is not in the terminal's foreground.
+  if (process.stdin.isTTY) process.stdin.setRawMode(true);
+  // systemctl shows its text in a pager: on another node if ssh has a terminal, on this one if the output is one.
+  const hasPager = process.stdin.isTTY || (process.stdout.isTTY && process.env.SYSTEMD_PAGER !== 'cat');
+  if (verb === 'status' && hasPager) end('A pager waits for a key.');
   out(`● ${names[0]}`);
 } else if (verb === 'destroy') {
   state.units = state.units.filter(({ name }) => !names.includes(name));

@@ -36,6 +36,7 @@ const GLOBALS = /store-(?!gateway)|logspout|publisher/;
 export class Stage {
   readonly folder = mkdtempSync(path.join(os.tmpdir(), 'deis-deisctl-'));
   readonly #bin = path.join(this.folder, 'bin');
+  readonly script = path.join(this.#bin, 'deisctl');
   readonly #state = path.join(this.folder, 'fleet.json');
   readonly #files = new Map<string, string>();
   readonly #web: Server;
@@ -64,13 +65,14 @@ export class Stage {
     stage.#program('fleetctl', `exec ${process.execPath} ${path.join(stage.#bin, 'fleetctl.mjs')} "$@"`);
     // The stand-in gets further with each look, so that no time has to pass.
     stage.#program('sleep', '');
+    stage.#program('sudo', 'exec "$@"');
     const { port } = stage.#web.address() as AddressInfo;
     const units = [...stage.#files].map(([file, text]) => ({
       name: file.slice(1),
       url: `http://127.0.0.1:${port}${file}`,
       sha256: createHash('sha256').update(text).digest('hex'),
     }));
-    writeFileSync(path.join(stage.#bin, 'deisctl'), renderDeisctl({ units }), { mode: 0o755 });
+    writeFileSync(stage.script, renderDeisctl({ units }), { mode: 0o755 });
     stage.setFleet({});
     await stage.#startEtcd();
     return stage;
@@ -141,6 +143,15 @@ export class Stage {
   }
 
   deisctl(...args: string[]): Promise<Result> {
+    return this.run(this.script, ...args);
+  }
+
+  /** In a real terminal, by util-linux's script. */
+  typeInTerminal(line: string): Promise<Result> {
+    return this.run('script', '--quiet', '--return', '--command', line, '/dev/null');
+  }
+
+  run(program: string, ...args: string[]): Promise<Result> {
     const env = {
       PATH: `${this.#bin}:${process.env['PATH'] ?? ''}`,
       HOME: this.folder,
@@ -149,7 +160,7 @@ export class Stage {
       ETCDCTL_ENDPOINTS: this.#etcdUrl,
     };
     return new Promise((resolve) => {
-      const child = execFile(path.join(this.#bin, 'deisctl'), args, { env }, (_error, stdout, stderr) => {
+      const child = execFile(program, args, { env }, (_error, stdout, stderr) => {
         resolve({ exitCode: child.exitCode ?? -1, stdout, stderr });
       });
     });

@@ -48,8 +48,9 @@ fail() {
 }
 
 # From /, since fleetctl takes a file of that name in the current folder for the unit.
+# Without --foreground, Ctrl+C would not reach it. With a terminal as input, a pager would wait for a key until the time is up.
 fleet() {
-  (cd / && timeout 60 fleetctl "$@")
+  (cd / && SYSTEMD_PAGER=cat timeout --foreground 60 fleetctl "$@" </dev/null)
 }
 
 # order load|start UNIT...: does not wait until it is done.

@@ -17,6 +17,12 @@ if [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; then
   mkdir -p "${args%/*}"
   echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"' > "$args"
   update-grub
+  # A reboot would cut off cloud-init's last stage, which has started this script. "cloud-init status --wait" or After= could wait
+  # forever: at a later boot that stage follows multi-user.target, which waits for this script.
+  for _ in $(seq 300); do
+    [ "$(systemctl is-active cloud-final.service || true)" = activating ] || break
+    sleep 1
+  done
   touch "$booted"
   systemctl --no-block reboot
   exit 0

@@ -28,6 +28,7 @@ describe('Change Speed', () => {
   const clusters = [cluster('practice'), cluster('practice-today'), cluster('digitalocean')];
   const { showQuickPick } = vscode.window;
   let known: Record<string, Speed | undefined>;
+  let slowedTo: number | undefined;
   let changes: unknown[];
   let changed: vscode.EventEmitter<unknown>;
 
@@ -35,6 +36,7 @@ describe('Change Speed', () => {
     const operator: Partial<Operator> = {
       speeds: {
         current: (provider) => known[provider],
+        slowedTo: () => slowedTo,
         change: (provider, speed) => {
           changes.push([provider, speed]);
           changed.fire(speed);
@@ -106,6 +108,9 @@ describe('Change Speed', () => {
     assert.equal(practice?.command?.command, 'deis.practice.setSpeed');
     assert.equal(today?.description, '60 times real time');
     assert.equal(real, undefined);
+    slowedTo = 10;
+    assert.equal(clusters.map(rowOf)[1]?.description, 'slowed to 10× by a busy computer · set to 60 times real time');
+    slowedTo = undefined;
     known = { practice: 'max' };
     assert.deepEqual(
       clusters.map((each) => rowOf(each)?.description),

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProgramContext } from './program';
 import { follow } from './shell/followingSignal';
 
@@ -7,6 +8,19 @@ interface Show {
   /** The key that ends it; empty for none but Ctrl-C. */
   readonly endsOn: string;
   paint(rows: number, columns: number): string | Promise<string>;
+}
+
+/** In real milliseconds. At 60 times the speed, `top` would paint 20 screens a second. */
+const MIN_PAUSE_MS = 1_000;
+
+/** Waits for the next screen. However fast time runs, a person gets one a second, unless a shorter delay was asked for. */
+export async function waitForNextScreen(
+  { timeline }: ProgramContext,
+  delay: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const pause = Math.min(Math.max(100, delay || 0), MIN_PAUSE_MS);
+  await Promise.all([timeline.sleep(delay, signal), sleep(pause, undefined, { signal })]);
 }
 
 /** Paints a screen again and again until a key or Ctrl-C ends it. */
@@ -22,7 +36,7 @@ export async function fullScreen(context: ProgramContext, show: Show): Promise<v
       const screen = await show.paint(terminal.rows, terminal.columns);
       const lines = screen.split('\n').slice(0, terminal.rows - 1);
       context.stdout(`\x1b[H${lines.map((line) => `${line.slice(0, terminal.columns)}\x1b[K`).join('\n')}\x1b[J`);
-      await context.timeline.sleep(show.delay, stop.signal).catch(() => undefined);
+      await waitForNextScreen(context, show.delay, stop.signal).catch(() => undefined);
     }
   } finally {
     stop.release();

@@ -5,6 +5,8 @@ import { EventQueue, type TimedEvent } from './eventQueue';
 const IDLE_SPEED = 60;
 /** A longer silence of the event loop than this was the machine asleep: it does not count. */
 const LONGEST_PAUSE_MS = 5_000;
+/** A busy machine makes up for this much real time at most. Beyond it, time slows down, so that it does not race later. */
+const LONGEST_LAG_MS = 500;
 const TICK_MS = 1_000;
 /**
  * Turns of the event loop without anything new before time jumps, so that all that happens at one moment has happened; for as many
@@ -221,7 +223,7 @@ export class VirtualTimeline implements Timeline {
   }
 
   #runTurn(): void {
-    this.#anchor(this.#flow());
+    this.#anchor(Math.min(this.#flow(), (this.#queue.peek()?.at ?? Infinity) + LONGEST_LAG_MS * this.#rate));
     this.#isRunning = true;
     try {
       if (this.#standingTurns > 0) this.#standingTurns -= 1;

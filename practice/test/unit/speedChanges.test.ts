@@ -119,4 +119,16 @@ describe('a change of speed', () => {
 
     assert.ok(time.now() <= reached + 5_000);
   });
+
+  it('A machine that was busy slows time down, and does not race to make up for it', async () => {
+    const computer = new Computer();
+    const time = (timeline = new VirtualTimeline(60, 0, computer.now));
+    time.every(1_000, () => undefined);
+    await computer.pass(4_000);
+    for (let turn = 0; turn < 10; turn += 1) await computer.pass(0);
+    assert.equal(time.now(), 31_000);
+
+    await computer.pass(500);
+    assert.equal(time.now(), 61_000);
+  });
 });

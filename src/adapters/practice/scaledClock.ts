@@ -4,8 +4,8 @@ import { clockOf, type Timer } from '../net/clock';
 import { TimeEstimate } from './timeEstimate';
 
 /**
- * Minimum deadline of a network call, in real milliseconds, however fast the provider's time runs. A busy computer needs this
- * long to answer.
+ * Minimum deadline of a network call, in real milliseconds, however fast the provider's time runs. Only time in which the
+ * provider could answer counts.
  */
 const MIN_DEADLINE_MS = 4_000;
 /** At speed `max` the provider's time jumps to the next event, so waits are only this long. */
@@ -16,6 +16,8 @@ const CHECK_MS = 1_000;
 /** The time of a provider that runs faster than real time, such as a practice cloud. */
 export interface ScaledClock extends Clock {
   readonly speed: Speed;
+  waitForAnswer(ms: number, signal: AbortSignal): Promise<void>;
+  isHung(): boolean;
   /** Sets speed and time. The time may be an earlier one: it stands still while the provider's process is stopped. */
   sync(announced: PracticeTime): void;
   /** Applies what a running provider announces each second. `now()` never goes back. Undefined: it has ended. */
@@ -56,13 +58,17 @@ export function createScaledClock(monotonicMs: () => number = () => performance.
   };
   const startDeadline = (ms: number, run: () => void): Timer => {
     if (ms === Infinity) return { cancel: () => undefined };
-    const earliest = monotonicMs() + MIN_DEADLINE_MS;
+    const earliest = estimate.afterAnswerTime(MIN_DEADLINE_MS);
     const until = estimate.after(ms);
-    return start(() => Math.max(earliest - monotonicMs(), estimate.speed === 'max' ? 0 : until()), run);
+    return start(() => Math.max(earliest(), estimate.speed === 'max' ? 0 : until()), run);
   };
+  const timers = { now: () => estimate.now(), startSleep, startDeadline };
+  const answerTime = clockOf({ ...timers, startSleep: (ms, run) => start(estimate.afterAnswerTime(ms), run) });
 
   return {
-    ...clockOf({ now: () => estimate.now(), startSleep, startDeadline }),
+    ...clockOf(timers),
+    waitForAnswer: (ms, signal) => answerTime.sleep(ms, signal).catch(() => undefined),
+    isHung: () => estimate.isHung,
     get speed() {
       return estimate.speed;
     },

@@ -1,10 +1,11 @@
-import { TimeReply } from '../../../practice/src/protocol';
+import { TimeReply, type PracticeTime } from '../../../practice/src/protocol';
 import { ClusterError } from '../../core/errors';
 import type { Disposable, Speed, SpeedApi } from '../../core/ports';
 import { ask, parse } from './ask';
 import type { Attached } from './attach';
 import type { PracticeAddress } from './get';
 import type { ScaledClock } from './scaledClock';
+import { Slowdown } from './slowdown';
 
 const PATH = '/practice/speed';
 
@@ -13,9 +14,10 @@ export class PracticeSpeed implements SpeedApi {
   readonly #clock: ScaledClock;
   readonly #open: () => Promise<PracticeAddress>;
   readonly #listeners = new Set<() => void>();
+  readonly #slowdown = new Slowdown(() => this.#tell());
   #practice: Attached | undefined;
   /** What the listeners know. */
-  #told: Speed | undefined;
+  #told = '';
 
   constructor(clock: ScaledClock, open: () => Promise<PracticeAddress>) {
     this.#clock = clock;
@@ -26,6 +28,10 @@ export class PracticeSpeed implements SpeedApi {
     return this.#practice && this.#clock.speed;
   }
 
+  slowedTo(): number | undefined {
+    return this.#slowdown.reached;
+  }
+
   async change(speed: Speed, signal?: AbortSignal): Promise<void> {
     const reply = await ask(this.#open, { method: 'PUT', path: PATH, body: { speed } }, signal);
     if (reply.status === 404) {
@@ -33,8 +39,7 @@ export class PracticeSpeed implements SpeedApi {
         "The practice cloud was started by an older version and can't change its speed. Close all windows that use it, then try again.";
       throw new ClusterError(message, { code: 'practiceUnavailable' });
     }
-    this.#clock.follow(parse(TimeReply, reply, PATH));
-    this.#tell();
+    this.#hear(parse(TimeReply, reply, PATH));
   }
 
   onDidChange(listener: () => void): Disposable {
@@ -45,27 +50,34 @@ export class PracticeSpeed implements SpeedApi {
   /** Called when the practice cloud was found or started. Its time stood still while its process was stopped. */
   follow(practice: Attached): void {
     this.#practice = practice;
+    this.#slowdown.reset();
     this.#clock.follow(undefined);
     this.#clock.sync(practice.info);
     this.#tell();
     practice.follow({
       onTime: (time) => {
-        if (this.#practice !== practice) return;
-        this.#clock.follow(time);
-        this.#tell();
+        if (this.#practice === practice) this.#hear(time);
       },
       onEnd: () => {
         if (this.#practice !== practice) return;
         this.#practice = undefined;
+        this.#slowdown.reset();
         this.#clock.follow(undefined);
         this.#tell();
       },
     });
   }
 
+  #hear(time: PracticeTime): void {
+    this.#clock.follow(time);
+    this.#slowdown.hear(time);
+    this.#tell();
+  }
+
   #tell(): void {
-    if (this.current() === this.#told) return;
-    this.#told = this.current();
+    const news = [this.current(), this.slowedTo()].join();
+    if (news === this.#told) return;
+    this.#told = news;
     this.#listeners.forEach((listener) => listener());
   }
 }

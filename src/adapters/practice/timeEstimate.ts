@@ -8,6 +8,10 @@ const LATE_MS = 1_500;
 const HUNG_MS = 30_000;
 /** Shorter intervals don't show how fast the provider's time really runs. */
 const MIN_MEASURED_MS = 500;
+/** A provider that is slower than its speed gets more time to answer, up to four times as much. */
+const MIN_PACE = 0.25;
+/** Calls that were made while the provider hung have had their time. They may fail for this long after it is back. */
+const AFTER_HANG_MS = 5_000;
 
 const rateAt = (speed: PracticeTime['speed']): number => (speed === 'max' ? IDLE_SPEED_AT_MAX : speed);
 
@@ -24,6 +28,9 @@ export class TimeEstimate {
   #moved = 0;
   /** The latest time that `now` has returned. */
   #shown = -Infinity;
+  /** Real time in which the provider could answer, until the last announcement. */
+  #answerMs = 0;
+  #backAt = -Infinity;
 
   constructor(private readonly monotonicMs: () => number) {
     this.#real = monotonicMs();
@@ -48,6 +55,20 @@ export class TimeEstimate {
     };
   }
 
+  /** Returns how many real milliseconds are left, at least, until the provider has had `ms` real ones to answer. */
+  afterAnswerTime(ms: number): () => number {
+    const end = this.#answerTime() + ms;
+    return () => {
+      const left = end - this.#answerTime();
+      if (left <= 0) return 0;
+      return this.#isLate ? Infinity : left / this.#pace;
+    };
+  }
+
+  get isHung(): boolean {
+    return this.#hungMs > 0 || this.monotonicMs() - this.#backAt < AFTER_HANG_MS;
+  }
+
   set({ speed, now }: PracticeTime): void {
     this.#moved += now - this.#estimate();
     this.#shown = -Infinity;
@@ -57,24 +78,29 @@ export class TimeEstimate {
   correct({ speed, now }: PracticeTime): void {
     // Announcements come by more than one connection. A later one was faster.
     if (now < this.#provider) return;
+    if (this.#hungMs > 0) {
+      this.set({ speed, now }); // Its time has stood still, unlike the estimate.
+      return;
+    }
     const passed = this.#silentMs;
     const measured = passed < MIN_MEASURED_MS ? this.#rate : (now - this.#provider) / passed;
     const rate = speed === this.#speed ? Math.min(rateAt(speed), measured) : rateAt(speed);
     // At full speed the provider's time jumps ahead. Waits don't end by that: a busy computer may not have got to what they wait for.
     const jump = this.#speed === 'max' ? Math.max(0, now - this.#estimate()) : 0;
     if (speed !== 'max') this.#moved += jump;
-    this.#isAnnounced = true;
     this.#begin(speed, speed === 'max' ? now - jump : now, rate);
+    this.#isAnnounced = true;
   }
 
   /** No more announcements will come. */
   release(): void {
-    const estimate = this.#estimate();
+    this.#begin(this.#speed, this.#estimate(), rateAt(this.#speed));
     this.#isAnnounced = false;
-    this.#begin(this.#speed, estimate, rateAt(this.#speed));
   }
 
   #begin(speed: PracticeTime['speed'], now: number, rate: number): void {
+    this.#answerMs = this.#answerTime();
+    if (this.#hungMs > 0) this.#backAt = this.monotonicMs();
     this.#speed = speed;
     this.#provider = now;
     this.#real = this.monotonicMs();
@@ -89,11 +115,25 @@ export class TimeEstimate {
     return this.#isAnnounced && this.#silentMs >= LATE_MS && this.#silentMs < HUNG_MS;
   }
 
+  /** The part of the silence in which the provider is taken to have run. */
+  get #runningMs(): number {
+    return this.#isAnnounced ? Math.min(this.#silentMs, LATE_MS) : this.#silentMs;
+  }
+
+  get #hungMs(): number {
+    return this.#isAnnounced ? Math.max(0, this.#silentMs - HUNG_MS) : 0;
+  }
+
+  /** An idle computer may miss a very high speed too, and still answers at once. */
+  get #pace(): number {
+    return Math.min(1, Math.max(MIN_PACE, this.#rate / Math.min(rateAt(this.#speed), IDLE_SPEED_AT_MAX)));
+  }
+
+  #answerTime(): number {
+    return this.#answerMs + this.#runningMs * this.#pace + this.#hungMs;
+  }
+
   #estimate(): number {
-    const silentMs = this.#silentMs;
-    const [before, hung] = this.#isAnnounced
-      ? [Math.min(silentMs, LATE_MS), Math.max(0, silentMs - HUNG_MS)]
-      : [silentMs, 0];
-    return this.#provider + before * this.#rate + hung * rateAt(this.#speed);
+    return this.#provider + this.#runningMs * this.#rate + this.#hungMs * rateAt(this.#speed);
   }
 }

@@ -2,6 +2,8 @@ import type { Duplex } from 'node:stream';
 import { Client, type Algorithms, type ClientErrorExtensions } from 'ssh2';
 import { ClusterError } from '../../core/errors';
 import type { Clock, NodeEndpoint } from '../../core/ports';
+import { realTime } from '../../core/watch/pollInterval';
+import { waitForAnswer } from '../../core/watch/waitForAnswer';
 import { abortReason } from '../net/abort';
 import { KeyAgent } from './keyAgent';
 import { fingerprint, pinnedKeys, strict, type HostVerifier, type PinnedKeys } from './hostKeys';
@@ -55,6 +57,7 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
   try {
     const hostKey = await handshake(client, options, greeting.signal);
     client.setNoDelay(true);
+    void closeWhenSilent(client, options);
     return { client, socket: options.socket, hostKey };
   } catch (error) {
     client.destroy();
@@ -63,6 +66,19 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
   } finally {
     greeting.dispose();
   }
+}
+
+/** ssh2 sends the keepalives. Its own count would include the time in which a practice cloud could not run. */
+async function closeWhenSilent(client: Client, { socket, clock, keepaliveMs }: TransportOptions): Promise<void> {
+  const closed = new AbortController();
+  client.once('close', () => closed.abort());
+  let silentIntervals = 0;
+  socket.on('data', () => (silentIntervals = 0));
+  while (silentIntervals <= MAX_UNANSWERED && !closed.signal.aborted) {
+    await waitForAnswer(clock, realTime, keepaliveMs, closed.signal);
+    silentIntervals += 1;
+  }
+  socket.destroy();
 }
 
 function handshake(client: Client, options: TransportOptions, greeting: AbortSignal): Promise<Buffer> {
@@ -83,6 +99,9 @@ function handshake(client: Client, options: TransportOptions, greeting: AbortSig
     const once = { once: true, signal: settled.signal };
     signal.addEventListener('abort', () => fail(abortReason(signal)), once);
     greeting.addEventListener('abort', () => isSilent && fail(unreachable(endpoint, 'does not answer')), once);
+    void waitForAnswer(options.clock, realTime, HANDSHAKE_MS, settled.signal).then(() => {
+      if (!settled.signal.aborted) fail(unreachable(endpoint, 'does not answer'));
+    });
     client.once('ready', () => {
       settled.abort();
       // `shown` is always set here, because ssh2 verifies the key before `ready`.
@@ -90,7 +109,12 @@ function handshake(client: Client, options: TransportOptions, greeting: AbortSig
     });
     client.once('error', (error: SshError) => fail(toClusterError(error, { ...options, pinned, shown })));
     client.once('close', () => fail(unreachable(endpoint, 'closed the connection before login')));
-    start(client, options, { pinned, verify });
+    try {
+      start(client, options, { pinned, verify });
+    } catch (error) {
+      settled.abort();
+      throw error;
+    }
     // Added after `connect`, which pauses the stream, so that the listener does not start it.
     socket.once('data', () => (isSilent = false));
   });
@@ -111,9 +135,9 @@ function start(client: Client, options: TransportOptions, trust: { pinned: Pinne
       agentForward: false,
       hostVerifier: trust.verify,
       algorithms: { ...ALGORITHMS, serverHostKey: trust.pinned.algorithms },
-      readyTimeout: HANDSHAKE_MS,
+      readyTimeout: 0,
       keepaliveInterval: options.keepaliveMs,
-      keepaliveCountMax: MAX_UNANSWERED,
+      keepaliveCountMax: Infinity,
       // Forwarding to unix sockets is an OpenSSH extension. Servers without it reject the request.
       strictVendor: false,
     });
@@ -146,8 +170,6 @@ function toClusterError(error: SshError, { endpoint, user, pinned, shown }: Hand
         return hostKeyChanged(endpoint, pinned, shown);
       }
       return unreachable(endpoint, 'failed the SSH handshake', error);
-    case 'client-timeout':
-      return unreachable(endpoint, 'does not answer', error);
     case undefined:
     default:
       return unreachable(endpoint, 'cannot be reached over SSH', error);

@@ -8,6 +8,8 @@ import type { Speed } from '../ports';
 export interface SpeedOperations {
   /** Undefined for real time that can't be changed, and while the practice cloud is not open. */
   current(provider: ProviderName): Speed | undefined;
+  /** The speed that is reached while the computer is too busy for the current one. 0: time stands still. */
+  slowedTo?(provider: ProviderName): number | undefined;
   /**
    * Lasts until the practice cloud ends. Rejects with invalidInput for a speed that is not possible and for a provider without one.
    */
@@ -20,6 +22,7 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
   }
   return {
     current: (provider) => deps.speedOf?.(provider)?.current(),
+    slowedTo: (provider) => deps.speedOf?.(provider)?.slowedTo?.(),
     async change(provider, speed, signal) {
       const wanted = parseSpeed(speed);
       const api = isBilled({ provider }) ? undefined : (await deps.openProvider(provider)).speed;

@@ -26,6 +26,7 @@ import { readFleet } from './readFleet';
 import type { ReadOrder } from './readOrder';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
+import { waitForAnswer } from './waitForAnswer';
 
 const CLOUD_MS = 20_000;
 /** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */
@@ -81,7 +82,7 @@ async function checkNodes(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
     };
     const { failover, answers, isEarlierPending } = askNodes(deps, { cluster, connect }, signal);
     await waitBriefly(deps, answers, signal);
-    if (!(await failover.settled()) && !isEarlierPending && !signal.aborted) {
+    if (!(await failover.settled()) && !isEarlierPending && !signal.aborted && !isHung(deps)) {
       deps.update(withFailedCheck);
     }
     await Promise.all((await answers).map((reader) => reader.settled()));
@@ -138,9 +139,11 @@ async function waitBriefly(deps: CheckDeps, work: Promise<unknown>, signal: Abor
   const done = new AbortController();
   await Promise.race([
     work.finally(() => done.abort()),
-    deps.time.sleep(MAX_WAIT_MS, AbortSignal.any([done.signal, signal])),
+    waitForAnswer(deps.provider.clock, deps.time, MAX_WAIT_MS, AbortSignal.any([done.signal, signal])),
   ]);
 }
+
+const isHung = ({ provider }: CheckDeps): boolean => provider.clock.isHung?.() === true;
 
 function withFailedCheck(seen: Observation): Observation {
   const { fleet } = seen;
@@ -170,6 +173,7 @@ async function checkCloud(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
   } catch (error) {
     signal.throwIfAborted();
     deps.log.debug(`${cluster.name}: can't read the droplets: ${describe(error)}`);
+    if (isHung(deps)) return;
     const cloudProblem = ClusterError.is(error) ? error.message : "Can't read the droplets from the provider.";
     deps.update((seen) => ({ ...seen, cloudProblem }));
   }
@@ -233,7 +237,7 @@ async function checkNode(
     ]);
     deps.onAnswer(deps.time.now() - startedAt);
   } catch (error) {
-    if (isCancelled(error) || signal.aborted) {
+    if (isCancelled(error) || signal.aborted || isHung(deps)) {
       return;
     }
     deps.log.debug(`${cluster.name}: ${node.name} does not answer: ${describe(error)}`);

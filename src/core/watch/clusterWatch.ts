@@ -276,7 +276,9 @@ export class ClusterWatch implements Disposable {
       ...(this.#ending === undefined ? {} : { activity: this.#ending }),
       ...(domain === undefined ? {} : { domain }),
     };
-    return describeCluster(cluster, this.#seen, this.#provider?.clock.now() ?? this.#deps.time.now());
+    const clock = this.#provider?.clock;
+    const seen = clock?.isHung?.() === true ? { ...this.#seen, isRemembered: true } : this.#seen;
+    return describeCluster(cluster, seen, clock?.now() ?? this.#deps.time.now());
   }
 
   async #loadCached(): Promise<void> {

@@ -6,6 +6,7 @@ import { toRole } from './probeNode';
 import type { UserTime } from './pollInterval';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
+import { waitForAnswer } from './waitForAnswer';
 
 /** Full checks may be 15 seconds apart and wait long for a slow node. These limits detect a dead node within ten seconds. */
 const INTERVAL_MS = 2_000;
@@ -53,15 +54,16 @@ interface Target {
 
 async function checkNode(deps: HeartbeatDeps, target: Target, signal: AbortSignal): Promise<void> {
   const { provider, node } = target;
-  const role = await withTimeout(deps.time, ANSWER_MS, signal, (until) => askForRole(deps, target, until));
+  const wait: UserTime['sleep'] = (ms, until) => waitForAnswer(provider.clock, deps.time, ms, until);
+  const role = await withTimeout(wait, ANSWER_MS, signal, (until) => askForRole(deps, target, until));
   const address = deps.seen().droplets.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
   if (role !== undefined || address === undefined) {
     noteRole(deps, node, role);
     return;
   }
   // A node that swaps may answer everything late except this.
-  const isAlive = await withTimeout(deps.time, PING_MS, signal, (until) => provider.dialer.probe(address, until));
-  if (isAlive !== true && !signal.aborted) {
+  const isAlive = await withTimeout(wait, PING_MS, signal, (until) => provider.dialer.probe(address, until));
+  if (isAlive !== true && !signal.aborted && provider.clock.isHung?.() !== true) {
     deps.log.debug(`${deps.cluster().name}: ${node.name} no longer answers.`);
     deps.update((seen) => withNode(seen, node, { isAnswering: false, failure: 'It does not answer over SSH.' }));
   }
@@ -96,7 +98,7 @@ function noteRole(deps: HeartbeatDeps, node: ClusterNode, role: Partial<EtcdSeen
 
 /** Undefined if there was no answer in time. */
 async function withTimeout<T>(
-  time: UserTime,
+  wait: UserTime['sleep'],
   ms: number,
   signal: AbortSignal,
   ask: (until: AbortSignal) => Promise<T>,
@@ -105,7 +107,7 @@ async function withTimeout<T>(
   const until = AbortSignal.any([signal, over.signal]);
   const answer = ask(until).catch(() => undefined);
   try {
-    return await Promise.race([answer, time.sleep(ms, until).then(() => undefined)]);
+    return await Promise.race([answer, wait(ms, until).then(() => undefined)]);
   } finally {
     over.abort();
   }

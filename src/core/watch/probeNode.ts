@@ -53,6 +53,7 @@ async function probeOnce({ provider, connect, before, electionMs, signal }: Ques
     if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged')) {
       throw error;
     }
+    if (provider.clock.isHung?.() === true) throw error;
     // A node without power also keeps the connection silent. Only a command shows the difference.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
     return { connection, etcd: { isUp: false, unhealthyLooks: 0 } };

@@ -107,7 +107,8 @@ function show(data: QuorumData): void {
   if (document.activeElement === endSplit && data.practice?.isSplit !== true) members.focus();
   endSplit.hidden = data.practice?.isSplit !== true;
   speed.hidden = !isPractice;
-  setText(speedName, describeSpeed(data.practice?.speed));
+  const slowdown = data.practice?.slowdown;
+  setText(speedName, `${describeSpeed(data.practice?.speed)}${slowdown === undefined ? '' : ` (${slowdown})`}`);
   SPEEDS.forEach(([, value], i) => speeds[i]?.setAttribute('aria-pressed', String(value === data.practice?.speed)));
   setText(
     splitNote,

@@ -6,6 +6,7 @@ import type { Line } from '../../core/quorum/lines';
 import type { QuorumRecord } from '../../core/quorum/quorumFiles';
 import { runningUnits } from '../../core/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/quorum/sides';
+import { describeSlowdown } from '../practice/speedWords';
 import { describeState, NODE_STATES, PROVIDER_NAMES } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 
@@ -17,10 +18,12 @@ export function describeQuorum(
   { nodes: allNodes, ...rest }: ClusterSnapshot,
   record: QuorumRecord | undefined,
   speed: Speed | undefined,
+  slowedTo?: number,
 ): QuorumData {
   const nodes = allNodes.slice(0, MAX_MEMBERS);
   const cluster: ClusterSnapshot = { ...rest, nodes };
   const { quorum } = cluster;
+  const slowdown = describeSlowdown(slowedTo);
   const sides = findSides(cluster);
   const units = placeUnits(cluster, record);
   return {
@@ -40,7 +43,13 @@ export function describeQuorum(
     ...(record === undefined ? {} : { lines: record.lines.map(describeLine) }),
     ...(isBilled(cluster)
       ? {}
-      : { practice: { isSplit: isSplit(cluster), ...(speed === undefined ? {} : { speed }) } }),
+      : {
+          practice: {
+            isSplit: isSplit(cluster),
+            ...(speed === undefined ? {} : { speed }),
+            ...(slowdown === undefined ? {} : { slowdown }),
+          },
+        }),
   };
 }
 

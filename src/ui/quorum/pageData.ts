@@ -45,5 +45,7 @@ export interface QuorumData {
   readonly practice?: {
     readonly isSplit: boolean;
     /** How many times faster than real time; `max`: as fast as possible. */ readonly speed?: number | 'max';
+    /** Such as "slowed to 10× by a busy computer". */
+    readonly slowdown?: string;
   };
 }

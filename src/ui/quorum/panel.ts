@@ -69,7 +69,14 @@ class QuorumPanel implements ClusterPanel {
   #describe(): QuorumData | undefined {
     const cluster = this.#cluster;
     const core = this.services.operator.loaded;
-    return cluster && describeQuorum(cluster, core?.quorum.read(cluster.id), core?.speeds.current(cluster.provider));
+    if (cluster === undefined) return undefined;
+    const { id, provider } = cluster;
+    return describeQuorum(
+      cluster,
+      core?.quorum.read(id),
+      core?.speeds.current(provider),
+      core?.speeds.slowedTo?.(provider),
+    );
   }
 
   #receive(message: unknown): void {

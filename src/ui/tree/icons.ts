@@ -54,6 +54,7 @@ export const PROBLEM_ICON = icon('warning', WARNING);
 export const FAILURE_ICON = icon('error', ERROR);
 export const FAULTS_ICON = icon('tools', WARNING);
 export const FAULT_ICON = icon('zap', WARNING);
+export const SLOWED_ICON = icon('watch', WARNING);
 export const COST_ICON = icon('credit-card');
 export const FACT_ICON = icon('dash', MUTED);
 

@@ -2,8 +2,9 @@ import * as vscode from 'vscode';
 import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import { describeSpeed } from '../practice/speedWords';
+import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { Target } from '../target';
+import { SLOWED_ICON } from './icons';
 import { Row } from './row';
 
 const ICON = new vscode.ThemeIcon('watch');
@@ -13,11 +14,12 @@ export function speedRow(cluster: ClusterSnapshot, { speeds }: Pick<Operator, 's
   const speed = isBilled(cluster) ? undefined : speeds.current(cluster.provider);
   if (speed === undefined) return undefined;
   const target = new Target(cluster.id);
+  const slowdown = describeSlowdown(speeds.slowedTo?.(cluster.provider));
   return new Row({
     id: `${cluster.id}/speed`,
     label: 'Time',
-    description: describeSpeed(speed),
-    icon: ICON,
+    description: `${slowdown === undefined ? '' : `${slowdown} · set to `}${describeSpeed(speed)}`,
+    icon: slowdown === undefined ? ICON : SLOWED_ICON,
     context: 'speed',
     target,
     tooltip: 'How fast time runs in the practice cloud. Click to change it, for example to watch a failure slowly.',

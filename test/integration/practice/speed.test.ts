@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, it } from 'node:test';
 import type { Operator } from '../../../src/core/operator';
 import type { Speed } from '../../../src/core/ports';
@@ -6,6 +9,9 @@ import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
 import { PRACTICE_SPEC } from '../../samples';
+
+/** Longer than the limits of calls, heartbeats and keepalives. */
+const PAUSE_MS = 11_000;
 
 /** Resolves when the window knows of the speed. */
 function speedIs(window: Operator, speed: Speed): Promise<void> {
@@ -46,6 +52,38 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
     }
     await assert.rejects(ready.operator.speeds.change('digitalocean', 5), /Only the practice cloud has a speed/);
   });
+
+  it(
+    'A practice cloud that gets no processor says so, and no node looks dead for it',
+    { skip: process.platform === 'win32' },
+    async (t) => {
+      const { operator, computer, id } = ready;
+      const { pid } = JSON.parse(readFileSync(path.join(computer.folder, 'practice/process.json'), 'utf8')) as {
+        pid: number;
+      };
+      const states = new Set<string>();
+      const note = (): void =>
+        operator
+          .snapshots()
+          .forEach(({ nodes }) =>
+            nodes.forEach(({ state, etcd }) => states.add(etcd === 'down' ? 'etcd down' : state)),
+          );
+      await operator.refresh(id);
+      const handles = [operator.watch(), operator.onDidChange(note)];
+      t.after(() => handles.forEach((each) => each.dispose()));
+
+      process.kill(pid, 'SIGSTOP');
+      try {
+        await sleep(PAUSE_MS);
+        assert.equal(operator.speeds.slowedTo?.('practice'), 0);
+      } finally {
+        process.kill(pid, 'SIGCONT');
+      }
+      await operator.refresh(id);
+
+      assert.deepEqual([...states], ['ready']);
+    },
+  );
 
   it('A cluster is created while the speed changes again and again', async () => {
     const speeds: readonly Speed[] = [60, 'max', 300, 20];

@@ -1,6 +1,6 @@
 import type { ProgramContext } from '../program';
 import { parseOptions } from '../system/options';
-import { fullScreen } from '../fullScreen';
+import { fullScreen, waitForNextScreen } from '../fullScreen';
 import { cpuOf, cpuTime, processesOf, share, sizesOf } from './processTable';
 import { program } from '../program';
 import { uptimeText } from './uptime';
@@ -55,7 +55,9 @@ async function top(context: ProgramContext): Promise<number> {
 async function topBatch(context: ProgramContext, count: number, delay: number): Promise<number> {
   for (let turn = 0; turn < count && !context.signal.aborted; turn += 1) {
     if (turn > 0) {
-      await context.timeline.sleep(delay, context.signal);
+      await (context.isTerminal
+        ? waitForNextScreen(context, delay, context.signal)
+        : context.timeline.sleep(delay, context.signal));
     }
     context.stdout(`${turn > 0 ? '\n' : ''}${topScreen(context, 1000)}\n`);
   }

@@ -157,4 +157,43 @@ describe('The clock of a practice cloud', () => {
     assert.equal(deadline.hasPassed, false);
     deadline.dispose();
   });
+
+  it('no call runs out of time while the practice cloud is paused, at any speed', async () => {
+    for (const speed of [60, 'max'] as const) {
+      clock.sync({ speed, now: 0 });
+      clock.follow({ speed, now: 0 });
+      const deadline = clock.deadline(10_000);
+      note(`answer ${speed}`, clock.waitForAnswer(2_000, new AbortController().signal));
+      await pass(20_000);
+      assert.deepEqual([deadline.hasPassed, ends.has(`answer ${speed}`), clock.isHung()], [false, false, false]);
+      for (let second = 0; second < 5; second += 1) {
+        clock.follow({ speed, now: (second + 1) * MINUTE });
+        await pass(1_000);
+      }
+      assert.deepEqual([deadline.hasPassed, ends.has(`answer ${speed}`)], [true, true]);
+    }
+  });
+
+  it('a practice cloud at half its speed gets twice the time to answer', async () => {
+    clock.sync({ speed: 60, now: 0 });
+    await pass(1_000);
+    clock.follow({ speed: 60, now: 30_000 });
+    note('answer', clock.waitForAnswer(2_000, new AbortController().signal));
+    for (let second = 2; second < 8; second += 1) {
+      await pass(1_000);
+      clock.follow({ speed: 60, now: second * 30_000 });
+    }
+    assert.equal(ends.get('answer'), 5_000);
+  });
+
+  it('the practice clock tells that the practice cloud hangs, and continues with its time when it is back', async () => {
+    clock.sync({ speed: 60, now: 0 });
+    clock.follow({ speed: 60, now: 0 });
+    await pass(10 * MINUTE);
+    assert.ok(clock.isHung() && clock.now() > 60 * MINUTE);
+    clock.follow({ speed: 60, now: 30_000 });
+    assert.deepEqual([clock.isHung(), clock.now()], [true, 30_000]);
+    await pass(5_000);
+    assert.equal(clock.isHung(), false);
+  });
 });

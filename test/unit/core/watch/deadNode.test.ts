@@ -136,4 +136,22 @@ describe('A dead node', () => {
     assert.equal(bench.node('deis-2').etcd, 'down');
     assert.equal(bench.cluster.summary, '4 of 5 etcd members are up; 1 more may fail');
   });
+
+  it('no node looks dead while the practice cloud as a whole hangs: its state is the last known one', async () => {
+    await bench.watch();
+    const states = new Set<string>();
+    bench.observer.onDidChange(() => bench.cluster.nodes.forEach(({ state }) => states.add(state)));
+    bench.world.time.hangs = true;
+    bench.world.nodes.forEach((node) => (node.ssh = 'mute'));
+    await bench.world.time.advance(120_000);
+    assert.deepEqual([...states], ['ready']);
+    assert.equal(bench.cluster.state, 'unknown');
+    assert.match(bench.cluster.summary, /^Last known: 5 of 5 etcd members are up/);
+
+    bench.world.nodes.forEach((node) => (node.ssh = 'open'));
+    await bench.world.time.advance(40_000);
+    bench.world.time.hangs = false;
+    await bench.nextLook();
+    assert.equal(bench.cluster.state, 'healthy');
+  });
 });

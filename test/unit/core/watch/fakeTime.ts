@@ -12,6 +12,12 @@ export class FakeTime implements UserTime, Clock {
   #alarms: Alarm[] = [];
   readonly sleeps: number[] = [];
 
+  hangs = false;
+
+  isHung(): boolean {
+    return this.hangs;
+  }
+
   now(): number {
     return this.#now;
   }

@@ -204,6 +204,20 @@ describe('a terminal on a node', () => {
     person.hangUp();
   });
 
+  it('top and watch paint one screen a real second, however fast time runs', async () => {
+    const shows = { top: 'COMMAND', 'top -b': 'COMMAND', 'watch hostname': 'Every 2.0s' };
+    const runs = Object.entries(shows).map(async ([command, title]) => {
+      const person = new Person(node);
+      await person.prompt();
+      const start = performance.now();
+      person.type(`${command}\r`);
+      await person.until(() => person.raw.split(title).length > 2);
+      person.hangUp();
+      assert.ok(performance.now() - start > 900, `${command} painted again at once`);
+    });
+    await Promise.all(runs);
+  });
+
   it('a terminal on a node has one editor, vim, and no other, as bash says', async () => {
     const person = new Person(node);
 

@@ -28,6 +28,10 @@ const droplet = v.object({
   activeOn: v.exactOptional(number),
   priceHourly: number,
   priceMonthly: number,
+  pastPrices: v.exactOptional(
+    v.array(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) })),
+  ),
+  goneOn: v.exactOptional(number),
   publicAddress: v.exactOptional(text),
   privateAddress: v.exactOptional(text),
 });

@@ -1,5 +1,5 @@
 import { isBilled } from '../model/cluster';
-import { accruedCost, addPrices } from '../model/cost';
+import { accruedCost, addPrices, isWorthACent } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import type { ClusterSnapshot, CostSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
 import { describeFirewall } from './describeFirewall';
@@ -88,10 +88,20 @@ export function describeCost(droplets: readonly DropletSeen[], providerNow: numb
   });
   const sinceCreation = droplets
     .map((droplet) =>
-      accruedCost(priceOf(droplet), droplet.createdOn, droplet.status === 'gone' ? droplet.listedOn : providerNow),
+      accruedCost(
+        priceOf(droplet),
+        droplet.createdOn,
+        droplet.status === 'gone' ? droplet.listedOn : providerNow,
+        droplet.pastPrices,
+      ),
     )
     .reduce((sum, cost) => sum + cost, 0);
-  return { ...addPrices(droplets.filter(({ status }) => status !== 'gone').map(priceOf)), sinceCreation };
+  const isEstimate = droplets.some(
+    ({ pastPrices = [], priceHourly, listedOn, goneOn = listedOn }) =>
+      pastPrices.some(({ isGuess }) => isGuess) || isWorthACent(priceHourly, goneOn - listedOn),
+  );
+  const price = addPrices(droplets.filter(({ status }) => status !== 'gone').map(priceOf));
+  return { ...price, sinceCreation, ...(isEstimate && { isEstimate }) };
 }
 
 /** Whether the account has shown none of the cluster's droplets, and has not shown that they are deleted. */

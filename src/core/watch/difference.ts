@@ -39,6 +39,6 @@ function stableState({ seenAt, nodes, cost, ...rest }: ClusterSnapshot): string 
     ...rest,
     hasBeenSeen: seenAt !== undefined,
     nodes: nodes.map((node) => ({ ...node, seenAt: node.seenAt !== undefined, vitals: undefined })),
-    price: [cost.hourly, cost.monthly, cost.isUnknown],
+    price: [cost.hourly, cost.monthly, cost.isUnknown, cost.isEstimate],
   });
 }

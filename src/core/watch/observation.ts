@@ -1,4 +1,5 @@
 import type { DropletStatus } from '../model/cloud';
+import type { PriceHistory } from '../model/cost';
 import type { Exposure } from '../model/exposure';
 import type { NodeVitals } from '../model/snapshot';
 import type { DesiredState, FleetMachine, UnitInstance } from '../model/units';
@@ -28,7 +29,7 @@ export interface Observation {
   readonly isRemembered: boolean;
 }
 
-export interface DropletSeen {
+export interface DropletSeen extends PriceHistory {
   readonly id: number;
   readonly name: string;
   readonly status: DropletStatus | 'gone';
@@ -37,6 +38,8 @@ export interface DropletSeen {
   readonly createdOn: number;
   /** When the provider last listed it. A deleted droplet costs nothing after that. */
   readonly listedOn: number;
+  /** When it was first found deleted. */
+  readonly goneOn?: number;
   /** Since when it has been active. A booting droplet gets some minutes to answer. */
   readonly activeOn?: number;
   readonly priceHourly: number;

@@ -3,6 +3,7 @@ import { compareOwner, wrongOwner } from '../guide/owner';
 import { clusterTag, isBilled } from '../model/cluster';
 import type { Droplet } from '../model/cloud';
 import type { Provider } from '../ports';
+import { readPriceHistory } from '../readPriceHistory';
 import type { DropletSeen } from './observation';
 import type { TrackedCluster } from './tracked';
 
@@ -17,9 +18,13 @@ export async function readCloud(
   const tag = clusterTag(cluster.id);
   const listed = await provider.cloud.listDropletsByTag(tag, signal);
   const known = new Map(before.map((droplet) => [droplet.id, droplet]));
-  const found = new Map(
-    listed.map((droplet) => [droplet.id, toDropletSeen(droplet, true, known.get(droplet.id), now)]),
-  );
+  const see = async (droplet: Droplet, hasTag: boolean): Promise<DropletSeen> => {
+    const last = known.get(droplet.id);
+    const history = await readPriceHistory(provider, { droplet, last, firstSize: cluster.spec.sizeSlug }, signal);
+    return { ...toDropletSeen(droplet, hasTag, last, now), ...history };
+  };
+  const tagged = await Promise.all(listed.map((droplet) => see(droplet, true)));
+  const found = new Map(tagged.map((droplet) => [droplet.id, droplet]));
 
   const absent = absentIds(cluster, before).filter((id) => !found.has(id));
   const ownerProblem = absent.length > 0 ? await checkOwner(provider, cluster, signal) : undefined;
@@ -28,9 +33,9 @@ export async function readCloud(
     const last = known.get(id);
     if (droplet !== undefined) {
       // The list may be incomplete, so the tags are read from the droplet itself.
-      found.set(id, toDropletSeen(droplet, droplet.tags.includes(tag), last, now));
+      found.set(id, await see(droplet, droplet.tags.includes(tag)));
     } else if (last !== undefined) {
-      found.set(id, { ...last, status: 'gone' });
+      found.set(id, { goneOn: now, ...last, status: 'gone' });
     } else {
       found.set(id, neverSeen(cluster, id, now));
     }

@@ -1,6 +1,6 @@
 import { isBilled } from '../../core/model/cluster';
 import type * as vscode from 'vscode';
-import { formatMoney, formatPrice } from '../../core/model/cost';
+import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
@@ -127,7 +127,7 @@ function costRow(cluster: ClusterSnapshot): Row {
             : [
                 ['Hourly', `$${cost.hourly.toFixed(4)}`],
                 ['Monthly', formatMoney(cost.monthly)],
-                ['Since creation', formatMoney(cost.sinceCreation)],
+                ['Since creation', formatCostSoFar(cost)],
               ],
           'DigitalOcean bills droplets per second until you destroy the cluster. Powered-off droplets are still billed.',
         )

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../../src/core/errors';
 import { firewallSpec } from '../../../../src/core/guide/firewall';
 import { DOMAIN_KEY } from '../../../../src/core/guide/names';
-import type { Account, Droplet, Firewall } from '../../../../src/core/model/cloud';
+import type { Account, Droplet, DropletAction, Firewall, Size } from '../../../../src/core/model/cloud';
 import type { FleetMachine, Unit, UnitInstance } from '../../../../src/core/model/units';
 import type { EtcdMember, ExecResult, Log, NodeConnection, Provider } from '../../../../src/core/ports';
 import type { TrackedCluster } from '../../../../src/core/watch/tracked';
@@ -41,6 +41,8 @@ export class FakeWorld {
   droplets: Droplet[];
   /** Droplets that exist without the tag. */
   untagged: Droplet[] = [];
+  actions: DropletAction[] = [];
+  sizes: Size[] = [];
   account: Account = { uuid: 'a', email: 'me@example.com', status: 'active', statusMessage: '', isEmailVerified: true };
   firewalls: Firewall[] = [{ ...firewallSpec('deis-ab12c', true), id: 'fw-1', status: 'succeeded', dropletIds: [] }];
   cloudFailure: ClusterError | undefined;
@@ -143,6 +145,9 @@ export class FakeWorld {
     const cloud: Partial<Provider['cloud']> = {
       getAccount: () => asked('getAccount', () => this.account),
       listDropletsByTag: (tag) => asked(`listDropletsByTag ${tag}`, () => this.droplets),
+      listDropletActions: (id) =>
+        asked(`listDropletActions ${id}`, () => this.actions.filter(({ dropletId }) => dropletId === id)),
+      listSizes: () => asked('listSizes', () => this.sizes),
       listFirewalls: () => asked('listFirewalls', () => this.firewalls),
       getDroplet: (id) =>
         asked(`getDroplet ${id}`, () => [...this.droplets, ...this.untagged].find((droplet) => droplet.id === id)),

@@ -86,6 +86,45 @@ async function findNode(major, cache) {
   return node;
 }
 
+/** The environment in which npm uses this Node. */
+function environmentOf(node) {
+  const env = { ...process.env, PATH: path.dirname(node) + path.delimiter + process.env.PATH };
+  // Node's headers lie beside the binary, so native modules need no download.
+  const prefix = path.dirname(path.dirname(node));
+  if (fs.existsSync(path.join(prefix, 'include', 'node', 'node.h'))) env.npm_config_nodedir = prefix;
+  return env;
+}
+
+const NATIVE_MODULES = [
+  { name: 'native-watchdog', file: 'watchdog', use: 'a watchdog' },
+  { name: '@vscode/native-watchdog', file: 'watchdog', use: 'a watchdog' },
+  { name: '@vscode/spdlog', file: 'spdlog', use: 'text in its output channels' },
+  { name: 'node-pty', file: 'pty', use: 'shell terminals' },
+];
+/** Marks an installation whose build was tried, so that a machine without a compiler does not try at each start. */
+const BUILD_TRIED = 'native-build-tried';
+
+/** Compiles the native modules of the VS Code in `root`, once. VS Code also starts without them. */
+export async function buildNativeModules(root, env, step) {
+  if (fs.existsSync(path.join(root, BUILD_TRIED))) return;
+  step('building native modules');
+  for (const { name, file, use } of NATIVE_MODULES) {
+    const folder = path.join(root, 'node_modules', name);
+    const isBuilt = () =>
+      ['build/Release', `prebuilds/${process.platform}-${process.arch}`].some((place) =>
+        fs.existsSync(path.join(folder, place, `${file}.node`)),
+      );
+    if (!fs.existsSync(folder) || isBuilt()) continue;
+    // `npm start` passes on `ignore-scripts` of our .npmrc. node-pty ends with an error after a good build.
+    const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], { cwd: root, env, optional: true });
+    if (isBuilt()) continue;
+    const cause = /ERR! stack Error: (.*)/.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
+    step(`${name} was not built, so VS Code runs without ${use}: ${cause}`);
+    step(`it needs Python, make and a C++ compiler; to try again, delete ${CACHE}`);
+  }
+  fs.writeFileSync(path.join(root, BUILD_TRIED), '');
+}
+
 /** Installs VS Code once per version and Node major; returns the Node to use and the folder of the server. */
 export async function install({ node: wanted, cache = CACHE, log = console.error } = {}) {
   const node = await findNode(wanted, cache);
@@ -96,11 +135,13 @@ export async function install({ node: wanted, cache = CACHE, log = console.error
   }
   const home = path.join(cache, `code-server-${version}`);
   const result = { node, root: path.join(home, 'lib', 'vscode'), version };
+  const step = (text) => log(`[vscode] ${text}`);
+  const env = environmentOf(node);
   if (fs.existsSync(home)) {
+    await buildNativeModules(result.root, env, step);
     return result;
   }
 
-  const step = (text) => log(`[vscode] ${text}`);
   fs.mkdirSync(cache, { recursive: true });
   const staging = fs.mkdtempSync(`${home}-`); // moved into place when whole, so that a broken install never counts
   const root = path.join(staging, 'lib', 'vscode');
@@ -112,37 +153,10 @@ export async function install({ node: wanted, cache = CACHE, log = console.error
   await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], { cwd: staging });
   fs.rmSync(path.join(staging, tarball));
 
-  // Node's headers lie beside the binary, so native modules need no download.
-  const prefix = path.dirname(path.dirname(node));
-  const env = { ...process.env, PATH: path.dirname(node) + path.delimiter + process.env.PATH };
-  if (fs.existsSync(path.join(prefix, 'include', 'node', 'node.h'))) {
-    env.npm_config_nodedir = prefix;
-  }
   step('installing its dependencies');
   await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd: root, env });
   fs.symlinkSync('node_modules', path.join(root, 'node_modules.asar'), 'junction');
-  step('building native modules');
-  for (const [name, file] of [
-    ['native-watchdog', 'watchdog'],
-    ['@vscode/native-watchdog', 'watchdog'],
-    ['@vscode/spdlog', 'spdlog'],
-    ['node-pty', 'pty'],
-  ]) {
-    const folder = path.join(root, 'node_modules', name);
-    const ready = () =>
-      ['build/Release', `prebuilds/${process.platform}-${process.arch}`].some((place) =>
-        fs.existsSync(path.join(folder, place, `${file}.node`)),
-      );
-    if (!fs.existsSync(folder) || ready()) {
-      continue;
-    }
-    await run('npm', ['rebuild', name], { cwd: root, env, optional: true }); // node-pty ends with an error after a good build
-    if (!ready()) {
-      log(
-        `[vscode] ${name} was not built (no compiler?); only ${{ pty: 'shell terminals', spdlog: 'log files' }[file] ?? 'a watchdog'} will lack`,
-      );
-    }
-  }
+  await buildNativeModules(root, env, step);
   try {
     fs.renameSync(staging, home);
   } catch (error) {

@@ -1,12 +1,14 @@
 #!/usr/bin/env node
 /**
- * `npm run bench [-- --json] [-- NAME…]`: the product's measures against their limits; exit code 1 when one is missed.
+ * `npm run bench [-- --json] [-- NAME…]`: the product's measures against their limits; exit code 1 when one is missed or is
+ * not a positive number.
  * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, note?}.
  */
 import './dependencies.mjs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { isMet, verdictOf } from './benchVerdict.mjs';
 import { globSync } from './files.mjs';
 
 const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
@@ -19,10 +21,10 @@ const rows = [];
 for (const file of files) {
   console.error(`Measuring ${path.basename(file, '.bench.mjs')} …`);
   const { measure } = await import(pathToFileURL(file).href);
-  for (const row of await measure()) rows.push({ ...row, isMet: row.limit === undefined || row.value <= row.limit });
+  for (const row of await measure()) rows.push({ ...row, isMet: isMet(row) });
 }
 
-const show = (number) => (Number.isInteger(number) ? String(number) : number.toFixed(2));
+const show = (number) => (Number.isFinite(number) && !Number.isInteger(number) ? number.toFixed(2) : String(number));
 if (values.json === true) {
   console.log(JSON.stringify(rows, undefined, 2));
 } else {
@@ -30,7 +32,7 @@ if (values.json === true) {
     row.name,
     `${show(row.value)} ${row.unit}`,
     row.limit === undefined ? '' : `≤ ${show(row.limit)} ${row.unit}`,
-    row.limit === undefined ? '' : row.isMet ? 'met' : 'MISSED',
+    verdictOf(row),
     row.note ?? '',
   ]);
   const table = [['measure', 'value', 'limit', '', 'note'], ...cells];

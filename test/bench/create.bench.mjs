@@ -1,11 +1,10 @@
 /**
  * A whole create, through the shipped engine against the practice cloud of `--profile lab` in real time (droplets boot in 3 s, images
  * are pulled in 2 s): its wall time against the longest chain of delays that the practice cloud put in, none of which overlaps
- * another. 84 s is what the guide's own tools took on five nodes under the same delays.
+ * another.
  */
 import { SPEC, context, inLaboratory } from './laboratory.mjs';
 
-const GUIDE_TOOLS_S = 84;
 const MAX_S = 45;
 
 /** The heaviest set of delays in which each begins after the one before has ended: no product could be faster. */
@@ -34,7 +33,6 @@ export async function measure() {
     await operator.destroy(cluster.id, context);
     return [
       { name: 'create, lab profile: wall time', value: wall, unit: 's', limit: MAX_S, note: `${running} rows active` },
-      { name: "create, lab profile: wall time / the guide's tools", value: wall / GUIDE_TOOLS_S, unit: '×' },
       { name: 'create, lab profile: longest chain of delays', value: chain, unit: 's' },
       { name: 'create, lab profile: wall time / chain', value: wall / chain, unit: '×' },
     ];

@@ -22,7 +22,9 @@ async function open(page) {
   return await frame.locator('body').evaluate(async () => {
     while (performance.getEntriesByName('painted').length === 0)
       await new Promise((resolve) => setTimeout(resolve, 20));
-    const files = performance.getEntriesByType('resource').filter(({ name }) => name.includes('/dist/dashboard.'));
+    const files = performance
+      .getEntriesByType('resource')
+      .filter(({ name }) => name.includes('/dist/pages/dashboard.'));
     return {
       begun: Math.min(...files.map(({ startTime }) => startTime)),
       painted: performance.getEntriesByName('painted')[0].startTime,

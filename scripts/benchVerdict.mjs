@@ -1,0 +1,9 @@
+/** What the bench says of a row: "met", "MISSED", "INVALID", or nothing for a valid figure without a limit. */
+export function verdictOf({ value, limit }) {
+  // A measure that found nothing to measure gives 0, NaN or an infinity, which may be below any limit.
+  if (!Number.isFinite(value) || value <= 0) return 'INVALID';
+  if (limit === undefined) return '';
+  return value <= limit ? 'met' : 'MISSED';
+}
+
+export const isMet = (row) => ['met', ''].includes(verdictOf(row));

@@ -1,4 +1,5 @@
 /** Windows of the VS Code under test: one to drive with Playwright, or one that runs a suite in its extension host. */
+import { createCipheriv, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,6 +10,24 @@ import { serve, temporaryFolder } from './vscode.mjs';
 export const MAX_WAIT_MS = 180_000;
 /** The hover of what was clicked last would cover the next target of a test. */
 const WITHOUT_HOVERS = { 'workbench.hover.delay': 3_600_000 };
+/** Runs in the page. Without a graphics card, a spinner or a progress bar makes the browser paint all the time. */
+function stopSpinners() {
+  const sheet = new window.CSSStyleSheet();
+  sheet.replaceSync('.codicon, .codicon::before, .progress-bit { animation: none !important; }');
+  document.adoptedStyleSheets.push(sheet);
+}
+
+/** Encrypts SecretStorage in the browser's localStorage. */
+const SERVER_KEY = Buffer.alloc(32, 7);
+
+/** SecretStorage as the workbench keeps it: the client's key, the IV, and the secrets in AES-GCM with the XOR of both keys. */
+function sealSecrets(secrets) {
+  const entries = secrets.map(({ extensionId, key, value }) => [JSON.stringify({ extensionId, key }), value]);
+  const [clientKey, iv] = [Buffer.alloc(32), randomBytes(12)];
+  const cipher = createCipheriv('aes-256-gcm', SERVER_KEY, iv);
+  const sealed = [cipher.update(JSON.stringify(Object.fromEntries(entries))), cipher.final(), cipher.getAuthTag()];
+  return Buffer.concat([clientKey, iv, ...sealed]).toString('base64');
+}
 
 /** An empty development extension: VS Code runs tests only for one, also when what is tested is an installed .vsix. */
 function testHost(home) {
@@ -23,7 +42,8 @@ function testHost(home) {
 
 /**
  * Opens VS Code in a browser. `extension` is a development folder (leave it out to test an installed .vsix);
- * with `tests`, VS Code runs that module's run() and `exitCode` settles with 0 or 1.
+ * with `tests`, VS Code runs that module's run() and `exitCode` settles with 0 or 1. SecretStorage starts with
+ * `secrets`, a list of {extensionId, key, value}.
  */
 export async function launch({
   extension,
@@ -35,6 +55,7 @@ export async function launch({
   profile,
   verbose = false,
   settings,
+  secrets = [],
   ...options
 } = {}) {
   const { chromium } = await import('playwright-core');
@@ -65,8 +86,14 @@ export async function launch({
       ],
     });
     context.setDefaultTimeout(MAX_WAIT_MS);
-    // code-server's wrapper would answer this; the key encrypts SecretStorage in the browser's localStorage.
-    await context.route('**/mint-key', (route) => route.fulfill({ body: Buffer.alloc(32, 7) }));
+    // code-server's wrapper would answer this.
+    await context.route('**/mint-key', (route) => route.fulfill({ body: SERVER_KEY }));
+    if (headless) await context.addInitScript(stopSpinners);
+    if (secrets.length > 0) {
+      await context.addInitScript((sealed) => {
+        if (window === window.top) localStorage['secrets.provider'] ??= sealed;
+      }, sealSecrets(secrets));
+    }
     const page = context.pages()[0] ?? (await context.newPage());
     if (verbose) {
       page.on('console', (message) => console.error(`[browser] ${message.text()}`));

@@ -38,7 +38,7 @@ export async function openReadyClusterOn(
   spec: ClusterSpec = PRACTICE_SPEC,
   settings: Partial<EngineSettings> = {},
 ): Promise<Opened> {
-  cpSync(await save(spec), computer.folder, { recursive: true });
+  cpSync(await saveReadyCluster(spec), computer.folder, { recursive: true });
   const operator = await computer.open(settings);
   const id = await healthyCluster(operator);
   // The controller answers a moment after its unit has started. Reading the apps waits for it.
@@ -61,7 +61,8 @@ function healthyCluster(operator: Operator): Promise<string> {
   });
 }
 
-async function save(spec: ClusterSpec): Promise<string> {
+/** Resolves with the saved storage folder, which has the secrets in `secrets.json`. */
+export async function saveReadyCluster(spec: ClusterSpec = PRACTICE_SPEC): Promise<string> {
   const build = createHash('sha256').update(JSON.stringify(spec));
   for (const file of ['dist/engine.js', 'dist/practice/main.mjs']) build.update(readFileSync(file));
   const folder = path.resolve(FOLDER, build.digest('hex').slice(0, 16));

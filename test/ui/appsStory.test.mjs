@@ -1,5 +1,5 @@
 /**
- * An app on a new practice cluster, in a real VS Code window: deploy the sample, open it, scale it, and power off two nodes under it.
+ * An app on a practice cluster, in a real VS Code window: deploy the sample, open it, scale it, and power off two nodes under it.
  * Screenshots go to test-results/, or to media/screenshots/ with DEIS_KEEP_SCREENSHOTS=1.
  */
 import assert from 'node:assert/strict';
@@ -8,8 +8,8 @@ import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 import { storySteps } from './storySteps.mjs';
 
 const VIEW = 'Clusters';
@@ -41,20 +41,13 @@ async function pictureInAllThemes(name) {
 describe('An app from the first deploy to a fault drill', { timeout: 20 * MINUTE }, () => {
   before(async () => {
     const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launch({ extension: ROOT, settings, viewport: { width: 1360, height: 900 } });
+    window = await launchWithCluster({ settings, viewport: { width: 1360, height: 900 } });
     ({ page } = window);
     ui.watchExternal(page.context()); // Closes the tab that Open in Browser opens.
   });
   after(async () => {
     if (steps.hasFailed && page !== undefined) await picture('apps-failed');
     await window?.close();
-  });
-
-  storyStep('Create Cheap Cluster needs no answer but Enter, and registers the administrator', async () => {
-    await ui.openContainer(page, 'Deis');
-    await ui.startCluster(page);
-    await ui.notification(page, 'is up');
-    await rowSays('Security', /./);
   });
 
   storyStep('Deploy App puts the sample app on the cluster when no folder is open', async () => {

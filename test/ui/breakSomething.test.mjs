@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 
 const VIEW = 'Clusters';
 const PICTURES = path.join(ROOT, process.env.DEIS_KEEP_SCREENSHOTS ? 'media/screenshots' : 'test-results/screenshots');
@@ -28,13 +28,8 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
   before(async () => {
     fs.mkdirSync(PICTURES, { recursive: true });
     const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launch({ extension: ROOT, settings, viewport: { width: 1360, height: 900 } });
+    window = await launchWithCluster({ settings, viewport: { width: 1360, height: 900 } });
     ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-    await ui.startCluster(page);
-    await ui.notification(page, 'is up');
-    await rowSays('Platform', '41 of 41 running');
   });
   after(() => window?.close());
 

@@ -81,18 +81,24 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     assert.deepEqual((await readGuide(page)).done, ['idea']);
   });
 
-  storyStep('create: the step is done when the cluster is set up, not before', async () => {
-    await command(page, 'Deis: Create Cheap Cluster');
-    for (let step = 1; step <= 6; step++) await choose(page, `(${step}/6)`);
-    await choose(page, 'Create 5 simulated droplets?');
-    await rowSays('Setup', 'steps done');
-    assert.deepEqual((await readGuide(page)).done, ['idea'], 'a setup that runs is not a cluster');
-    await savePictures(page, 'create', SIDEBAR);
-    await command(page, 'Practice: Change Speed');
-    await choose(page, 'How fast do you want the practice cloud to run?', '60 times faster');
-    await rowSays('Nodes', '5 of 5 ready');
-    await guideHasTicked(page, 'create');
-  });
+  storyStep(
+    'create: Enter answers each question, and the step is done when the cluster is set up, not before',
+    async () => {
+      await command(page, 'Deis: Create Cheap Cluster');
+      await choose(page, '(1/6)');
+      for (let step = 2; step <= 6; step++) await choose(page, `on CoreOS (${step}/6)`);
+      await choose(page, 'Create 5 simulated droplets? Free');
+      await rowSays('Setup', 'steps done');
+      assert.deepEqual((await readGuide(page)).done, ['idea'], 'a setup that runs is not a cluster');
+      await savePictures(page, 'create', SIDEBAR);
+      await command(page, 'Practice: Change Speed');
+      await choose(page, 'How fast do you want the practice cloud to run?', '60 times faster');
+      await rowSays('Nodes', '5 of 5 ready');
+      await guideHasTicked(page, 'create');
+      await rowSays('Security', /./);
+      await page.locator('.statusbar').filter({ hasText: '· free' }).waitFor();
+    },
+  );
 
   storyStep('look: the step is done when the quorum is shown', async () => {
     await command(page, 'Deis: Show Quorum');

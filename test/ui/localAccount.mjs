@@ -25,6 +25,7 @@ export async function startLocalAccount() {
   fs.writeFileSync(path.join(home, 'data', 'Machine', 'settings.json'), JSON.stringify(settings));
   return {
     home,
+    api,
     /** Creates a droplet that does not belong to a cluster. */
     async createDroplet(name) {
       const headers = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };

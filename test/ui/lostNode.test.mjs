@@ -1,9 +1,8 @@
 /** Replaces a lost node and inspects a unit with context menus. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 
 const VIEW = 'Clusters';
 
@@ -14,13 +13,8 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
   const rowSays = (label, pattern) => ui.rowSays(page, VIEW, label, pattern);
 
   before(async () => {
-    window = await launch({ extension: ROOT, viewport: { width: 1360, height: 900 } });
+    window = await launchWithCluster({ viewport: { width: 1360, height: 900 } });
     ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-    await ui.startCluster(page);
-    await ui.notification(page, 'is up');
-    await rowSays('Platform', '41 of 41 running');
   });
   after(() => window?.close());
 

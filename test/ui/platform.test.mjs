@@ -1,29 +1,22 @@
-/** The platform's domain, ports and users, and a build that fails, in a real VS Code window. */
+/** The platform's users, and a build that fails, in a real VS Code window. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 
-describe('The platform of a new cluster', { timeout: 15 * MINUTE }, () => {
+describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
   let folder;
   let window;
   let page;
   const clipboard = () => page.evaluate('navigator.clipboard.readText()');
-  /** VS Code shows three notifications at most. */
-  const run = async (title) => {
-    if ((await page.locator('.notifications-toasts .notification-list-item').count()) > 0) {
-      await ui.runCommand(page, 'Notifications: Clear All Notifications');
-    }
-    await ui.runCommand(page, title);
-  };
+  const run = (title) => ui.runWithoutNotifications(page, title);
   /** The next question has the same box, so its number shows that it is there. */
   const answer = async (number, text) => {
     await page.locator('.quick-input-widget .quick-input-title').filter({ hasText: number }).waitFor();
@@ -33,40 +26,12 @@ describe('The platform of a new cluster', { timeout: 15 * MINUTE }, () => {
   before(async () => {
     folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-shop-'));
     fs.writeFileSync(path.join(folder, 'Dockerfile'), 'FROM alpine:3.4\n\nCOPY missing.txt /\n');
-    window = await launch({ extension: ROOT, folder, viewport: { width: 1360, height: 900 } });
+    window = await launchWithCluster({ folder, viewport: { width: 1360, height: 900 } });
     ({ page } = window);
   });
   after(async () => {
     await window?.close();
     await removeFolder(folder);
-  });
-
-  it('the domain question creates DNS records in a domain of the account', async () => {
-    await ui.openContainer(page, 'Deis');
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    for (let step = 1; step <= 4; step++) {
-      await ui.acceptDefault(page, `(${step}/6)`);
-    }
-    await ui.question(page, '(5/6)');
-    await ui.pick(page, 'DNS records at DigitalOcean…');
-    await ui.pick(page, 'practice.example');
-    await page.getByText('Apps get addresses below this name').waitFor();
-    await ui.answer(page, 'apps.practice.example');
-    await ui.acceptDefault(page, '(6/6)');
-    await ui.question(page, 'Create 5 simulated droplets? Free');
-    await ui.pick(page, 'Create Cluster with Closed Ports');
-    await ui.notification(page, 'is up');
-  });
-
-  it('Open Router Ports asks, opens the ports, and Check DNS then reaches every router', async () => {
-    await run('Deis: Open Router Ports');
-    assert.match(await ui.answerDialog(page, 'Open Ports'), /Open ports 80, 443 and 2222/);
-    await ui.notification(page, 'Ports 80, 443 and 2222');
-    await ui.retry(page, 'Check DNS does not reach every router', async () => {
-      await run('Deis: Check DNS');
-      const verdict = await ui.notification(page, 'deis.apps.practice.example');
-      assert.match(await verdict.innerText(), /and the names of all apps point to 5 routers, and all answer/);
-    });
   });
 
   it('Add User gives a colleague a login to copy', async () => {

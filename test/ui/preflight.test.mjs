@@ -1,42 +1,19 @@
 /** Plan, price and problems before a create with a DigitalOcean account, which a practice cloud simulates. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import fs from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
 import { launch } from '../../scripts/window.mjs';
+import { startLocalAccount, TOKEN } from './localAccount.mjs';
 import * as ui from './recipes.mjs';
-import { removeFolder } from './removeFolder.mjs';
-
-const TOKEN = 'dop_v1_of_the_test';
-
-async function startCloud() {
-  const main = path.join(ROOT, 'dist', 'practice', 'main.mjs');
-  const child = spawn(process.execPath, [main, '--token', TOKEN, '--catalogue', 'today'], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const [line] = await once(createInterface({ input: child.stdout }), 'line');
-  return { child, api: JSON.parse(line).api };
-}
 
 describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
-  let cloud;
+  let account;
   let window;
   let page;
-  let home;
 
   before(async () => {
-    cloud = await startCloud();
-    home = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-preflight-'));
-    const settings = { 'deis.digitalOcean.apiUrl': cloud.api };
-    // The address that receives the token is a machine setting. User and workspace settings can't change it.
-    fs.mkdirSync(path.join(home, 'data', 'Machine'), { recursive: true });
-    fs.writeFileSync(path.join(home, 'data', 'Machine', 'settings.json'), JSON.stringify(settings));
-    window = await launch({ extension: ROOT, home, viewport: { width: 1280, height: 900 } });
+    account = await startLocalAccount();
+    window = await launch({ extension: ROOT, home: account.home, viewport: { width: 1280, height: 900 } });
     ({ page } = window);
     // VS Code closes the text behind a preview after three minutes. This reduces the delay to one second.
     await page.evaluate(() => {
@@ -53,13 +30,16 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
   });
   after(async () => {
     await window?.close();
-    cloud?.child.kill();
-    if (home !== undefined) await removeFolder(home);
+    await account?.end();
   });
 
   const startFault = async (fault) => {
     const headers = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };
-    const reply = await fetch(`${cloud.api}/practice/faults`, { method: 'POST', headers, body: JSON.stringify(fault) });
+    const reply = await fetch(`${account.api}/practice/faults`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(fault),
+    });
     assert.ok(reply.ok, await reply.text());
   };
 

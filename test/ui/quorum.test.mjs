@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
@@ -25,12 +25,8 @@ describe('Show Quorum', { timeout: 900_000 }, () => {
 
   before(async () => {
     fs.mkdirSync(PICTURES, { recursive: true });
-    window = await launch({ extension: ROOT, viewport: { width: 1440, height: 900 } });
+    window = await launchWithCluster({ viewport: { width: 1440, height: 900 } });
     ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-    await ui.startCluster(page);
-    await ui.notification(page, 'is up');
     await ui.runCommand(page, 'View: Toggle Primary Side Bar Visibility');
   });
   after(() => window?.close());

@@ -68,6 +68,12 @@ export async function runCommand(page, title) {
   });
 }
 
+/** Clears the notifications first, because VS Code shows three at most. */
+export async function runWithoutNotifications(page, title) {
+  if ((await toasts(page).count()) > 0) await runCommand(page, 'Notifications: Clear All Notifications');
+  await runCommand(page, title);
+}
+
 /** Reloads the window as the user does, and returns when the old page is gone. */
 export async function reloadWindow(page) {
   const loaded = page.waitForEvent('domcontentloaded');
@@ -152,16 +158,6 @@ export async function acceptDefault(page, title) {
   await question(page, title);
   await quickInput(page).locator('.monaco-list-row.focused').waitFor();
   await accept(page);
-}
-
-/** Starts a practice cluster with the preselected answers of Create Cheap Cluster. */
-export async function startCluster(page) {
-  await runCommand(page, 'Deis: Create Cheap Cluster');
-  for (let step = 1; step <= 6; step++) {
-    await acceptDefault(page, `(${step}/6)`);
-  }
-  await question(page, 'Create 5 simulated droplets? Free');
-  await pick(page, 'Create Cluster');
 }
 
 /** Clicks a row whose command asks a question. While VS Code refreshes the tree, the rows have no command. */

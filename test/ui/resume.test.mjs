@@ -1,4 +1,4 @@
-/** Cancels and resumes a setup, then opens the same cluster in a second window. */
+/** Cancels and resumes a setup with DNS records and closed ports, then opens the same cluster in a second window. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -8,6 +8,7 @@ import { ROOT } from '../../scripts/build.mjs';
 import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
+import { storageOf } from './savedCluster.mjs';
 
 const VIEW = 'Clusters';
 
@@ -26,10 +27,8 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
   let window;
   let page;
 
-  const practicePid = () => {
-    const storage = path.join(home, 'data', 'User', 'globalStorage', 'deis-cheap-cluster.deis-cheap-cluster');
-    return JSON.parse(fs.readFileSync(path.join(storage, 'practice', 'process.json'), 'utf8')).pid;
-  };
+  const practicePid = () =>
+    JSON.parse(fs.readFileSync(path.join(storageOf(home), 'practice', 'process.json'), 'utf8')).pid;
   const addresses = async (of) => {
     const rows = await ui.treeRows(of, VIEW);
     return rows
@@ -50,7 +49,18 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
   });
 
   it('the tree shows the step at which a setup was cancelled', async () => {
-    await ui.startCluster(page);
+    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
+    for (let step = 1; step <= 4; step++) {
+      await ui.acceptDefault(page, `(${step}/6)`);
+    }
+    await ui.question(page, '(5/6)');
+    await ui.pick(page, 'DNS records at DigitalOcean…');
+    await ui.pick(page, 'practice.example');
+    await page.getByText('Apps get addresses below this name').waitFor();
+    await ui.answer(page, 'apps.practice.example');
+    await ui.acceptDefault(page, '(6/6)');
+    await ui.question(page, 'Create 5 simulated droplets? Free');
+    await ui.pick(page, 'Create Cluster with Closed Ports');
     await rowSays(page, 'Setup', /([5-9]|1\d) of \d+ steps done/); // The droplets are there, the platform is not.
     await ui.notificationButton(page, 'Creating deis', 'Cancel');
 
@@ -77,6 +87,17 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
       (await addresses(page)).map(([name]) => name),
       known,
     );
+  });
+
+  it('Open Router Ports asks, opens the ports, and Check DNS then reaches every router', async () => {
+    await ui.runWithoutNotifications(page, 'Deis: Open Router Ports');
+    assert.match(await ui.answerDialog(page, 'Open Ports'), /Open ports 80, 443 and 2222/);
+    await ui.notification(page, 'Ports 80, 443 and 2222');
+    await ui.retry(page, 'Check DNS does not reach every router', async () => {
+      await ui.runWithoutNotifications(page, 'Deis: Check DNS');
+      const verdict = await ui.notification(page, 'deis.apps.practice.example');
+      assert.match(await verdict.innerText(), /and the names of all apps point to 5 routers, and all answer/);
+    });
   });
 
   it('a second window shows the same cluster and uses the same practice cloud', async () => {

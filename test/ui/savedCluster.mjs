@@ -1,13 +1,51 @@
-/** A cluster of the practice cloud with 30 days of history, written to the storage folder instead of created. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+/** Clusters of the practice cloud that are written to a window's storage folder instead of created in it. */
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT, buildModule } from '../../scripts/build.mjs';
+import { temporaryFolder } from '../../scripts/vscode.mjs';
+import { launch } from '../../scripts/window.mjs';
 import { SPEC } from '../bench/laboratory.mjs';
+import * as ui from './recipes.mjs';
 
-/** `home` is the folder for `launch()`. Its droplets do not exist. Returns the file of the history. */
+const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';
+
+/** `home` is the folder for `launch()`. */
+export const storageOf = (home) => path.join(home, 'data', 'User', 'globalStorage', EXTENSION_ID);
+
+async function importTypeScript(file) {
+  const bundle = path.join(ROOT, 'dist', file.replace(/\.ts$/, '.mjs'));
+  await buildModule(file, bundle);
+  return await import(pathToFileURL(bundle).href);
+}
+
+/** Opens a window whose Clusters view shows the guide's cluster, healthy. It is the one that the integration tests save. */
+export async function launchWithCluster(options) {
+  const { saveReadyCluster } = await importTypeScript('test/integration/readyCluster.ts');
+  const home = temporaryFolder();
+  cpSync(await saveReadyCluster(), storageOf(home), { recursive: true });
+  const file = path.join(storageOf(home), 'secrets.json');
+  const secrets = Object.entries(JSON.parse(readFileSync(file, 'utf8'))).map(([key, value]) => ({
+    extensionId: EXTENSION_ID,
+    key,
+    value,
+  }));
+  rmSync(file);
+  const window = await launch({ extension: ROOT, home, secrets, ...options });
+  try {
+    await ui.openContainer(window.page, 'Deis');
+    await ui.rowSays(window.page, 'Clusters', 'deis-', 'healthy · 2 may fail');
+    await ui.rowSays(window.page, 'Clusters', 'Platform', '41 of 41 running');
+    return window;
+  } catch (error) {
+    await window.close();
+    throw error;
+  }
+}
+
+/** A cluster with 30 days of history, whose droplets do not exist. Returns the file of the history. */
 export async function writeSavedCluster(home, id, options = {}) {
-  const storage = path.join(home, 'data', 'User', 'globalStorage', 'deis-cheap-cluster.deis-cheap-cluster');
+  const storage = storageOf(home);
   const nodes = Array.from({ length: SPEC.instances }, (_, i) => ({
     name: `deis-${i + 1}`,
     dropletId: i + 1,
@@ -20,9 +58,7 @@ export async function writeSavedCluster(home, id, options = {}) {
     path.join(storage, 'clusters', `${id}.json`),
     JSON.stringify({ ...journal, isDestroying: false, steps: [], wasSetUp: true }),
   );
-  const bundle = path.join(ROOT, 'dist', 'test', 'history', 'samples.mjs');
-  await buildModule('test/unit/core/history/samples.ts', bundle);
-  const { writeThirtyDays } = await import(pathToFileURL(bundle).href);
+  const { writeThirtyDays } = await importTypeScript('test/unit/core/history/samples.ts');
   await writeThirtyDays(path.join(storage, 'history'), id, { now: Date.now(), ...options });
   return path.join(storage, 'history', `${id}.history`);
 }

@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
 import * as ui from './recipes.mjs';
+import { launchWithCluster } from './savedCluster.mjs';
 
 const VIEW = 'Clusters';
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
@@ -76,13 +76,10 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
 
   before(async () => {
     fs.mkdirSync(PICTURES, { recursive: true });
-    window = await launch({ extension: ROOT, viewport: { width: 1100, height: 900 } });
+    window = await launchWithCluster({ viewport: { width: 1100, height: 900 } });
     ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-    await ui.startCluster(page);
-    await ui.notificationButton(page, 'is up', 'Open SSH Terminal');
-    await rowSays('Platform', '41 of 41 running');
+    const prompt = page.locator('.terminal-wrapper.active .xterm-rows').filter({ hasText: 'core@deis-1' });
+    await ui.chooseFromContextMenu(page, row('deis-1'), 'Open SSH Terminal', prompt);
   });
   after(() => window?.close());
 

@@ -12,6 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 
 export const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
+export const relativePath = (file) => path.relative(ROOT, file).replaceAll(path.sep, '/');
 
 /** ssh2 asks for native parts inside try/catch; we give it a module that throws, so it never finds a stranger's. */
 const noNative = {
@@ -218,7 +219,7 @@ const TEST_FOLDERS = {
   clients: ['practice/test/clients'],
 };
 
-/** Bundles the test files that `isSelected` accepts to dist/test as ES modules for node:test, packages left outside. Returns the files. */
+/** Bundles the test files that `isSelected` accepts to dist/test as ES modules for node:test, packages left outside. Returns {source, bundle} of each. */
 export async function buildTests(kind, isSelected = () => true) {
   const folders = TEST_FOLDERS[kind].map((folder) => path.join(ROOT, folder));
   const files = folders.flatMap((folder) => globSync(folder, (name) => name.endsWith('.test.ts') && isSelected(name)));
@@ -236,9 +237,10 @@ export async function buildTests(kind, isSelected = () => true) {
     sourcemap: true,
     packages: 'external',
   });
-  return files.map((file) =>
-    path.join(ROOT, outdir, path.relative(path.join(ROOT, outbase), file).replace(/\.ts$/, '.mjs')),
-  );
+  return files.map((source) => ({
+    source,
+    bundle: path.join(ROOT, outdir, path.relative(path.join(ROOT, outbase), source).replace(/\.ts$/, '.mjs')),
+  }));
 }
 
 /** Bundles one file of the tests as an ES module, packages left outside. */

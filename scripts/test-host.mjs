@@ -3,9 +3,10 @@ import './dependencies.mjs';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { FAILED } from './results.mjs';
 
 /**
- * Resolves with {passed, failed, skipped}. `part` selects tests by name (mocha's grep), `isWanted` files by path; with `isBuilt` the
+ * Resolves with the results (results.mjs). `part` selects tests by name (mocha's grep), `isWanted` files by path; with `isBuilt` the
  * bundles in dist/ are up to date.
  */
 export async function runHostTests(part = '', { isWanted, isBuilt = false } = {}) {
@@ -23,13 +24,18 @@ export async function runHostTests(part = '', { isWanted, isBuilt = false } = {}
       env: { DEIS_TEST_COUNT: count, ...(part === '' ? {} : { TEST_GREP: part }) },
       ...(process.env.VSCODE_EXECUTABLE ? { desktop: process.env.VSCODE_EXECUTABLE } : {}),
     });
-    const counts = fs.existsSync(count)
-      ? JSON.parse(fs.readFileSync(count, 'utf8'))
-      : { passed: 0, failed: 0, skipped: 0 };
-    const isEmpty = counts.passed + counts.failed + counts.skipped === 0;
-    if (code === 0 && isEmpty) console.error(`No test of host has "${part}" in its name.`);
-    return (code !== 0 || isEmpty) && counts.failed === 0 ? { ...counts, failed: 1 } : counts;
+    // A window that hangs or dies reports nothing, so the failure belongs to all files.
+    if (!fs.existsSync(count)) return [{ ...FAILED, files: testFiles(path.dirname(suite)) }];
+    const results = JSON.parse(fs.readFileSync(count, 'utf8'));
+    if (results.length === 0) console.error(`No test of host has "${part}" in its name.`);
+    const isUnexplained = results.length === 0 || (code !== 0 && results.every(({ failed }) => failed === 0));
+    return isUnexplained ? [...results, FAILED] : results;
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
 }
+
+const testFiles = (bundles) =>
+  fs
+    .readdirSync(bundles)
+    .flatMap((name) => (name.endsWith('.test.js') ? `test/host/${name.replace(/js$/, 'ts')}` : []));

@@ -9,31 +9,48 @@ import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runToEnd } from './child.mjs';
+import { globSync } from './files.mjs';
+import { addUp, FAILED, inLanes } from './results.mjs';
+
+// Only now are its packages installed.
+const { ROOT, buildExtension, buildTests, relativePath } = await import('./build.mjs');
 
 /**
- * Resolves with {passed, failed, skipped}. `within` is a command that starts the runner, `env` what it finds in its environment,
+ * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
  * `isWanted` selects files by path, `lanes` is how many files run at once; with `isBuilt` the bundles in dist/ are up to date.
  */
-export async function runNodeTests(
-  kind,
-  part = '',
-  { within = [], env = {}, isWanted = () => true, lanes = 2, isBuilt = false } = {},
-) {
-  const { ROOT, buildExtension, buildTests } = await import('./build.mjs');
-  const { globSync } = await import('./files.mjs');
+export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
   if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
-  const isSelected = (name) => path.relative(ROOT, name).includes(part) && isWanted(name);
-  const files =
+  const isSelected = (name) => relativePath(name).includes(part) && isWanted(name);
+  const tests =
     kind === 'ui'
-      ? globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name))
+      ? globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name)).map(
+          (source) => ({ source, bundle: source }),
+        )
       : await buildTests(kind, isSelected);
-  if (files.length === 0) {
+  if (tests.length === 0) {
     console.error(`No test file of ${kind} has "${part}" in its path.`);
-    return { passed: 0, failed: 1, skipped: 0 };
+    return [FAILED];
   }
+  // A window needs both cores, and the tests of `npm start` build dist/ anew.
+  const lanes = kind === 'ui' ? 1 : (options.lanes ?? 2);
+  if (kind === 'unit') return [await runBundles(tests, { ...options, lanes, isLive: true })];
+
+  // Each file has a runner of its own, so that a failure outside any test has a file too.
+  const results = [];
+  await inLanes(tests, lanes, async (test) => {
+    const [file, started] = [relativePath(test.source), performance.now()];
+    const counts = await runBundles([test], { ...options, lanes: 1, isLive: lanes === 1 || tests.length === 1 });
+    console.log(`-- ${file}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
+    results.push({ ...counts, files: [file] });
+  });
+  return results;
+}
+
+/** Without `isLive` the output comes when the runner has ended. */
+async function runBundles(tests, { within = [], env = {}, lanes, isLive }) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-count-'));
-  const result = path.join(folder, 'count.json');
-  const reporter = pathToFileURL(path.join(ROOT, 'scripts', 'count.mjs')).href;
+  const [result, report] = [path.join(folder, 'count.json'), path.join(folder, 'report')];
   const [program, ...args] = [
     ...within,
     process.execPath,
@@ -41,19 +58,20 @@ export async function runNodeTests(
     pathToFileURL(path.join(ROOT, 'test', 'loopbackOnly.mjs')).href,
     '--enable-source-maps',
     '--test',
-    `--test-concurrency=${kind === 'ui' ? 1 : lanes}`,
+    `--test-concurrency=${lanes}`,
     `--test-reporter=${process.env.TEST_REPORTER ?? 'spec'}`,
-    '--test-reporter-destination=stdout',
-    `--test-reporter=${reporter}`,
+    `--test-reporter-destination=${isLive ? 'stdout' : report}`,
+    `--test-reporter=${pathToFileURL(path.join(ROOT, 'scripts', 'count.mjs')).href}`,
     `--test-reporter-destination=${result}`,
-    ...files,
+    ...tests.map(({ bundle }) => bundle),
   ];
   const code = await runToEnd(program, args, { cwd: ROOT, env: { ...process.env, ...env } });
   try {
+    if (!isLive) process.stdout.write(readFileSync(report));
     const counts = JSON.parse(readFileSync(result, 'utf8'));
     return code !== 0 && counts.failed === 0 ? { ...counts, failed: 1 } : counts;
   } catch {
-    return { passed: 0, failed: 1, skipped: 0 };
+    return FAILED;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -61,6 +79,6 @@ export async function runNodeTests(
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   const [kind = 'unit', part = ''] = process.argv.slice(2);
-  const { failed } = await runNodeTests(kind, part);
+  const { failed } = addUp(await runNodeTests(kind, part));
   process.exitCode = failed > 0 ? 1 : 0;
 }

@@ -1,10 +1,11 @@
 #!/usr/bin/env node
-/** One part of `npm test` in a process of its own: `test-part.mjs NAME OPTIONS`, started by test.mjs, which it sends the counts. */
+/** One part of `npm test` in a process of its own: `test-part.mjs NAME OPTIONS`, started by test.mjs, which it sends the results. */
 import './dependencies.mjs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findBrowser, NO_BROWSER } from './browser.mjs';
 import { runToEnd } from './child.mjs';
+import { addUp, FAILED } from './results.mjs';
 
 const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
@@ -17,10 +18,11 @@ const QUICK_FILES = {
 };
 
 const [name, json] = process.argv.slice(2);
-const { share = 'all', selection = '', lanes = 2 } = JSON.parse(json);
+const { share = 'all', selection = '', lanes = 2, files } = JSON.parse(json);
 
-/** Every file is in exactly one of the shares `quick` and `rest`. */
+/** Every file is in exactly one of the shares `quick` and `rest`. A second try names its `files`. */
 function isWanted(file) {
+  if (files !== undefined) return files.some((wanted) => file.endsWith(`/${wanted}`));
   if (share === 'all') return true;
   const isQuick = QUICK_FILES[name]?.(file) ?? false;
   return isQuick === (share === 'quick');
@@ -29,7 +31,7 @@ function isWanted(file) {
 /** One check that passes or fails as a whole. */
 async function check(program, ...args) {
   const code = await runToEnd(process.execPath, [path.join(ROOT, 'node_modules', program), ...args], { cwd: ROOT });
-  return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 };
+  return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : FAILED;
 }
 
 /** ESLint reads types, which costs most of its time: `npm test` lints the extension only. */
@@ -44,21 +46,21 @@ async function runNode(kind) {
 async function inWindow(run) {
   if (findBrowser() !== undefined) return await run();
   console.log(`Skipped: ${NO_BROWSER}`);
-  return process.env.CI === 'true' ? { passed: 0, failed: 1, skipped: 0 } : { passed: 0, failed: 0, skipped: 1 };
+  return process.env.CI === 'true' ? FAILED : { passed: 0, failed: 0, skipped: 1 };
 }
 
 const PARTS = {
   build: async () => {
     const { buildExtension } = await import('./build.mjs');
     await buildExtension();
-    return { passed: 0, failed: 0, skipped: 0 };
+    return [];
   },
   // The pages of webviews run in a browser, so they have other globals.
   types: async () => {
     const options = ['--noEmit', '--pretty', 'false'];
     const all = await check('typescript/bin/tsc', ...options);
     const page = await check('typescript/bin/tsc', ...options, '-p', 'src/pages');
-    return { passed: all.passed + page.passed, failed: all.failed + page.failed, skipped: 0 };
+    return [all, page];
   },
   lint: () => check('eslint/bin/eslint.js', ...LINTED[share], '--max-warnings', '0', '--concurrency', String(lanes)),
   format: () => check('prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '.'),
@@ -70,16 +72,16 @@ const PARTS = {
   host: () =>
     inWindow(async () => (await import('./test-host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
   ui: () => inWindow(() => runNode('ui')),
-  base: async () => (await import('./test-base.mjs')).runBaseTests(selection),
+  base: async () => (await import('./test-base.mjs')).runBaseTests(files?.[0] ?? selection),
 };
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1)); // runs the exit handlers
-let counts;
+let results;
 try {
-  counts = await PARTS[name]();
+  results = [await PARTS[name]()].flat();
 } catch (error) {
   console.error(error);
-  counts = { passed: 0, failed: 1, skipped: 0, failures: [String(error?.stack ?? error)] };
+  results = [{ ...FAILED, failures: [String(error?.stack ?? error)] }];
 }
 // What a test has left open must not keep this process.
-process.send(counts, () => process.exit(counts.failed > 0 ? 1 : 0));
+process.send(results, () => process.exit(addUp(results).failed > 0 ? 1 : 0));

@@ -5,6 +5,7 @@
  *   npm run test:rest           everything else
  *   npm run test:all            both; only `npm run test:clients` is apart, for it needs programs that Debian does not package
  *   npm run test:unit -- parse  one part; a last word selects files (tests by name in `host`)
+ *   npm test -- --retry         a failed file of the slow suites runs once more, alone
  * Each part is a process of its own (test-part.mjs), so that none can end the others.
  */
 import { spawn } from 'node:child_process';
@@ -12,6 +13,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { addUp, describeFailures, FAILED, inLanes, retryFailed } from './results.mjs';
 
 const PARTS = ['types', 'lint', 'format', 'unit', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'clients'];
 /** What each of the words runs; test-part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
@@ -27,11 +29,10 @@ const CHECKS = ['types', 'lint', 'format'];
 const LANES = 2;
 /** A part that takes longer hangs. */
 const MAX_PART_MINUTES = 45;
-const MAX_FAILURE_LENGTH = 1000;
 
 const folder = path.dirname(fileURLToPath(import.meta.url));
-const total = { passed: 0, failed: 0, skipped: 0 };
-const failures = [];
+let results = [];
+let flaky = [];
 const running = new Set();
 let stopSignal;
 
@@ -42,8 +43,12 @@ function end(child, signal = 'SIGTERM') {
 }
 
 process.on('exit', (code) => {
+  const total = addUp(results);
   if (code !== 0 && total.failed === 0) total.failed = 1;
-  if (failures.length > 0) console.log(`\nFailed:\n${failures.map((line) => `  ${line}`).join('\n')}`);
+  const indent = (lines) => lines.map((line) => `\n  ${line}`).join('');
+  for (const result of flaky) console.log(`\nflaky: ${result.files.join(' ')}${indent(describeFailures(result))}`);
+  const failures = results.flatMap(describeFailures);
+  if (failures.length > 0) console.log(`\nFailed:${indent(failures)}`);
   console.log(
     `\n${total.passed} passed, ${total.failed} failed${total.skipped > 0 ? `, ${total.skipped} skipped` : ''}`,
   );
@@ -55,14 +60,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   });
 }
 
-function addUp(name, counts) {
-  for (const key of Object.keys(total)) total[key] += counts[key];
-  const titles = (counts.failures ?? []).map((text) => text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH));
-  if (titles.length > 0) failures.push(...titles.map((title) => `${name}: ${title}`));
-  else if (counts.failed > 0) failures.push(name);
-}
-
-/** Resolves with the part's counts; one that ends without them has failed. Without `isLive` its output comes when it has ended. */
+/** Resolves with the part's results; one that ends without them has failed. Without `isLive` its output comes when it has ended. */
 async function runPart(name, options, isLive) {
   const started = performance.now();
   if (isLive) console.log(`\n== ${name}`);
@@ -72,8 +70,8 @@ async function runPart(name, options, isLive) {
   running.add(child);
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => output.push(chunk));
-  let counts;
-  child.on('message', (message) => (counts = message));
+  let reported;
+  child.on('message', (message) => (reported = message));
   const limit = setTimeout(() => {
     console.error(`${name} takes longer than ${MAX_PART_MINUTES} minutes and is ended.`);
     end(child);
@@ -86,26 +84,30 @@ async function runPart(name, options, isLive) {
   for (const stream of [child.stdout, child.stderr]) stream?.destroy();
   running.delete(child);
   if (!isLive) process.stdout.write(`\n== ${name}\n${Buffer.concat(output)}`);
-  if (counts === undefined) {
+  if (reported === undefined) {
     console.log(`${name} ended with ${signal ?? `exit code ${code}`} before its tests did.`);
-    counts = { passed: 0, failed: 1, skipped: 0 };
+    reported = [FAILED];
   }
+  const counts = addUp(reported);
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   console.log(`== ${name}: ${counts.passed} passed, ${counts.failed} failed in ${seconds} s`);
-  addUp(name, counts);
-  return counts;
+  return reported.map((result) => ({ ...result, part: name }));
+}
+
+async function runAndCount(name, options, isLive) {
+  if (stopSignal === undefined) results.push(...(await runPart(name, options, isLive)));
+}
+
+async function runAgain(result) {
+  if (stopSignal !== undefined) return [result];
+  console.log(`\nSecond try: ${result.files.join(' ')}`);
+  return await runPart(result.part, { files: result.files, lanes: 1 }, true);
 }
 
 async function runSideBySide(names, options) {
   if (names.length === 0) return;
   console.log(`\n${names.join(', ')}: ${LANES} at a time; the output of each comes when it ends.`);
-  const queue = [...names];
-  const lane = async () => {
-    for (let name = queue.shift(); name !== undefined && stopSignal === undefined; name = queue.shift()) {
-      await runPart(name, options, false);
-    }
-  };
-  await Promise.all(Array.from({ length: LANES }, lane));
+  await inLanes(names, LANES, (name) => runAndCount(name, options, false));
 }
 
 /** The parts, which of their files, and the word that selects among these. */
@@ -122,15 +124,16 @@ function readCommandLine(words) {
   return undefined;
 }
 
-const command = readCommandLine(process.argv.slice(2));
+const words = process.argv.slice(2);
+const command = readCommandLine(words.filter((word) => word !== '--retry'));
 if (command === undefined) process.exit(2);
 await import('./dependencies.mjs');
 
 let { parts } = command;
 const { share, selection } = command;
 if (parts.some((name) => NEED_BUILD.includes(name))) {
-  const { failed } = await runPart('build', {}, false);
-  if (failed > 0) {
+  await runAndCount('build', {}, false);
+  if (addUp(results).failed > 0) {
     const left = parts.filter((name) => NEED_BUILD.includes(name));
     console.log(`Without the build these can't run: ${left.join(', ')}.`);
     parts = parts.filter((name) => !left.includes(name));
@@ -140,6 +143,7 @@ const single = share === 'quick' ? parts : parts.filter((name) => CHECKS.include
 const sideBySide = single.length > 1 ? single : [];
 await runSideBySide(sideBySide, { share, selection, lanes: 1 });
 for (const name of parts.filter((each) => !sideBySide.includes(each))) {
-  if (stopSignal === undefined) await runPart(name, { share, selection, lanes: LANES }, true);
+  await runAndCount(name, { share, selection, lanes: LANES }, true);
 }
-process.exitCode = stopSignal !== undefined || total.failed > 0 ? 1 : 0;
+if (words.includes('--retry')) ({ results, flaky } = await retryFailed(results, runAgain));
+process.exitCode = stopSignal !== undefined || addUp(results).failed > 0 ? 1 : 0;

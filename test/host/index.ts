@@ -7,6 +7,15 @@ import Mocha from 'mocha';
 import { install } from 'source-map-support';
 import '../loopbackOnly.mjs';
 
+/** Of one file; see scripts/results.mjs. */
+interface Result {
+  passed: number;
+  failed: number;
+  skipped: number;
+  readonly failures: string[];
+  readonly files: readonly string[];
+}
+
 /** Writes console output to a file, because VS Code does not forward the extension host's stdout. */
 function writeTo(output: string): void {
   const write = (text: string): void => fs.appendFileSync(output, text);
@@ -31,13 +40,24 @@ export async function run(): Promise<void> {
   const mocha = new Mocha({ ui: 'bdd', color: true, timeout: 180_000, ...(grep === undefined ? {} : { grep }) });
   for (const file of fs.readdirSync(__dirname).filter((name) => name.endsWith('.test.js')))
     mocha.addFile(path.join(__dirname, file));
-  const failures: string[] = [];
-  const total = await new Promise<Mocha.Stats>((resolve) => {
-    const runner = mocha.run(() => resolve(runner.stats ?? ({ passes: 0, failures: 1, pending: 0 } as Mocha.Stats)));
-    runner.on('fail', (test, error: Error) => failures.push(`${test.titlePath().join(' › ')}: ${error.stack}`));
+  const results = new Map<string, Result>();
+  // An error that no test catches may have no file.
+  const resultOf = ({ file }: Mocha.Test): Result => {
+    const name = file === undefined ? '' : `test/host/${path.basename(file, '.js')}.ts`;
+    const result = results.get(name) ?? { passed: 0, failed: 0, skipped: 0, failures: [], files: [name] };
+    results.set(name, result);
+    return result;
+  };
+  const failed = await new Promise<number>((resolve) => {
+    const runner = mocha.run(resolve);
+    runner.on('pass', (test) => (resultOf(test).passed += 1));
+    runner.on('pending', (test) => (resultOf(test).skipped += 1));
+    runner.on('fail', (test, error: Error) => {
+      resultOf(test).failed += 1;
+      resultOf(test).failures.push(`${test.titlePath().join(' › ')}: ${error.stack}`);
+    });
   });
   const count = process.env['DEIS_TEST_COUNT'];
-  const counts = { passed: total.passes, failed: total.failures, skipped: total.pending, failures };
-  if (count !== undefined) fs.writeFileSync(count, JSON.stringify(counts));
-  if (total.failures > 0) throw new Error(`${total.failures} test(s) failed`);
+  if (count !== undefined) fs.writeFileSync(count, JSON.stringify([...results.values()]));
+  if (failed > 0) throw new Error(`${failed} test(s) failed`);
 }

@@ -1,0 +1,46 @@
+/**
+ * The results of a test run, one for each thing that can run alone: {passed, failed, skipped, failures?, files?}. `files` names the
+ * test files, relative to the checkout, with which it can run again.
+ */
+
+/** The tests that start processes and windows. */
+const SLOW_SUITES = /^(test\/(integration|host|ui|base)|practice\/test\/integration)\//;
+const MAX_FAILURE_LENGTH = 1000;
+
+export const FAILED = { passed: 0, failed: 1, skipped: 0 };
+
+export function addUp(results) {
+  const sum = (key) => results.reduce((total, result) => total + result[key], 0);
+  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
+}
+
+/** One line for each failed test. */
+export function describeFailures({ part, files, failed, failures = [] }) {
+  if (failed === 0) return [];
+  if (failures.length === 0) return [[part, ...(files ?? [])].join(' ')];
+  return failures.map((text) => `${part}: ${text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH)}`);
+}
+
+/**
+ * Runs each failed file of the slow suites once more, one after the other. `run` resolves with the new results. Returns the results
+ * that count, and the first results of the files that passed at the second try.
+ */
+export async function retryFailed(first, run) {
+  const [results, flaky] = [[], []];
+  for (const result of first) {
+    const isRetried = result.failed > 0 && result.files?.every((file) => SLOW_SUITES.test(file));
+    const last = isRetried ? await run(result) : [result];
+    results.push(...last);
+    if (isRetried && addUp(last).failed === 0) flaky.push(result);
+  }
+  return { results, flaky };
+}
+
+/** Calls `work` for each item in their order, `lanes` at a time. */
+export async function inLanes(items, lanes, work) {
+  const queue = [...items];
+  const lane = async () => {
+    while (queue.length > 0) await work(queue.shift());
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+}

@@ -3,17 +3,7 @@ import { formatDuration } from '../model/formatDuration';
 import { findApps } from './apps';
 import type { DrillMeasurement } from './measurement';
 import { lostUnits } from './moves';
-import type { VisitedName } from './visitor';
-
-const namesOf = ({ nodes }: VisitedName, addresses: readonly string[]): string[] =>
-  addresses.map((address) => nodes.get(address) ?? `${address} (outside of this cluster)`).sort();
-
-/** `shop.example.com points only to deis-1`. */
-export function describeAddresses(visited: VisitedName): string {
-  const names = namesOf(visited, visited.addresses);
-  if (names.length === 0) return `${visited.name} does not resolve on this computer`;
-  return `${visited.name} points ${names.length === 1 ? 'only ' : ''}to ${joinNames(names)}`;
-}
+import { describeAddresses, namesOf, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
 export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement): string {

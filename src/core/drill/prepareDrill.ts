@@ -11,11 +11,11 @@ import type { Run } from '../plan/step';
 import type { PowerOffForecast } from '../requests';
 import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
-import { describeAddresses } from './explainVerdict';
 import { findWaiting, lostUnits, type Placement } from './moves';
 import { findRouterSites, type RouterSites } from './routerProbe';
 import { checkStoredData, type StoredDataState } from './storedData';
-import { lookUp, type VisitedName } from './visitor';
+import { describeAddresses, type VisitedName } from './visitedName';
+import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
 
 /** What a drill will do, for the user to confirm. */

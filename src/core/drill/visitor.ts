@@ -1,26 +1,15 @@
-import { isIPv4 } from 'node:net';
 import { TTL_SECONDS } from '../dns/records';
 import { isRefused } from '../isRefused';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { Run } from '../plan/step';
 import { readStatus } from '../readStatus';
+import type { VisitedName } from './visitedName';
 import { ANSWER_MS, isGoodAnswer, pageOf, type PageAnswer, type WebProbe } from './webProbe';
 
 /** A server that is on accepts a connection sooner, even if a packet is lost. */
 export const CONNECT_MS = 3_000;
 /** As long as a browser keeps the addresses of a name. */
 const LOOKUP_MS = TTL_SECONDS * 1000;
-
-/** The name that a visitor types, and where it leads before the drill. */
-export interface VisitedName {
-  readonly name: string;
-  /** Empty: the name does not resolve. */
-  readonly addresses: readonly string[];
-  /** The names of all nodes, by public address. */
-  readonly nodes: ReadonlyMap<string, string>;
-  /** Whether the extension manages its DNS records. */
-  readonly isManaged: boolean;
-}
 
 /** From `at` on, the name had these addresses. */
 export interface NameChange {
@@ -35,7 +24,8 @@ export async function lookUp({ provider, log, signal }: Resolving, name: string)
   try {
     const all = [...new Set(await provider.names.resolve(name, signal))].sort();
     // Nodes have IPv4 addresses only, and a browser tries IPv6 beside them, not before.
-    return all.some((address) => isIPv4(address)) ? all.filter((address) => isIPv4(address)) : all;
+    const ipv4 = all.filter((address) => !address.includes(':'));
+    return ipv4.length > 0 ? ipv4 : all;
   } catch (error) {
     signal.throwIfAborted();
     log.warn(`Fault drill: ${String(error)}`);

@@ -140,6 +140,46 @@ describe('apps on a platform of five nodes', () => {
     assert.deepEqual(await ann.units('shop'), ['shop_v4.cmd.1.service active running']);
   });
 
+  it('A value that looks like a time fails later releases, and too many bytes remove all variables', async () => {
+    await ann.post('/apps/', { id: 'conf' });
+    await ann.post('/apps/conf/builds/', { image: 'deis/example-go' });
+    const set = async (values: object): Promise<number> =>
+      (await ann.call('POST', '/apps/conf/config/', { values })).status;
+    const environment = async (version: number): Promise<string> => {
+      const image = `$(etcdctl get /deis/registry/host):5000/conf:v${version}`;
+      return (await lab.run(ann.node, `docker run --rm --entrypoint env ${image}`)).stdout;
+    };
+
+    assert.deepEqual(
+      [await set({ DAY: '2024-06-20' }), await set({ A: 'é' }), await set({ DAY: null })],
+      [201, 500, 201],
+    );
+    assert.match(await environment(5), /^A=\\xe9$/m);
+    assert.equal(await set({ B: 'b'.repeat(32_768), C: 'c'.repeat(32_768) }), 201);
+    assert.deepEqual((await environment(6)).match(/^(?:A|B|PATH)=/gm), ['PATH=']);
+    await ann.call('DELETE', '/apps/conf/');
+  });
+
+  it('A long domain, or an app named deis-controller, keeps the routers from following changes', async () => {
+    const status = async (host: string): Promise<number> => (await ann.visit(host)).status;
+    const long = `${'a'.repeat(39)}.example`;
+    await ann.post('/apps/shop/domains/', { domain: long });
+    await ann.post('/apps/shop/domains/', { domain: 'one.example' });
+    assert.deepEqual([await status('one.example'), await status('www.shop.example')], [404, 200]);
+    await lab.prepare(ann.node, 'etcdctl set /deis/router/serverNameHashBucketSize 128');
+    await lab.rest(5000);
+    assert.deepEqual([await status('one.example'), await status(long)], [200, 200]);
+
+    await ann.post('/apps/', { id: 'deis-controller' });
+    await ann.post('/apps/deis-controller/builds/', { image: 'deis/example-go' });
+    await ann.published('deis-controller', 1);
+    await ann.post('/apps/shop/domains/', { domain: 'two.example' });
+    assert.equal(await status('two.example'), 404);
+    await ann.call('DELETE', '/apps/deis-controller/');
+    await lab.rest(5000);
+    assert.equal(await status('two.example'), 200);
+  });
+
   it('deis run runs a command in a container of its own on another node', async () => {
     const { privateKey } = generateKeyPairSync('rsa', {
       modulusLength: 2048,

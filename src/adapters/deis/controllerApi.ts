@@ -10,7 +10,6 @@ import {
   parseLogin,
   parseProcesses,
   parseReleases,
-  parseRunOutput,
   parseUser,
   parseUsers,
 } from '../../core/parse/controller';
@@ -156,7 +155,5 @@ function openController(
     },
 
     readLogs: async (app, lines) => await read(appPath(app, `logs/?log_lines=${lines}`)),
-    run: async (app, command) =>
-      parseRunOutput((await request('POST', appPath(app, 'run/'), { command }, START_MS)).body),
   };
 }

@@ -11,7 +11,7 @@ import {
   appNameProblem,
   commandProblem,
   configKeyProblem,
-  configValueProblem,
+  configTextProblem,
   MAX_PROCESSES,
   parseAppDomain,
   processTypeProblem,
@@ -20,16 +20,16 @@ import { AppWatch } from './appWatch';
 import { askController } from './askController';
 import { parseLog } from './parseLog';
 import { callController, sendOnce } from './callController';
-import { changeConfig, type ConfigChanges } from './changeConfig';
+import { changeConfig } from './changeConfig';
+import type { CommandOutput, CommandTerminal } from './commandContainer';
+import { readCommandImage } from './commandImage';
+import type { ConfigChanges } from './configRules';
 import type { Controller } from './controllerApi';
 import { rollBack } from './rollBack';
+import { allowLongDomains, refuseTakenAddress, refuseTakenDomain } from './routes';
+import { runInApp } from './runInApp';
 import { readProcessTypes } from './serving';
 import { withController } from './withController';
-
-export interface CommandOutput {
-  readonly exitCode: number;
-  readonly output: string;
-}
 
 /** Apps on the platform. Every call needs the administrator's login and rejects with `loginRejected` without it. */
 export interface AppOperations extends Disposable {
@@ -54,14 +54,26 @@ export interface AppOperations extends Disposable {
     processes: Readonly<Record<string, number>>,
     context: OperationContext,
   ): Promise<void>;
-  /** Makes a new release. If it fails, the app keeps its earlier configuration. */
-  setConfig(clusterId: string, app: string, values: ConfigChanges, context: OperationContext): Promise<void>;
+  /** Makes a new release. If it fails, the app keeps its earlier configuration. Resolves with what is still wrong with the new one. */
+  setConfig(
+    clusterId: string,
+    app: string,
+    values: ConfigChanges,
+    context: OperationContext,
+  ): Promise<string | undefined>;
   addDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   removeDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   /** Makes a new release with the image and the configuration of an earlier one. */
   rollBack(clusterId: string, app: string, version: number, context: OperationContext): Promise<void>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
-  run(clusterId: string, app: string, command: string, context: OperationContext): Promise<CommandOutput>;
+  /** Runs a command in a new container of the app. With a `terminal`, the output goes there and the command can ask questions. */
+  run(
+    clusterId: string,
+    app: string,
+    command: string,
+    context: OperationContext,
+    terminal?: CommandTerminal,
+  ): Promise<CommandOutput>;
   readonly addresses: AppAddresses;
 }
 
@@ -87,6 +99,19 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     return await askController(run, () => withController(run, work));
   }
 
+  async function readApp<T>(
+    clusterId: string,
+    app: string,
+    signal: AbortSignal,
+    work: (controller: Controller, app: string) => Promise<T>,
+  ): Promise<T> {
+    try {
+      return await read(clusterId, signal, (controller) => work(controller, app));
+    } catch (error) {
+      throw ClusterError.is(error, 'notFound') ? await unknownApp(clusterId, app, error, signal) : error;
+    }
+  }
+
   /** Changes something of one app, then updates the tree. */
   async function change<T>(
     clusterId: string,
@@ -99,8 +124,13 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       readonly progress?: (controller: Controller) => Promise<string>;
     },
   ): Promise<T> {
+    const work = async (controller: Controller, run: Run): Promise<T> => {
+      // Most changes move processes to other ports, which the routers must learn.
+      await allowLongDomains(run);
+      return await options.work(controller, run);
+    };
     try {
-      return await callController(parts, { clusterId, context, ...options });
+      return await callController(parts, { clusterId, context, ...options, work });
     } catch (error) {
       throw ClusterError.is(error, 'notFound') ? await unknownApp(clusterId, app, error, context.signal) : error;
     } finally {
@@ -128,25 +158,23 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 
     list: (clusterId, signal) => read(clusterId, signal, (controller) => controller.listApps()),
 
-    async readDetails(clusterId, app, signal) {
-      try {
-        return await read(clusterId, signal, (controller) => readDetails(controller, app));
-      } catch (error) {
-        throw ClusterError.is(error, 'notFound') ? await unknownApp(clusterId, app, error, signal) : error;
-      }
-    },
+    readDetails: (clusterId, app, signal) => readApp(clusterId, app, signal, readDetails),
 
     async create(clusterId, name, context) {
       refuse(name === undefined ? undefined : appNameProblem(name));
+      const send = sendOnce(
+        (controller) => controller.createApp(name),
+        async (controller) => {
+          const created = (await controller.listApps()).find(({ id }) => id === name);
+          return created ?? (await controller.createApp(name));
+        },
+      );
       return await change(clusterId, name ?? '', context, {
         title: name === undefined ? 'Create an app' : `Create ${name}`,
-        work: sendOnce(
-          (controller) => controller.createApp(name),
-          async (controller) => {
-            const created = (await controller.listApps()).find(({ id }) => id === name);
-            return created ?? (await controller.createApp(name));
-          },
-        ),
+        async work(controller, run) {
+          if (name !== undefined) await refuseTakenAddress(run, name);
+          return await send(controller);
+        },
       });
     },
 
@@ -191,9 +219,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       const names = Object.keys(values);
       if (names.length === 0) refuse('There are no values to set.');
       for (const [name, value] of Object.entries(values)) {
-        refuse(configKeyProblem(name) ?? (value === null ? undefined : configValueProblem(value, name)));
+        if (value !== null) refuse(configKeyProblem(name) ?? configTextProblem(value, name));
       }
-      await change(clusterId, app, context, {
+      return await change(clusterId, app, context, {
         title: `Configure ${app}`,
         isCancellable: false,
         work: changeConfig(app, values),
@@ -206,9 +234,11 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       if ('problem' in parsed) throw new ClusterError(parsed.problem, { code: 'invalidInput' });
       await change(clusterId, app, context, {
         title: `Add ${parsed.domain} to ${app}`,
-        work: async (controller) => {
-          if (!(await controller.listDomains(app)).includes(parsed.domain))
-            await controller.addDomain(app, parsed.domain);
+        work: async (controller, run) => {
+          if ((await controller.listDomains(app)).includes(parsed.domain)) return;
+          const names = (await controller.listApps()).map(({ id }) => id);
+          await refuseTakenDomain(run, app, parsed.domain, names);
+          await controller.addDomain(app, parsed.domain);
         },
       });
     },
@@ -239,15 +269,17 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       return parseLog(await withController(run, (controller) => controller.readLogs(app, lines)));
     },
 
-    async run(clusterId, app, command, context) {
+    async run(clusterId, app, command, context, terminal) {
       refuse(commandProblem(command));
-      return await change(clusterId, app, context, {
-        title: `Run a command in ${app}`,
-        work: sendOnce(
-          (controller) => controller.run(app, command),
-          () => Promise.reject(lostCommand(app)),
-        ),
+      let result: CommandOutput | undefined;
+      await parts.operations.beside(clusterId, context.signal, async (signal) => {
+        context.report(`Reading the release of ${app}`);
+        const image = await readApp(clusterId, app, signal, readCommandImage);
+        const run = { ...(await parts.jobs.open(clusterId, signal)), report: (text: string) => context.report(text) };
+        result = await runInApp(run, { app, image, command, terminal }, parts.snapshotOf(clusterId).units);
       });
+      if (result === undefined) throw new TypeError('The command ended without a result.');
+      return result;
     },
 
     dispose() {
@@ -261,12 +293,6 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 function refuse(problem: string | undefined): void {
   if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
 }
-
-const lostCommand = (app: string): ClusterError =>
-  new ClusterError(
-    `The connection was lost while the command ran in ${app}. It may have completed: check before you run it again.`,
-    { code: 'commandFailed' },
-  );
 
 /** `2 of 4 processes are up`. */
 async function countRunning(

@@ -13,13 +13,16 @@ const MAX_COMMAND_LENGTH = 8_192;
 export const MAX_PROCESSES = 100;
 
 /** Names whose address the routers use for the platform itself. */
-const RESERVED_NAMES = ['deis', 'deis-store'];
+export const PLATFORM_ADDRESSES: readonly string[] = ['deis', 'deis-store'];
+/** nginx knows an app by its name, and the platform by these. With a name twice, it refuses every new configuration. */
+const ROUTER_NAMES = ['deis-controller', 'deis-store-gateway'];
 
 const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 
 export function appNameProblem(name: string): string | undefined {
   if (name === '') return 'The app needs a name, such as my-app.';
-  if (RESERVED_NAMES.includes(name)) return `${name} is the address of the platform. Choose another name.`;
+  if (PLATFORM_ADDRESSES.includes(name)) return `${name} is the address of the platform. Choose another name.`;
+  if (ROUTER_NAMES.includes(name)) return `The routers use the name ${name} for the platform. Choose another name.`;
   if (name.length > MAX_NAME_LENGTH)
     return `The name has ${name.length} characters, at most ${MAX_NAME_LENGTH} allowed.`;
   if (/[A-Z]/.test(name)) return `Use lowercase letters: ${shorten(name.toLowerCase())}.`;
@@ -48,18 +51,35 @@ export function configKeyProblem(key: string): string | undefined {
     : `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
 }
 
+export const configValueProblem = (value: string, name = 'The value'): string | undefined =>
+  value.length > MAX_VALUE_LENGTH
+    ? `${name} has ${value.length} characters, at most ${MAX_VALUE_LENGTH} allowed.`
+    : configTextProblem(value, name);
+
 /**
- * The controller writes each value into a Dockerfile, in double quotes and with Python's escapes, which Docker does not undo. There
- * Docker replaces `$NAME` by a variable. A character outside of ASCII makes this and every later release fail. deis-builder writes
- * the values in single quotes into a shell command.
+ * The controller writes each value into a Dockerfile, in double quotes and with Python's escapes, which Docker does not undo: `é`
+ * arrives as `\xe9`. There Docker replaces `$NAME` by a variable. deis-builder writes the values in single quotes into a shell command.
  */
-export function configValueProblem(value: string, name = 'The value'): string | undefined {
-  if (value.length > MAX_VALUE_LENGTH)
-    return `${name} has ${value.length} characters, at most ${MAX_VALUE_LENGTH} allowed.`;
+export function configTextProblem(value: string, name: string): string | undefined {
+  if (looksLikeTime(value))
+    return `${name} looks like a date or a time, which would make every later release fail. Write it ${OTHER_TIME_FORMATS}.`;
   const wrong = /[^ -~]|['\\]|\$(?=[\w{])/.exec(value)?.[0];
   return wrong === undefined
     ? undefined
     : `${name} has ${describeCharacter(wrong)}, which Deis can't pass to an app unchanged. Encode the value with base64, and decode it in the app.`;
+}
+
+export const OTHER_TIME_FORMATS = 'in another way, such as 20240620, 12:30 or 2024-06-20T12:30:00Z';
+
+const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
+const TIME = new RegExp(String.raw`^(?:${CLOCK}|(\d{4}-\d\d-\d\d)(?:T${CLOCK}(?:[+-]\d\d:\d\d)?)?)\n?$`);
+
+/** Whether the controller's database field (django-json-field 0.5.7) turns the text into an object. */
+export function looksLikeTime(value: string): boolean {
+  const [whole, day] = TIME.exec(value) ?? [];
+  if (day === undefined) return whole !== undefined;
+  const time = Date.parse(day);
+  return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
 }
 
 /** Does not show it: the value may be a secret. */
@@ -140,9 +160,9 @@ export function processTypeProblem(type: string): string | undefined {
   if (type === '') return 'Enter a process type, such as web.';
   if (type.length > MAX_TYPE_LENGTH)
     return `The type has ${type.length} characters, at most ${MAX_TYPE_LENGTH} allowed.`;
-  return /^[a-z_-]+$/.test(type)
+  return /^[\w-]+$/.test(type)
     ? undefined
-    : `${shorten(type)} is not a process type. Use lowercase letters, such as web.`;
+    : `${shorten(type)} is not a process type. Use letters, digits, dashes and underscores, such as web or send-mail.`;
 }
 
 export const processCountProblem = (text: string): string | undefined =>

@@ -89,6 +89,4 @@ export interface Controller {
   rollBack(app: string, version: number): Promise<void>;
 
   readLogs(app: string, lines: number): Promise<string>;
-  /** Runs a command in a new container of the app. */
-  run(app: string, command: string): Promise<{ readonly exitCode: number; readonly output: string }>;
 }

@@ -3,6 +3,7 @@ import type { App } from '../model/apps';
 import { waitUntil } from '../plan/poll';
 import type { Run } from '../plan/step';
 import { readReleases } from './appDetails';
+import { timesOf } from './configRules';
 import type { Controller } from './controllerApi';
 import { releaseOnce, readNewestVersion } from './releaseOnce';
 import { endOldCommand, readProcessTypes, rollBackTo } from './serving';
@@ -17,7 +18,7 @@ const PAUSE_MS = 15_000;
 /** What an app runs before a change. */
 export interface Running {
   readonly version: number;
-  /** False until the first deploy: the configuration of an app makes releases too. */
+  /** False until a deploy has worked: the configuration of an app makes releases too. */
   readonly hasImage: boolean;
   readonly structure: App['structure'];
 }
@@ -25,11 +26,9 @@ export interface Running {
 export async function readRunning(controller: Controller, app: string): Promise<Running> {
   const [{ releases, withImage }, apps] = await Promise.all([readReleases(controller, app), controller.listApps()]);
   const version = releases[0]?.version ?? 0;
-  return {
-    version,
-    hasImage: withImage.includes(version),
-    structure: apps.find(({ id }) => id === app)?.structure ?? {},
-  };
+  const structure = apps.find(({ id }) => id === app)?.structure ?? {};
+  // A failed first deploy leaves a release with a build and no image. The first one that works gives the app a structure.
+  return { version, hasImage: withImage.includes(version) && Object.keys(structure).length > 0, structure };
 }
 
 interface Restored {
@@ -56,7 +55,7 @@ export async function restore(run: Run, app: string, before: Running): Promise<R
   const state: Progress = { hasFailedRelease: undefined, isRolledBack: false, isScaled: false };
 
   async function attempt(): Promise<void> {
-    const rollBack = releaseOnce(app, (controller) => rollBackTo(controller, app, version));
+    const rollBack = releaseOnce(app, (controller) => returnTo(controller, app, version));
     await waitForController(run);
     await withController(run, async (controller) => {
       state.hasFailedRelease = !state.isRolledBack && (await readNewestVersion(controller, app)) > version;
@@ -98,6 +97,19 @@ export async function restore(run: Run, app: string, before: Running): Promise<R
     warn(error);
     const hint = adviseOn(state, version);
     return { text: ` ${app} could not be returned to v${version} and may be down: ${hint}.`, hasFailed: true };
+  }
+}
+
+/** If the release has times, the rollback makes a release without an image. A change of the configuration then gives it one. */
+async function returnTo(controller: Controller, app: string, version: number): Promise<void> {
+  const newest = await readNewestVersion(controller, app);
+  try {
+    await rollBackTo(controller, app, version);
+  } catch (error) {
+    if (!ClusterError.is(error, 'controllerRefused')) throw error;
+    const times = timesOf(await controller.getConfig(app));
+    if (Object.keys(times).length === 0 || (await readNewestVersion(controller, app)) === newest) throw error;
+    await controller.setConfig(app, times);
   }
 }
 

@@ -2,8 +2,9 @@ import { ClusterError } from '../errors';
 import type { Run } from '../plan/step';
 import { readReleases } from './appDetails';
 import { changesTo } from './changeConfig';
+import { configProblem } from './configRules';
 import type { Controller } from './controllerApi';
-import { releaseOnce } from './releaseOnce';
+import { readNewestVersion, releaseOnce } from './releaseOnce';
 import { readRunning, restore, restoreAfter, type Running } from './restore';
 import { countServing, keepServing, rollBackTo } from './serving';
 
@@ -27,10 +28,26 @@ export function rollBack(app: string, version: number): Work {
     } catch (error) {
       // Others are tried again through another node.
       if (!ClusterError.is(error, 'controllerRefused', 'controllerUnavailable')) throw error;
-      throw await restoreAfter(error, run, app, before);
+      throw await restoreAfter((await findBadConfig(controller, app, version, before)) ?? error, run, app, before);
     }
+    const refusal = await findBadConfig(controller, app, version, before);
+    if (refusal !== undefined) throw await restoreAfter(refusal, run, app, before);
     await keep?.(controller, run);
   };
+}
+
+/** The controller shows only the configuration of the newest release, so that of an earlier one is known after the rollback. */
+async function findBadConfig(
+  controller: Controller,
+  app: string,
+  version: number,
+  before: Running,
+): Promise<ClusterError | undefined> {
+  const read = Promise.all([readNewestVersion(controller, app), controller.getConfig(app)]);
+  const [newest, config] = await read.catch(() => [0, {}] as const);
+  const advice = `v${version} has this configuration: choose another release.`;
+  const problem = newest > before.version ? configProblem(app, config, advice) : undefined;
+  return problem === undefined ? undefined : new ClusterError(problem, { code: 'invalidInput' });
 }
 
 /**
@@ -66,5 +83,8 @@ async function rollBackProblem(controller: Controller, app: string, version: num
     return `${app} has no release v${version}. Its newest is v${newest}.`;
   }
   if (version === newest) return `v${version} is the current release of ${app}. Choose an earlier one.`;
-  return withImage.includes(version) ? undefined : `v${version} of ${app} has no image. Choose a later release.`;
+  const hasRun = Object.keys((await readRunning(controller, app)).structure).length > 0;
+  return hasRun && withImage.includes(version)
+    ? undefined
+    : `v${version} of ${app} has no image. Choose a later release.`;
 }

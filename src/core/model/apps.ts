@@ -71,7 +71,7 @@ export interface ProcessUnit {
 
 /** The controller names the units of its processes `myapp_v2.web.1.service`. Undefined for any other unit. */
 export function parseProcessUnit(unitName: string): ProcessUnit | undefined {
-  const [, app, release, type, number] = /^([a-z0-9-]+)_(v\d+)\.([a-z_-]+)\.(\d+)\.service$/.exec(unitName) ?? [];
+  const [, app, release, type, number] = /^([a-z0-9-]+)_(v\d+)\.([\w-]+)\.(\d+)\.service$/.exec(unitName) ?? [];
   return app === undefined || release === undefined || type === undefined
     ? undefined
     : { app, release, type, number: Number(number) };

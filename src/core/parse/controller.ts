@@ -54,10 +54,6 @@ export const parseConfig = (text: string): Record<string, string> =>
       String(value),
     ]),
   );
-export function parseRunOutput(text: string): { exitCode: number; output: string } {
-  const [exitCode, output] = parseReply(v.tuple([v.number(), v.string()]), text, 'the output of the command');
-  return { exitCode, output };
-}
 
 /** The reason in an error reply: `{"detail": …}`, or messages by field. Undefined: there is none. */
 export function parseControllerError(text: string): string | undefined {
@@ -74,5 +70,20 @@ export function parseControllerError(text: string): string | undefined {
 function collectMessages(value: unknown): string[] {
   if (typeof value === 'string') return value.trim() === '' ? [] : [value.trim()];
   if (Array.isArray(value)) return value.flatMap(collectMessages);
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(collectMessages) : [];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([field, inner]) =>
+    collectMessages(inner).map((text) => withField(text, field)),
+  );
 }
+
+const TAKEN: Readonly<Record<string, string>> = {
+  id: 'An app with this name already exists. Choose another name.',
+  domain: 'Another app has this domain. Remove it there first.',
+  username: 'A user with this name already exists. Choose another name.',
+  public: 'This SSH key is already registered.',
+};
+
+/** Django's messages say "this field", and only their place in the reply tells which. */
+const withField = (text: string, field: string): string =>
+  (text === 'This field must be unique.' ? TAKEN[field] : undefined) ??
+  text.replace(/\b(t)his field\b/i, `$1he field "${field}"`);

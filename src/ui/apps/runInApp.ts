@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { commandProblem } from '../../core/apps/appRules';
 import type { Command } from '../commands/command';
 import { withProgress } from '../progress';
+import { openClusterTerminal } from '../terminals/clusterTerminal';
+import { AppCommandTerminal } from './commandTerminal';
 import { findApp } from './findApp';
 
-let channel: vscode.OutputChannel | undefined;
-
-/** Runs a command in a new container of the app. Resolves with exit code and output for a program. */
+/** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for a program. */
 export const runInApp: Command = async (services, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'app', 'command');
   const found = await findApp(services, call, 'run a command in');
@@ -15,21 +15,16 @@ export const runInApp: Command = async (services, call) => {
   const command = call.by === 'program' ? call.args.string('command') : await askForCommand(app);
   if (command === undefined) return undefined;
   const core = await services.operator.get();
-  const result = await withProgress(`Running a command in ${app}`, (context) =>
-    core.apps.run(cluster.id, app, command, context),
-  );
-  if (call.by === 'program') return result;
-  if (channel === undefined) {
-    channel = vscode.window.createOutputChannel('Deis: App Commands');
-    services.context.subscriptions.push(channel);
+  if (call.by === 'program') {
+    return await withProgress(`Running a command in ${app}`, (context) =>
+      core.apps.run(cluster.id, app, command, context),
+    );
   }
-  channel.appendLine(`${app}$ ${command}`);
-  channel.appendLine(result.output.trimEnd());
-  channel.appendLine(`Exit code ${result.exitCode}\n`);
-  channel.show(true);
-  if (result.exitCode !== 0) {
-    void vscode.window.showWarningMessage(`The command failed in ${app} with exit code ${result.exitCode}.`);
-  }
+  const pty = new AppCommandTerminal();
+  // The name has no command, which may contain a secret.
+  const options = { name: `Command in ${app}`, pty, iconPath: new vscode.ThemeIcon('play'), isTransient: true };
+  openClusterTerminal(core, { clusterId: cluster.id }, options);
+  await pty.run(async (context) => (await core.apps.run(cluster.id, app, command, context, pty)).exitCode);
   return undefined;
 };
 

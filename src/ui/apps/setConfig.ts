@@ -22,10 +22,13 @@ export const setConfig: Command = async (services, call) => {
   const core = await services.operator.get();
   // The names only: the values may be secrets.
   const names = list(Object.keys(values).slice(0, 5));
-  await withProgress(`Setting ${names} in ${found.app}`, (context) =>
+  const problem = await withProgress(`Setting ${names} in ${found.app}`, (context) =>
     core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
-  if (call.by === 'user') void vscode.window.showInformationMessage(`Changed ${names} in ${found.app}.`);
+  if (call.by === 'program') return;
+  const changed = `Changed ${names} in ${found.app}.`;
+  if (problem === undefined) void vscode.window.showInformationMessage(changed);
+  else void vscode.window.showWarningMessage(`${changed} ${problem}`);
 };
 
 function readValues(args: Arguments): Values {

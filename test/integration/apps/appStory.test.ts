@@ -5,8 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
+import { isCancelled } from '../../../src/core/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
+import type { ShellChannel } from '../../../src/core/ports';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
@@ -85,6 +87,114 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
     await apps.setConfig(id, 'checked', { LEVEL: 'info' }, context());
     const { processes, configNames } = await apps.readDetails(id, 'checked', context().signal);
     assert.deepEqual([processes.map(({ state }) => state), configNames], [['up', 'up'], ['LEVEL']]);
+  });
+
+  const run = (app: string, command: string) => operator.apps.run(id, app, command, context());
+  const statusOf = async (host: string): Promise<number | undefined> =>
+    await get(await operator.apps.addresses.connectToRouter(id, context().signal), host);
+
+  async function deployFiles(app: string, files: Record<string, string>): Promise<void> {
+    const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-app-'));
+    try {
+      for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
+      const source = { kind: 'git', folder, withChanges: true } as const;
+      await operator.deploys.deploy(id, app, source, { ...context(), write: () => undefined });
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  }
+
+  /** The containers of commands, on all nodes. */
+  async function commandContainers(): Promise<string[]> {
+    const lists = (await until(() => true)).nodes.map(async ({ name }) => {
+      const node = await operator.connect(id, name, context().signal);
+      const { stdout } = await node.exec(['docker', 'ps', '-a']).finally(() => node.dispose());
+      return stdout.match(/\brun-\w+/g) ?? [];
+    });
+    return (await Promise.all(lists)).flat();
+  }
+
+  /** Runs a command in a terminal, and calls `then` when it has printed `ready?`. */
+  async function inTerminal(command: string, then: (shell: ShellChannel) => void, stop = new AbortController()) {
+    let screen = '';
+    const attach = (shell: ShellChannel): void =>
+      shell.onData((text) => {
+        const wasReady = screen.includes('ready?');
+        screen += text;
+        if (!wasReady && screen.includes('ready?')) then(shell);
+      });
+    const terminal = { size: { columns: 80, rows: 24 }, attach };
+    const { exitCode } = await operator.apps.run(id, 'small', command, { ...context(), signal: stop.signal }, terminal);
+    return { exitCode, screen };
+  }
+
+  it('A command runs unchanged in an image without bash, and its result has stderr', async () => {
+    await deployFiles('small', { Dockerfile: 'FROM busybox:1.31.1\nEXPOSE 80\nCMD ["httpd", "-f"]\n' });
+
+    const result = await run('small', `echo 'a  b' "c  d" 100%s $DEIS_APP; command -v bash; echo oops >&2; exit 3`);
+
+    assert.deepEqual(result, { exitCode: 3, output: 'a  b c  d 100%s small\noops\n' });
+    assert.deepEqual(await commandContainers(), []);
+  });
+
+  it('A command in a terminal can ask a question', async () => {
+    const asking = 'echo ready?; read answer; echo "got $answer"; exit 4';
+
+    const { exitCode, screen } = await inTerminal(asking, (shell) => shell.write('yes\r'));
+
+    assert.deepEqual([exitCode, /got yes/.test(screen)], [4, true], screen);
+  });
+
+  it('A cancelled command leaves no container', async () => {
+    const stop = new AbortController();
+    let running: string[] = [];
+    const cancel = (): void =>
+      void commandContainers()
+        .then((names) => (running = names))
+        .finally(() => stop.abort());
+
+    await assert.rejects(inTerminal('echo ready?; sleep 100000', cancel, stop), isCancelled);
+
+    assert.deepEqual([running.length, await commandContainers()], [1, []]);
+  });
+
+  it('A command that needs a shell says so in an image without one', async () => {
+    await deployFiles('bare', {
+      Dockerfile: 'FROM scratch\nCOPY server /server\nEXPOSE 80\nCMD ["/server"]\n',
+      server: '',
+    });
+
+    await assert.rejects(run('bare', 'ls | wc -l'), /The image of bare has no shell/);
+    const { exitCode, output } = await run('bare', 'ls -l');
+    assert.deepEqual([exitCode, /'ls' not found/.test(output)], [127, true], output);
+  });
+
+  it('An app from a buildpack runs commands, and processes of the type send-mail', async () => {
+    await deployFiles('mailer', { 'package.json': '{}', Procfile: 'web: node web.js\nsend-mail: node mail.js\n' });
+
+    await operator.apps.scale(id, 'mailer', { 'send-mail': 1 }, context());
+
+    const { processes } = await operator.apps.readDetails(id, 'mailer', context().signal);
+    assert.deepEqual(
+      processes.map(({ type, state }) => `${type} ${state}`),
+      ['send-mail up', 'web up'],
+    );
+    assert.deepEqual(await run('mailer', 'echo "$DEIS_APP on $PORT"'), { exitCode: 0, output: 'mailer on 5000\n' });
+  });
+
+  it('A domain of 255 characters reaches its app, and none takes the address of another app', async () => {
+    const { apps } = operator;
+    const long = Array.from({ length: 4 }, () => 'a'.repeat(63)).join('.');
+    await apps.addDomain(id, 'small', long, context());
+    assert.equal(await statusOf(long), 200);
+
+    await assert.rejects(apps.addDomain(id, 'mailer', long, context()), /is a domain of the app small/);
+    const { domain = '' } = await until((cluster) => cluster.domain !== undefined);
+    await assert.rejects(apps.addDomain(id, 'small', `mailer.${domain}`, context()), /address of the app mailer/);
+    await apps.addDomain(id, 'small', `www.${domain}`, context());
+    await assert.rejects(apps.create(id, 'www', context()), /is a domain of the app small/);
+    await assert.rejects(deploy('www', 'deis/example-go'), /is a domain of the app small/);
+    await assert.rejects(apps.create(id, 'small', context()), /An app with this name already exists/);
   });
 
   it('A pushed release that fails its health check is reported, although deis-builder calls it deployed', async () => {

@@ -1,4 +1,5 @@
 import { componentOf, splitReference } from '../docker/images';
+import type { Layer } from '../docker/imageTypes';
 import { LIBRARY_TOOLS } from '../../programs/shell/tools/tools';
 
 /** What an image that is no component of Deis brings: a small system with a shell. */
@@ -241,9 +242,17 @@ export const DEIS_BASE: BoxImage = { ...UBUNTU, commands: new Set([...DEBIAN, 'c
 
 const STORE_BASE: BoxImage = { ...DEIS_BASE, commands: new Set([...DEIS_BASE.commands, ...CEPH]) };
 
+/** The first layer is that of a small system, or files on top of `scratch`. */
+export function builtOn([first]: readonly Layer[]): BoxImage | undefined {
+  const [, system, files] = /#\(nop\) (?:ADD (\S+)\.tar\.xz|(?:ADD|COPY) (file:))/.exec(first?.createdBy ?? '') ?? [];
+  return files === undefined ? IMAGES[system ?? ''] : { ...busybox({}, ''), commands: new Set() };
+}
+
 /** The system inside a container, whatever its main process is. */
-export const systemOf = (reference: string): BoxImage =>
-  boxImageOf(reference) ?? (componentOf(reference)?.startsWith('store-') === true ? STORE_BASE : DEIS_BASE);
+export const systemOf = (reference: string, layers: readonly Layer[] = []): BoxImage =>
+  boxImageOf(reference) ??
+  builtOn(layers) ??
+  (componentOf(reference)?.startsWith('store-') === true ? STORE_BASE : DEIS_BASE);
 
 /** Whether docker could start it: a path that is not of the system's own is up to the image and its volumes. */
 export const hasCommand = ({ commands }: BoxImage, word: string): boolean =>

@@ -4,6 +4,7 @@ import type { Behaviour, ContainerContext } from './context';
 import { untilStopped } from './context';
 import { builderStream } from '../git/builderStream';
 import { readBody, send } from './http';
+import { readRoutes, type Routes } from './routes';
 import { type Patience, Upstreams } from './upstreams';
 
 /** nginx: by the host name to an app or the controller. */
@@ -43,11 +44,17 @@ function healthCheck(request: IncomingMessage, response: ServerResponse): void {
   else fail(response, 404);
 }
 
+/** How often confd reads etcd. */
+const RELOAD_MS = 5_000;
+
 const webHandler = (context: ContainerContext) => {
   const upstreams = new Upstreams(context);
+  let routes: Routes = { domains: new Map(), services: new Map() };
+  const reload = (): Routes => (routes = readRoutes(context) ?? routes);
+  context.every(RELOAD_MS, reload);
   return (request: IncomingMessage, response: ServerResponse): void => {
     const name = (request.headers.host ?? '').replace(/:\d+$/, '').toLowerCase();
-    const target = targetOf(context, name);
+    const target = targetOf(context, reload(), name);
     if (target === undefined) {
       healthCheck(request, response); // Only a load balancer asks for a name that is no app.
     } else if (target.addresses.length === 0) {
@@ -74,12 +81,12 @@ interface Target {
 }
 
 /** By a custom domain, or by the first part of the name. */
-function targetOf({ etcd }: ContainerContext, name: string): Target | undefined {
+function targetOf({ etcd }: ContainerContext, { domains, services }: Routes, name: string): Target | undefined {
   const addressOf = (key: string, port: string): string[] => {
     const host = etcd.peek(`${key}/host`);
     return host === undefined ? [] : [`${host}:${etcd.peek(`${key}/port`) ?? port}`];
   };
-  const app = etcd.peek(`/deis/domains/${name}`);
+  const app = domains.get(name);
   const label = /^([^.]+)\.(?=.)/.exec(name)?.[1];
   if (app === undefined && label !== undefined && label === (etcd.peek('/deis/controller/subdomain') ?? 'deis')) {
     const addresses = addressOf('/deis/controller', '8000');
@@ -90,9 +97,8 @@ function targetOf({ etcd }: ContainerContext, name: string): Target | undefined 
     return { name: 'deis-store-gateway', addresses, isApp: false, patience: PATIENCE.gateway };
   }
   const service = app ?? label;
-  if (service === undefined || !etcd.names('/deis/services').includes(service)) return undefined;
-  const key = `/deis/services/${service}`;
-  const addresses = etcd.names(key).flatMap((container) => etcd.peek(`${key}/${container}`) ?? []);
+  const addresses = services.get(service ?? '');
+  if (service === undefined || addresses === undefined) return undefined;
   return { name: service, addresses, isApp: true, patience: PATIENCE.app };
 }
 

@@ -90,7 +90,7 @@ export class DockerEngine implements Docker {
       return known;
     }
     const box = makeBox(this.#inside, {
-      image: systemOf(record.image),
+      image: systemOf(record.image, this.image(record.image)?.layers),
       hostname: record.hostname ?? (record.isHostNetwork ? this.#inside.hostname() : record.id.slice(0, 12)),
       volumes: record.volumes,
       isHostNetwork: record.isHostNetwork,

@@ -19,9 +19,9 @@ export function parseProcfile(text: string): Readonly<Record<string, string>> {
   }
   return Object.fromEntries(
     Object.entries(value).map(([type, command]) => {
-      if (typeof command === 'string' && /^[a-z]+$/i.test(type)) return [type, command];
+      if (typeof command === 'string' && /^[\w-]+$/.test(type)) return [type, command];
       const line = text.split('\n').findIndex((each) => each.startsWith(type)) + 1;
-      throw new ProcfileError(`Procfile line ${line}: write \`TYPE: COMMAND\`, with letters only in TYPE.`);
+      throw new ProcfileError(`Procfile line ${line}: write \`TYPE: COMMAND\`, with letters, digits, - and _ in TYPE.`);
     }),
   );
 }

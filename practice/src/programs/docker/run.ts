@@ -1,6 +1,7 @@
 import { dockerOf } from '../../daemons/docker/dockerOf';
 import type { ProgramContext } from '../program';
-import { boxImageOf, hasCommand } from '../../daemons/deis/boxImages';
+import { boxImageOf, builtOn, hasCommand } from '../../daemons/deis/boxImages';
+import type { Layer } from '../../daemons/docker/imageTypes';
 import type { AttachedClient, RunningContainer, RunSpec } from '../../daemons/docker/records';
 import { quoteAll } from '../shell/quote';
 import { commandLine } from '../../node/exec/spawn';
@@ -41,7 +42,7 @@ export async function run(context: ProgramContext, args: readonly string[]): Pro
     context.stderr("docker: Error response from daemon: No command specified.\nSee 'docker run --help'.\n");
     return DAEMON_ERROR;
   }
-  const missing = missingCommand(spec);
+  const missing = missingCommand(spec, docker.image(name)?.layers ?? []);
   if (missing !== undefined) {
     context.stderr(
       `docker: Error response from daemon: Container command '${missing}' not found or does not exist..\n`,
@@ -115,8 +116,8 @@ async function attend(context: ProgramContext, container: RunningContainer): Pro
 }
 
 /** The word that docker could not start. */
-function missingCommand({ image, command: [word] }: RunSpec): string | undefined {
-  const box = boxImageOf(image);
+function missingCommand({ image, isApp, command: [word] }: RunSpec, layers: readonly Layer[]): string | undefined {
+  const box = boxImageOf(image) ?? (isApp === true ? undefined : builtOn(layers));
   return word === undefined || box === undefined || hasCommand(box, word) ? undefined : word;
 }
 

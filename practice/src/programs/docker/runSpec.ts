@@ -126,6 +126,9 @@ function processOf(
   { entrypoint, words, isService }: Wanted,
   config: ImageConfig,
 ): Pick<RunSpec, 'command' | 'shownAs' | 'isApp'> {
+  // The start script of what a buildpack has built passes its arguments to bash.
+  if (entrypoint === '/runner/init' && config.entrypoint[0] === entrypoint)
+    return { command: ['bash', '-c', words.join(' ')] };
   if (entrypoint !== undefined && entrypoint !== '') return { command: [entrypoint, ...words] };
   const own = entrypointOf(image);
   if (own !== undefined) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { ClusterError, isCancelled } from '../../../../src/core/errors';
 import type { AppOperations } from '../../../../src/core/apps/appOperations';
+import type { DeployOperations } from '../../../../src/core/deploy/deployOperations';
 import { adminSecret } from '../../../../src/core/secretKeys';
 import { SPEC } from '../../../samples';
 import { code, context, Harness, OWN_KEY } from '../fakes/harness';
@@ -10,12 +11,13 @@ import { FakeController } from './fakeController';
 describe('Commands for apps', () => {
   let harness: Harness;
   let apps: AppOperations;
+  let deploys: DeployOperations;
   let id: string;
   let controller: FakeController;
   before(async () => {
     harness = await Harness.create();
     const { operator } = await harness.open();
-    ({ apps } = operator);
+    ({ apps, deploys } = operator);
     ({ id } = await operator.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
   });
   beforeEach(async () => {
@@ -157,14 +159,6 @@ describe('Commands for apps', () => {
     );
   });
 
-  it('A command in an app never runs twice', async () => {
-    controller.add('shop', 1);
-    controller.failures.set('run', lost);
-
-    await assert.rejects(apps.run(id, 'shop', 'rake db:migrate', context()), /It may have completed/);
-    assert.equal(controller.calls.filter((call) => call === 'run').length, 1);
-  });
-
   it('Invalid input is refused before the controller is asked', async () => {
     const refusals = [
       apps.create(id, 'Web Shop', context()),
@@ -177,6 +171,93 @@ describe('Commands for apps', () => {
     ];
     for (const refusal of refusals) await assert.rejects(refusal, code('invalidInput'));
     assert.deepEqual(controller.calls, []);
+  });
+
+  it('A value that looks like a time is named, and can be removed while the app has another one', async () => {
+    const shop = controller.add('shop', 1);
+    shop.config = { SINCE: '2024-06-20', UNTIL: '2025-01-01' };
+
+    await assert.rejects(apps.setConfig(id, 'shop', { A: '1' }, context()), /a date or a time: SINCE, UNTIL\./);
+    assert.equal(shop.releases.length, 3);
+
+    assert.match((await apps.setConfig(id, 'shop', { SINCE: null }, context())) ?? '', /a time: UNTIL\./);
+    assert.deepEqual([shop.config, shop.processes[0]?.release], [{ UNTIL: '2025-01-01' }, 'v4']);
+    assert.equal(await apps.setConfig(id, 'shop', { UNTIL: '2025-01-01T00:00:00Z' }, context()), undefined);
+  });
+
+  for (const [what, earlier, current, named] of [
+    ['a time', { DAY: '2024-06-20' }, {}, /a time: DAY\./],
+    ['the same time as the current one', { DAY: '2024-06-20' }, { DAY: '2024-06-20' }, /a time: DAY\./],
+    ['too many bytes', { BIG: 'x'.repeat(70_000) }, {}, /The longest: BIG \(70000 characters\)/],
+  ] as const) {
+    it(`A rollback to a release with ${what} names the variable, and the app runs what it ran`, async () => {
+      const shop = controller.add('shop', 1);
+      shop.config = current;
+      shop.configs.set(2, earlier).set(3, current);
+
+      await assert.rejects(apps.rollBack(id, 'shop', 2, context()), (error) => {
+        assert.match(String(error), named);
+        assert.match(String(error), /v2 has this configuration: choose another release\. shop runs v3 again\.$/);
+        return true;
+      });
+
+      assert.deepEqual([shop.config, shop.processes[0]?.release], [current, `v${shop.releases.length}`]);
+    });
+  }
+
+  it('A deploy names the variable that would break its release', async () => {
+    const shop = controller.add('shop', 1);
+    const deploy = () =>
+      deploys.deploy(id, 'shop', { kind: 'image', image: 'ann/shop' }, { ...context(), write: () => undefined });
+
+    shop.config = { API_VERSION: '2024-06-20' };
+    await assert.rejects(deploy(), /a date or a time: API_VERSION\. Run Set App Configuration/);
+    shop.config = { A: 'a'.repeat(32_768), B: 'b'.repeat(32_768) };
+    await assert.rejects(deploy(), /without any variable\. The longest: A \(32768 characters\), B/);
+    assert.equal(shop.releases.length, 3);
+  });
+
+  it('A rollback to a release from before a time works', async () => {
+    const shop = controller.add('shop', 1);
+    shop.config = { DAY: '2024-06-20' };
+
+    await apps.rollBack(id, 'shop', 2, context());
+
+    assert.deepEqual([shop.config, shop.sentConfig], [{}, {}]);
+  });
+
+  it('After a failed first deploy, a value is kept at once for the next deploy', async () => {
+    const shop = controller.add('shop');
+    shop.releases.unshift({ version: 2, summary: '' });
+    shop.images = [{ types: ['cmd'], releases: [2], isMissing: true }];
+    const start = harness.world.clock.now();
+
+    await apps.setConfig(id, 'shop', { A: '1' }, context());
+
+    assert.deepEqual([shop.config, harness.world.clock.now() - start < 15_000], [{ A: '1' }, true]);
+    await assert.rejects(apps.rollBack(id, 'shop', 2, context()), /v2 of shop has no image/);
+    await assert.rejects(apps.run(id, 'shop', 'env', context()), /Run Deploy App first/);
+  });
+
+  it("A domain is refused only if it is the platform's or another app's address", async () => {
+    harness.world.cluster.etcdKeys.set('/deis/platform/domain', 'example.com');
+    controller.add('shop', 1);
+    const blog = controller.add('blog', 1);
+
+    for (const domain of ['shop.example.com', 'shop.localhost', 'deis.example.com', 'deis-store.example.com']) {
+      await assert.rejects(apps.addDomain(id, 'blog', domain, context()), /address of the (?:app shop|platform)/);
+    }
+    const free = ['blog.example.com', 'www.example.com', 'shop.example.org', 'www.shop.example.com', 'example.com'];
+    for (const domain of free) await apps.addDomain(id, 'blog', domain, context());
+    assert.deepEqual(blog.domains, free);
+  });
+
+  it('An app with a name that is refused today can be destroyed', async () => {
+    controller.add('deis-controller', 1);
+
+    await apps.destroy(id, 'deis-controller', context());
+
+    assert.equal(controller.apps.size, 0);
   });
 
   it('The error for an unknown app names the existing ones', async () => {
@@ -255,7 +336,6 @@ describe('Commands for apps', () => {
       scale: (stop: AbortController) => apps.scale(id, 'shop', { web: 2 }, context(stop)),
       setConfig: (stop: AbortController) => apps.setConfig(id, 'shop', { A: '1' }, context(stop)),
       rollBack: (stop: AbortController) => apps.rollBack(id, 'shop', 2, context(stop)),
-      run: (stop: AbortController) => apps.run(id, 'shop', 'rake db:migrate', context(stop)),
       destroyApp: (stop: AbortController) => apps.destroy(id, 'shop', context(stop)),
     };
     controller.add('shop', 1);

@@ -6,6 +6,7 @@ import {
   configValueProblem,
   parseAppDomain,
   parseConfigLines,
+  processTypeProblem,
   suggestAppName,
 } from '../../../../src/core/apps/appRules';
 
@@ -14,6 +15,25 @@ describe('What users type for apps', () => {
     for (const name of ['a', 'web-shop-2', 'x'.repeat(63)]) assert.equal(appNameProblem(name), undefined, name);
     for (const name of ['', 'deis', 'deis-store', 'Web', 'web_shop', 'web.shop', '-web', 'web-', 'x'.repeat(64)]) {
       assert.ok(appNameProblem(name), name);
+    }
+  });
+
+  it("the names of the routers' own upstreams are no app names", () => {
+    for (const name of ['deis-controller', 'deis-store-gateway']) assert.match(appNameProblem(name) ?? '', /routers/);
+  });
+
+  it('a process type may have dashes and digits', () => {
+    for (const type of ['send-mail', 'worker2', 'db_sync']) assert.equal(processTypeProblem(type), undefined, type);
+  });
+
+  it('a value that the controller would read back as a date or a time is refused', () => {
+    const moment = '2024-06-20T12:30:00';
+    for (const value of ['2024-06-20', '12:30:00', '12:30:00.5', moment, `${moment}+01:00`, `${moment}.123-05:00`]) {
+      assert.match(configValueProblem(value, 'WHEN') ?? '', /^WHEN looks like a date or a time/, value);
+    }
+    const texts = [`${moment}Z`, '20240620', '12:30', '2024-06-20.acacia', '2024-06-20 12:30:00', '2024-06-20T12:30'];
+    for (const value of [...texts, '1234-56-78', '2024-02-30', '24:00:00']) {
+      assert.equal(configValueProblem(value), undefined, value);
     }
   });
 

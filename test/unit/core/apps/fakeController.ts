@@ -14,7 +14,7 @@ export interface FakeApp {
   releases: AppRelease[];
   processes: AppProcess[];
   /** The last one is the newest. */
-  images: (AppImage & { releases: number[] })[];
+  images: (AppImage & { releases: number[]; isMissing?: boolean })[];
   log: string;
 }
 
@@ -48,6 +48,9 @@ function release(app: FakeApp, image: FakeApp['images'][number] | undefined): vo
   image?.releases.push(version);
   app.processes = app.processes.map((process) => ({ ...process, release: `v${version}` }));
 }
+
+/** The real one can't release such a value once it comes from its database. */
+const isDay = (value: string): boolean => /^\d{4}-\d\d-\d\d$/.test(value);
 
 const refused = (message: string): ClusterError => new ClusterError(message, { code: 'controllerRefused' });
 
@@ -156,10 +159,16 @@ export class FakeController {
         found.sentConfig = sent;
         if (!this.isHealthyWith(sent)) throw refused('aborting, app containers failed to respond to health check');
         found.config = sent;
-        release(
-          found,
-          found.images.find(({ releases }) => releases.includes(newestOf(found))),
-        );
+        const image = found.images.find(({ releases }) => releases.includes(newestOf(found)));
+        const { processes } = found;
+        release(found, image);
+        if (
+          image?.isMissing === true ||
+          Object.entries(sent).some(([name, value]) => isDay(value) && !(name in values))
+        ) {
+          found.processes = processes;
+          throw new ClusterError('Failed (500).', { code: 'controllerUnavailable' });
+        }
       }),
     listDomains: (app) => this.#change('listDomains', app, ({ domains }) => [...domains]),
     addDomain: (app, domain) => this.#change('addDomain', app, ({ domains }) => void domains.push(domain)),
@@ -179,6 +188,7 @@ export class FakeController {
         release(found, image);
         if (this.missingImages.has(name)) {
           found.processes = processes;
+          image.isMissing = true;
           throw refused(`Can't release ${name}.`);
         }
         if (Object.keys(found.structure).length === 0) setProcesses(found, { cmd: 1 });
@@ -189,13 +199,17 @@ export class FakeController {
       this.#change('rollBack', app, (found) => {
         found.sentConfig ??= found.config;
         found.config = found.configs.get(version) ?? {};
+        const { processes } = found;
         release(
           found,
           found.images.find(({ releases }) => releases.includes(version)),
         );
+        if (Object.values(found.config).some(isDay)) {
+          found.processes = processes;
+          throw refused("Can't run it.");
+        }
       }),
     readLogs: (app) => this.#change('readLogs', app, ({ log }) => log),
-    run: (app, command) => this.#change('run', app, () => ({ exitCode: 0, output: `${command}\n` })),
   };
 
   #change<T>(name: string, app: string, work: (found: FakeApp) => T): Promise<T> {

@@ -25,7 +25,6 @@ const controller: Controller = {
   listReleases: refuse,
   rollBack: refuse,
   readLogs: refuse,
-  run: refuse,
 };
 
 /** A cluster without a controller. */

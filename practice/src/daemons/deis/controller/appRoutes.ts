@@ -7,7 +7,6 @@ import { publishApp, withdrawApp } from './registrations';
 import type { App, Container } from './tables';
 
 const MAX_NAME = 64;
-const RESERVED = ['deis', 'deis-store'];
 
 const view = (call: UserCall, app: App): object => ({
   uuid: app.uuid,
@@ -38,7 +37,8 @@ export async function createApp(call: UserCall): Promise<Reply> {
   if (id === '') throw badField('id', 'This field may not be blank.');
   if (id.length > MAX_NAME) throw badField('id', `Ensure this field has no more than ${MAX_NAME} characters.`);
   if (!/^[a-z0-9-]+$/.test(id)) throw badField('id', 'App IDs can only contain [a-z0-9-].');
-  if (RESERVED.includes(id)) throw badField('id', `${id} is a reserved name.`);
+  if (id === (context.etcd.peek('/deis/controller/subdomain') ?? 'deis'))
+    throw badField('id', `${id} is a reserved name.`);
   if (taken.has(id)) throw badField('id', 'This field must be unique.');
   const made = database.change((tables) => {
     const owner = user.username;

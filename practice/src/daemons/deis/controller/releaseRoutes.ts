@@ -114,7 +114,8 @@ export async function changeConfig(call: UserCall): Promise<Reply> {
       return { config: next, build: buildOf(tables, latestRelease(tables, app.id)) };
     });
     await publishConfig(context.etcd, config);
-    const made = await release(platform, { app, user: call.user.username, build, config });
+    const sent = Object.keys(changes.values);
+    const made = await release(platform, { app, user: call.user.username, build, config, sent });
     const own = build === undefined ? {} : { DEIS_APP: app.id, DEIS_RELEASE: `v${made.version}` };
     return {
       status: 201,

@@ -13,11 +13,13 @@ interface NewRelease {
   readonly config: Config;
   /** Absent: made from what is different. */
   readonly summary?: string;
+  /** The variables that the request has set. */
+  readonly sent?: readonly string[];
 }
 
 /** Makes a release, publishes its image and replaces the app's processes by it. @throws SchedulerError, ServerError */
 export async function release(platform: Platform, wanted: NewRelease): Promise<Release> {
-  const { app, user, build, config } = wanted;
+  const { app, user, build, config, sent = [] } = wanted;
   const made = platform.database.change((tables) => {
     const previous = latestRelease(tables, app.id);
     const summary =
@@ -39,7 +41,7 @@ export async function release(platform: Platform, wanted: NewRelease): Promise<R
   if (build === undefined) {
     platform.log(app.id, 'No build associated with this release to publish');
   } else {
-    await publishRelease(platform.context, { build, config, release: made });
+    await publishRelease(platform.context, { build, config, release: made, sent });
   }
   try {
     await deploy(platform, app, user);

@@ -1,0 +1,76 @@
+import * as vscode from 'vscode';
+import type { CommandTerminal } from '../../core/apps/commandContainer';
+import { isCancelled } from '../../core/errors';
+import type { ShellChannel } from '../../core/ports';
+import type { OperationContext } from '../../core/requests';
+
+const CTRL_C = '\x03';
+const CTRL_D = '\x04';
+
+/** The terminal of one command in an app. Closing it ends the command. It never runs the command again. */
+export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTerminal {
+  readonly #output = new vscode.EventEmitter<string>();
+  readonly #closed = new vscode.EventEmitter<void>();
+  readonly onDidWrite = this.#output.event;
+  readonly onDidClose = this.#closed.event;
+  readonly #cancel = new AbortController();
+
+  size = { columns: 80, rows: 24 };
+  #shell: ShellChannel | undefined;
+  #hasEnded = false;
+  #onOpen: () => void = () => undefined;
+  /** VS Code drops what is written before. */
+  readonly #opened = new Promise<void>((resolve) => (this.#onOpen = resolve));
+
+  /** `work` resolves with the exit code. Its error is shown, and thrown again. */
+  async run(work: (context: OperationContext) => Promise<number>): Promise<void> {
+    await this.#opened;
+    try {
+      this.#cancel.signal.throwIfAborted();
+      const exitCode = await work({ signal: this.#cancel.signal, report: (text) => this.#note(text) });
+      this.#end(`The command exited with code ${exitCode}.`);
+    } catch (error) {
+      this.#end(isCancelled(error) || !(error instanceof Error) ? 'Cancelled.' : error.message);
+      throw error;
+    }
+  }
+
+  attach(shell: ShellChannel): void {
+    this.#shell = shell;
+    shell.resize(this.size.columns, this.size.rows); // The size may have changed while connecting.
+    shell.onData((text) => this.#output.fire(text));
+  }
+
+  open(size: vscode.TerminalDimensions | undefined): void {
+    if (size !== undefined) this.setDimensions(size);
+    this.#onOpen();
+  }
+
+  close(): void {
+    this.#cancel.abort();
+    this.#onOpen();
+    this.#output.dispose();
+    this.#closed.dispose();
+  }
+
+  setDimensions({ columns, rows }: vscode.TerminalDimensions): void {
+    this.size = { columns, rows };
+    this.#shell?.resize(columns, rows);
+  }
+
+  handleInput(text: string): void {
+    if (this.#shell !== undefined) this.#shell.write(text);
+    else if (this.#hasEnded && ['\r', CTRL_C, CTRL_D].includes(text)) this.#closed.fire();
+    else if (text === CTRL_C) this.#cancel.abort();
+  }
+
+  #note(text: string): void {
+    this.#output.fire(`\x1b[2m${text}\x1b[22m\r\n`);
+  }
+
+  #end(message: string): void {
+    this.#shell = undefined;
+    this.#hasEnded = true;
+    this.#note(`\r\n${message} Press Enter to close the terminal.`);
+  }
+}

@@ -1,3 +1,4 @@
+import { prepareDeploy } from '../apps/prepareDeploy';
 import { countServing } from '../apps/serving';
 import { withController } from '../apps/withController';
 import { ClusterError } from '../errors';
@@ -73,7 +74,7 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
 
   async function deployWith(run: Run, app: string, source: DeploySource, context: DeployContext): Promise<Deployed> {
     context.report('Reading the apps', 0);
-    await readApps(run); // Rejects without a login, before a long build.
+    await prepareDeploy(run, app, await readApps(run)); // Rejects without a login, before a long build.
     const release = { app, isNewApp: false };
     const create = async (): Promise<Release> => {
       // The controller may have moved during a long build.

@@ -102,7 +102,9 @@ export class ImageStore {
     if (stored === undefined) return undefined;
     const { id, diskMb, pulledAt } = stored;
     const config = stored.config ?? publicImage(splitReference(reference))?.config ?? NO_CONFIG;
-    const layers = stored.layers ?? [{ id, diskMb, createdBy: PUBLIC_LAYER, createdAt: pulledAt - PUBLIC_AGE_MS }];
+    const layers = stored.layers ?? [
+      { id, diskMb, createdBy: publicLayer(reference), createdAt: pulledAt - PUBLIC_AGE_MS },
+    ];
     return { ...stored, reference, config, layers };
   }
 
@@ -145,7 +147,7 @@ export class ImageStore {
     if (this.#stored[reference] !== undefined) return undefined;
     const id = sha256(`id ${reference}`);
     const now = this.#inside.simulation.timeline.now();
-    const layer = { id, diskMb, createdBy: PUBLIC_LAYER, createdAt: now - PUBLIC_AGE_MS };
+    const layer = { id, diskMb, createdBy: publicLayer(reference), createdAt: now - PUBLIC_AGE_MS };
     const problem = await this.#load(reference, { pulledMb, layers: [layer] }, signal);
     if (problem !== undefined) return problem;
     this.#stored[reference] = { id, diskMb, pulledAt: this.#inside.simulation.timeline.now() };
@@ -236,7 +238,8 @@ export class ImageStore {
 
 /** Layers of the images Deis built were some weeks old when they were pulled. */
 const PUBLIC_AGE_MS = 20 * 86_400_000;
-const PUBLIC_LAYER = '/bin/sh -c #(nop) CMD ["/app/bin/boot"]';
+const publicLayer = (reference: string): string =>
+  `/bin/sh -c #(nop) ADD ${splitReference(reference).repository}.tar.xz in /`;
 const UNPACKED_SHARE = 3;
 const LEGACY = 'Important: This registry version will not be supported in future versions of docker.';
 

@@ -1,9 +1,9 @@
-import type { NodeCondition, Scene } from './scene';
+import { findNewcomer, type Newcomer, type NodeCondition, type Scene } from './scene';
 
 export interface ConditionChange {
   readonly kind: 'node';
   readonly node: string;
-  readonly from: NodeCondition;
+  readonly from: NodeCondition | Newcomer;
   readonly to: NodeCondition;
 }
 
@@ -25,8 +25,10 @@ export type Change =
 /** What has changed between two scenes, in the order of the lines if it happened at the same time. */
 export function compareScenes(before: Scene, after: Scene): Change[] {
   const nodes = Object.entries(after.nodes).flatMap(([node, { condition: to, dropletId }]): Change[] => {
+    const isNew = findNewcomer(before, { name: node, dropletId });
+    if (isNew !== undefined) return to === 'up' ? [{ kind: 'node', node, from: isNew, to }] : [];
     const known = before.nodes[node];
-    if (known?.dropletId !== dropletId || known.condition === to) return [];
+    if (known === undefined || known.condition === to) return [];
     const from = known.condition;
     // A boot takes less than a second of real time at 60 times the speed, so it may not be seen.
     return from === 'off' && to !== 'booting'

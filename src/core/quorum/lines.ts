@@ -47,6 +47,8 @@ function describeNode({ node, from, to }: ConditionChange): string {
     etcdDown: `etcd on ${node} down`,
   };
   if (to !== 'up') return texts[to];
+  if (from === 'replaced') return `${node} is back as a new droplet`;
+  if (from === 'added') return `${node} joins`;
   if (from === 'cutOff') return `${node} reaches the majority again`;
   // It may have voted all the time, and only this computer could not reach it.
   return from === 'silent' ? `${node} answers again` : `${node} votes again`;

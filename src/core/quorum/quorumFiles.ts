@@ -14,6 +14,7 @@ const node = v.object({
   condition: v.picklist(['up', 'booting', 'off', 'silent', 'cutOff', 'etcdDown']),
   lostAt: v.exactOptional(v.number()),
   isLossExact: v.exactOptional(v.boolean()),
+  isNew: v.exactOptional(v.picklist(['replaced', 'added'])),
 });
 const schema = v.object({
   version: v.literal(1),
@@ -21,6 +22,7 @@ const schema = v.object({
   scene: v.object({
     members: v.number(),
     nodes: v.record(v.string(), node),
+    former: v.exactOptional(v.array(v.string())),
     leader: v.exactOptional(v.string()),
     isHeld: v.boolean(),
     heldAt: v.exactOptional(v.number()),

@@ -9,6 +9,8 @@ import { unitLabel } from './unitLabel';
  */
 export type NodeCondition = 'up' | 'booting' | 'off' | 'silent' | 'cutOff' | 'etcdDown';
 
+export type Newcomer = 'replaced' | 'added';
+
 export interface NodeInScene {
   readonly dropletId: number;
   readonly condition: NodeCondition;
@@ -16,6 +18,8 @@ export interface NodeInScene {
   readonly lostAt?: number;
   /** False: `lostAt` is when the loss was noticed. */
   readonly isLossExact?: boolean;
+  /** Until a new droplet votes: whether an earlier one had its name. */
+  readonly isNew?: Newcomer;
 }
 
 export interface UnitInScene {
@@ -28,6 +32,8 @@ export interface UnitInScene {
 export interface Scene {
   readonly members: number;
   readonly nodes: Readonly<Record<string, NodeInScene>>;
+  /** Names of the nodes that it had before. A node that is being replaced is absent for a while. */
+  readonly former?: readonly string[];
   /** Absent without quorum. During an election, the last one. */
   readonly leader?: string;
   readonly isHeld: boolean;
@@ -49,11 +55,20 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const leader = seenLeader ?? (isHeld ? before?.leader : undefined);
   const heldAt = isHeld && before?.isHeld === false ? latestAnswer(cluster) : before?.heldAt;
   const nodes = cluster.nodes
+    // Of two droplets with one name, the first is the node.
+    .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
     .filter(({ state, etcd }) => state !== 'missing' && etcd !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
+  const former = [
+    ...new Set([
+      ...(before?.former ?? []),
+      ...Object.entries(before?.nodes ?? {}).flatMap(([name, { isNew }]) => (isNew === 'added' ? [] : name)),
+    ]),
+  ].filter((name) => !nodes.some(([each]) => each === name));
   return {
     members: quorum?.members ?? before?.members ?? nodes.length,
     nodes: Object.fromEntries(nodes),
+    ...(former.length === 0 ? {} : { former }),
     ...(leader === undefined ? {} : { leader }),
     isHeld,
     ...(heldAt === undefined ? {} : { heldAt }),
@@ -78,10 +93,22 @@ function toNode(
   const known = before?.nodes[node.name];
   // A new node of the same name replaces the old one.
   const old = known?.dropletId === node.dropletId ? known : undefined;
-  const condition = conditionOf(node, quorum) ?? old?.condition ?? 'up';
+  const isNew = before === undefined ? undefined : findNewcomer(before, node);
+  const condition = conditionOf(node, quorum) ?? old?.condition ?? (isNew === undefined ? 'up' : 'booting');
+  if (isNew !== undefined) return { dropletId: node.dropletId, condition, ...(condition === 'up' ? {} : { isNew }) };
   // After its power-off a droplet counts as unreachable until the provider lists it as off.
   if (condition === 'silent' && old?.condition === 'off') return old;
   return { ...old, dropletId: node.dropletId, condition };
+}
+
+/** Undefined if the scene knows the droplet as a member. */
+export function findNewcomer(
+  { nodes, former = [] }: Scene,
+  { name, dropletId }: Pick<NodeSnapshot, 'name' | 'dropletId'>,
+): Newcomer | undefined {
+  const known = nodes[name];
+  if (known?.dropletId === dropletId) return known.isNew;
+  return known?.isNew ?? (known !== undefined || former.includes(name) ? 'replaced' : 'added');
 }
 
 /** Undefined: it can't be told now, for example during an election. */

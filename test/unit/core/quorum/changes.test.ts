@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
 import { compareScenes } from '../../../../src/core/quorum/changes';
 import { addLines, describeChange, findQuorumLoss, MAX_LINES } from '../../../../src/core/quorum/lines';
 import { toScene, type Scene } from '../../../../src/core/quorum/scene';
@@ -139,6 +139,36 @@ describe('The timeline of Show Quorum', () => {
       'deis-2 does not answer',
       'deis-2 answers again',
     ]);
+  });
+
+  it('The timeline tells that a replaced node is back, whatever it has seen of the replacement', () => {
+    const gone = clusterOf({ 2: { state: 'gone', etcd: 'down' } });
+    const [, old] = gone.nodes;
+    assert.ok(old);
+    const between = [
+      { ...gone, nodes: [...gone.nodes, { ...old, dropletId: 9, ...SILENT }] },
+      { ...gone, nodes: gone.nodes.filter((node) => node !== old) },
+      clusterOf({ 2: { dropletId: 9, state: 'booting', etcd: 'unknown' } }),
+      clusterOf({ 2: { dropletId: 9, etcd: 'proxy' } }),
+      clusterOf({ 2: { dropletId: 9, etcd: 'member' } }),
+    ];
+    for (let seen = 0; seen < 2 ** between.length; seen += 1) {
+      const states = between.filter((_, i) => (seen >> i) % 2 === 1);
+      const back = clusterOf({ 2: { dropletId: 9 } });
+      assert.deepEqual(tell(clusterOf(), gone, ...states, back, back), [
+        'deis-2 off',
+        'deis-2 is back as a new droplet',
+      ]);
+    }
+  });
+
+  it('The timeline tells that an added node joins when it votes', () => {
+    const withSixth = (sixth: Pick<NodeSnapshot, 'state' | 'etcd'>): ClusterSnapshot =>
+      clusterOf({}, { nodes: [...clusterOf().nodes, { name: 'deis-6', dropletId: 6, ...sixth }] });
+    const steps = [clusterOf(), withSixth(SILENT), withSixth({ state: 'ready', etcd: 'proxy' })];
+
+    assert.deepEqual(tell(...steps), []);
+    assert.deepEqual(tell(...steps, withSixth({ state: 'ready', etcd: 'follower' })), ['deis-6 joins']);
   });
 
   it('The timeline tells that a process of an app moves, but not that a new release starts on another node', () => {

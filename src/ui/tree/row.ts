@@ -26,6 +26,8 @@ export class Row implements Targeted {
   #facts: RowFacts;
   /** What VS Code shows. Absent: it has not asked. */
   #shownText: string | undefined;
+  /** Facts with another text, until VS Code asks for it. */
+  #nextFacts: RowFacts | undefined;
   #shownChildren: readonly Row[] | undefined;
 
   constructor(facts: RowFacts) {
@@ -65,12 +67,18 @@ export class Row implements Targeted {
    * command from their menu would be called without its row. So only rows that look different are refreshed.
    */
   update(row: Row): Row[] {
+    if (this.#shownText !== undefined && this.#shownText !== row.#text()) {
+      // VS Code may be about to ask for the rows below the old text. They must be as old, or "healthy" stands above dead nodes.
+      this.#nextFacts = row.#facts;
+      this.#shownChildren = undefined;
+      return [this];
+    }
     this.#facts = row.#facts;
+    this.#nextFacts = undefined;
     const shown = this.#shownChildren;
     const children = shown === undefined ? [] : this.children();
     const idsOf = (rows: readonly Row[] = []): string => rows.map(({ facts }) => facts.id).join('\n');
-    const hasNewText = this.#shownText !== undefined && this.#shownText !== this.#text();
-    if (hasNewText || idsOf(children) !== idsOf(shown)) {
+    if (idsOf(children) !== idsOf(shown)) {
       this.#shownChildren = undefined;
       return [this];
     }
@@ -85,6 +93,8 @@ export class Row implements Targeted {
   }
 
   toTreeItem(): vscode.TreeItem {
+    this.#facts = this.#nextFacts ?? this.#facts;
+    this.#nextFacts = undefined;
     const { facts } = this;
     this.#shownText = this.#text();
     const item = new vscode.TreeItem(facts.label, this.#collapsible());

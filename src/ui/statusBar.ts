@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { isBilled } from '../core/model/cluster';
 import { addPrices, billedPrice, formatPrice } from '../core/model/cost';
-import type { ClusterSnapshot, ClusterState, QuorumSnapshot } from '../core/model/snapshot';
+import type { ClusterSnapshot, ClusterState } from '../core/model/snapshot';
 import type { UnknownCluster } from '../core/requests';
 import type { LazyOperator } from './lazyOperator';
 import { lastSeen } from './tree/lastSeen';
-import { CLUSTER_STATES, count, describeCost, describeState, shortHourly } from './words';
+import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, shortHourly } from './words';
 
 /** With several clusters, the status bar shows the first of these states that occurs. */
 const WORST_FIRST: readonly ClusterState[] = [
@@ -112,14 +112,9 @@ function findWorst(clusters: readonly ClusterSnapshot[]): ClusterSnapshot | unde
 }
 
 /** For the comparison. A cluster that was not checked stays unknown, unless members were down when it was last seen. */
-const rankOf = ({ state, quorum }: ClusterSnapshot): ClusterState =>
-  state === 'unknown' && quorum !== undefined && (quorum.up < quorum.members || !quorum.isHeld)
-    ? lastKnownState(quorum)
-    : state;
-
-function lastKnownState({ up, needed, mayFail, isHeld }: QuorumSnapshot): ClusterState {
-  if (!isHeld && up < needed) return 'noQuorum';
-  return mayFail === 0 ? 'atRisk' : 'degraded';
+function rankOf({ state, quorum }: ClusterSnapshot): ClusterState {
+  const wasWhole = quorum === undefined || (quorum.up === quorum.members && quorum.isHeld);
+  return state !== 'unknown' || wasWhole ? state : (lastKnownState({ state, quorum }) ?? 'atRisk');
 }
 
 /** `deis: healthy · 2 may fail`. With several clusters, the worst one is named unless all are healthy. */
@@ -132,15 +127,9 @@ function nameWithState(worst: ClusterSnapshot | undefined, total: number): strin
     return `${clusters}: ${CLUSTER_STATES.healthy}${describeAge(worst)}`;
   }
   const name = total === 1 ? worst.name : `${clusters} · ${worst.name}`;
-  if (worst.state !== 'unknown') {
-    return `${name}: ${describeState(worst)}${describeAge(worst)}`;
-  }
-  // Clusters are not polled while the view is hidden, so their state may be unknown. The numbers don't tell an election from members
-  // that can't reach each other.
-  const { quorum } = worst;
-  return quorum === undefined || (!quorum.isHeld && quorum.up >= quorum.needed)
-    ? name
-    : `${name}: last known ${describeState({ ...worst, state: lastKnownState(quorum) })}${describeAge(worst)}`;
+  // Clusters are not polled while the view is hidden, so their state may be unknown.
+  const isUnknown = worst.state === 'unknown' && lastKnownState(worst) === undefined;
+  return isUnknown ? name : `${name}: ${describeState(worst)}${describeAge(worst)}`;
 }
 
 /** ` · seen 3 min ago`, as in the tree. Empty if the state is current. */

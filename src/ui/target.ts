@@ -214,7 +214,7 @@ export function findNamed({ nodes }: ClusterSnapshot, name: string, dropletId?: 
 }
 
 /** Operations find a node by its name, so they would change the other one. */
-function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): void {
+export function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): void {
   if (findNamed(cluster, node.name) !== node) {
     const { dropletId, problem = `Droplet ${dropletId} is not a node of ${cluster.name}.` } = node;
     throw new ClusterError(problem, { code: 'invalidInput' });

@@ -33,6 +33,8 @@ export const NODE_STATES: Record<NodeState, string> = {
   gone: 'deleted',
 };
 
+export const NO_MEMBER = 'no member';
+
 export const ETCD_ROLES: Record<NodeSnapshot['etcd'], string> = {
   leader: 'leader',
   follower: 'member',
@@ -51,6 +53,10 @@ const COUNTED: readonly ClusterState[] = ['healthy', 'degraded', 'atRisk', 'noQu
  */
 export function describeState(cluster: Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes'>): string {
   const { state, quorum } = cluster;
+  const lastKnown = lastKnownState(cluster);
+  if (lastKnown !== undefined) {
+    return `last known ${describeState({ ...cluster, state: lastKnown })}`;
+  }
   if (quorum === undefined || !COUNTED.includes(state)) {
     return CLUSTER_STATES[state];
   }
@@ -68,16 +74,38 @@ export function describeState(cluster: Pick<ClusterSnapshot, 'state' | 'quorum' 
   const tolerance = describeTolerance(members, up);
   if (state === 'healthy') return `healthy · ${tolerance}`;
   const trouble = up === members ? describeTrouble(cluster) : undefined;
-  return trouble === undefined ? `${membersUp} · ${tolerance}` : `${tolerance} · ${trouble}`;
+  if (trouble !== undefined) return `${tolerance} · ${trouble}`;
+  return [membersUp, tolerance, describeNoMember(cluster)].filter((part) => part !== undefined).join(' · ');
+}
+
+/**
+ * What the last numbers say of a cluster that was not checked. Undefined if it was, and if they don't tell an election from members
+ * that can't reach each other.
+ */
+export function lastKnownState({ state, quorum }: Pick<ClusterSnapshot, 'state' | 'quorum'>): ClusterState | undefined {
+  if (state !== 'unknown' || quorum === undefined) return undefined;
+  if (!quorum.isHeld) return quorum.up < quorum.needed ? 'noQuorum' : undefined;
+  return quorum.mayFail === 0 ? 'atRisk' : 'degraded';
+}
+
+/** Why a member is down although a droplet has its name. */
+export function describeNoMember({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string | undefined {
+  const node = nodes.find(({ isNoMember }) => isNoMember === true);
+  return node && `${node.name} is ${NO_MEMBER}`;
+}
+
+/** A node that is not ready although every member is up is no member. */
+export function describeIdleNode({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string | undefined {
+  const node = nodes.find(({ state }) => state !== 'ready');
+  return node && `${node.name} ${NODE_STATES[node.state]}`;
 }
 
 /** So that the price stays visible in the status bar. The tooltip has the whole text. */
 const MAX_TROUBLE = 44;
 
-/** What is wrong although every member is up. A node that is not ready may be no member. */
+/** What is wrong although every member is up. */
 function describeTrouble({ trouble, nodes }: Pick<ClusterSnapshot, 'trouble' | 'nodes'>): string | undefined {
-  const node = nodes.find(({ state }) => state !== 'ready');
-  const text = trouble ?? (node && `${node.name} ${NODE_STATES[node.state]}`);
+  const text = trouble ?? describeIdleNode({ nodes });
   return text === undefined || text.length <= MAX_TROUBLE ? text : `${text.slice(0, MAX_TROUBLE - 1)}…`;
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
+import { Target } from '../../src/ui/target';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import { faultsRow } from '../../src/ui/tree/faultRows';
 import { failuresOf } from '../../src/ui/tree/failures';
@@ -79,6 +80,29 @@ describe('The tree', () => {
     assert.deepEqual(refreshed(withNodes(moved)), ['deis-2']);
     assert.deepEqual(refreshed(withNodes([...healthy.nodes].reverse())), ['Nodes']);
     assert.deepEqual(refreshed(clusterRow({ ...healthy, state: 'degraded' })), ['deis']);
+  });
+
+  it('The rows below a cluster are as old as its own text, however late VS Code asks for them', () => {
+    const row = clusterRow(healthy);
+    const nodes = NUMBERS.map((n) => node(n, { state: 'unreachable' }));
+    const nodesText = (): unknown => row.showChildren().find(({ facts }) => facts.label === 'Nodes')?.facts.description;
+    row.toTreeItem();
+
+    assert.deepEqual(row.update(clusterRow({ ...healthy, state: 'unreachable', nodes })), [row]);
+    assert.equal(nodesText(), '5 of 5 ready');
+    assert.doesNotMatch(String(row.toTreeItem().description), /healthy/);
+    assert.equal(nodesText(), '0 of 5 ready');
+  });
+
+  it('A droplet that is no member says so, and a click on the problem replaces the node', () => {
+    const problem = 'deis-3 is no member of etcd.';
+    const nodes = NUMBERS.map((n) => node(n, n === 3 ? { etcd: 'proxy', isNoMember: true, problem } : {}));
+    const root = clusterRow({ ...healthy, state: 'degraded', nodes, problem });
+    const { command } = find(root, problem).facts;
+
+    assert.match(find(root, 'deis-3').facts.description ?? '', /^no member · 203/);
+    assert.equal(find(root, 'Nodes').facts.description, '4 of 5 ready');
+    assert.deepEqual([command?.command, command?.arguments], ['deis.node.replace', [new Target(healthy.id, 'deis-3')]]);
   });
 
   it('the tree lists simulated failures with the names of the nodes', () => {

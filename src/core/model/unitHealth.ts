@@ -41,7 +41,7 @@ export type UnitHealth = UnitCondition | 'unavailable' | 'missing' | 'stale';
 export type ObservedUnit = ClusterSnapshot['units'][number];
 
 export function healthOf(
-  unit: SystemdState & Pick<ObservedUnit, 'isStale' | 'unavailable' | 'restartingSince' | 'isRecovering'>,
+  unit: SystemdState & Pick<ObservedUnit, 'isStale' | 'unavailable' | 'restartingSince' | 'isRecovering' | 'isMoving'>,
 ): UnitHealth {
   if (unit.isStale) {
     return 'stale';
@@ -52,6 +52,6 @@ export function healthOf(
   if (unit.restartingSince !== undefined) {
     return 'failed';
   }
-  const condition = conditionOf(unit);
+  const condition = unit.isMoving === true ? 'starting' : conditionOf(unit);
   return condition === 'running' && unit.isRecovering === true ? 'starting' : condition;
 }

@@ -5,9 +5,11 @@ import { DOMAIN_KEY } from '../guide/names';
 import type { ClusterNode } from '../model/cluster';
 import { findExposure } from '../model/exposure';
 import type { Log, NodeConnection, Provider } from '../ports';
+import { findArrivals } from './arrivals';
 import { crashedOn, rememberCrashes, withUpTimes } from './crashes';
-import { memberOf } from './describeNodes';
+import { isMachineId, memberOf } from './describeNodes';
 import type { FirewallList } from './firewallList';
+import { readUntaggedNamesakes } from './namesakes';
 import { separatesNodes } from './nodeTraffic';
 import {
   currentStatus,
@@ -34,6 +36,8 @@ const FLEET_MS = 6_000;
 /** How long to wait for the provider before the nodes are checked, and for nodes that do not answer. */
 const MAX_WAIT_MS = 1_500;
 const VITALS_INTERVAL_MS = 15_000;
+/** Each deleted node costs a call. */
+const NAMESAKES_INTERVAL_MS = 30_000;
 
 /** Reads fleet for one check. */
 type FleetReader = Failover<NodeConnection>;
@@ -164,8 +168,10 @@ async function checkCloud(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
       readCloud(deps.provider, cluster, deps.seen().droplets, until),
     );
     const firewalls = await checkFirewalls(deps, cluster, droplets, signal);
+    const namesakes = await checkNamesakes(deps, cluster, droplets, signal);
     deps.update((seen) => ({
       ...without(seen, 'cloudProblem'),
+      ...namesakes,
       ...firewalls,
       droplets,
       cloudSeenAt: deps.time.now(),
@@ -204,6 +210,24 @@ async function checkFirewalls(
   }
 }
 
+/** On failure the last result stays. */
+async function checkNamesakes(
+  deps: CheckDeps,
+  cluster: TrackedCluster,
+  droplets: readonly DropletSeen[],
+  signal: AbortSignal,
+): Promise<Pick<Observation, 'untaggedNamesakes' | 'namesakesAt'>> {
+  const namesakesAt = deps.time.now();
+  if (cluster.activity !== undefined || namesakesAt - (deps.seen().namesakesAt ?? -Infinity) < NAMESAKES_INTERVAL_MS)
+    return {};
+  const untaggedNamesakes = await withDeadline(deps.provider, CLOUD_MS, signal, (until) =>
+    readUntaggedNamesakes(deps.provider, cluster, droplets, until),
+  ).catch((error: unknown) =>
+    deps.log.debug(`${cluster.name}: droplets could not be read by name: ${describe(error)}`),
+  );
+  return { namesakesAt, ...(untaggedNamesakes === undefined ? {} : { untaggedNamesakes }) };
+}
+
 interface NodeTask {
   readonly cluster: TrackedCluster;
   readonly node: ClusterNode;
@@ -224,7 +248,8 @@ async function checkNode(
     const { connection, etcd } = await probeNode({
       provider: deps.provider,
       connect: (until) => connect(node, until),
-      before: before?.etcd,
+      before: before?.isAnswering === true ? before.etcd : undefined, // After a boot it needs time to find the others.
+      time: deps.time,
       electionMs: baseOf(cluster.spec.image).electionMs,
       signal,
     });
@@ -327,7 +352,10 @@ async function checkFleet(deps: CheckDeps, { cluster, connection }: Answering, s
   const now = { at: deps.time.now(), on: deps.provider.clock.now() };
   deps.update((seen) => {
     const crashes = rememberCrashes(seen.fleet, read.instances, now);
-    const seenFleet: FleetSeen = { ...read, crashes, seenAt: now.at, missedLooks: 0 };
+    const { states, ...fleet } = read;
+    const away = Object.values(seen.nodes).flatMap(({ isAnswering, machineId }) => (isAnswering ? [] : [machineId]));
+    const arrivals = findArrivals(seen.fleet, { units: states, instances: read.instances, away, on: now.on });
+    const seenFleet: FleetSeen = { ...fleet, crashes, arrivals, seenAt: now.at, missedLooks: 0 };
     return withMachineIds(cluster, { ...seen, fleet: seenFleet });
   });
 }
@@ -342,7 +370,7 @@ function withMachineIds(cluster: TrackedCluster, seen: Observation): Observation
       const name = memberOf(seen.members, address, undefined)?.name;
       const machineId =
         seen.fleet?.machines.find(({ primaryIp }) => address !== undefined && primaryIp === address)?.id ??
-        (name !== undefined && /^[0-9a-f]{32}$/.test(name) ? name : node.machineId);
+        (name !== undefined && isMachineId(name) ? name : node.machineId);
       return [id, machineId === undefined ? node : { ...node, machineId }];
     }),
   );

@@ -234,6 +234,7 @@ export class ClusterWatch implements Disposable {
     this.#reads.cloud.expire();
     this.#reads.nodes.expire();
     this.#cloudAskedAt = -Infinity;
+    if (this.#seen.namesakesAt !== undefined) this.#seen = without(this.#seen, 'namesakesAt');
     this.#deps.firewalls.expire(this.#cluster.spec.provider);
   }
 

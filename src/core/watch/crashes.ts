@@ -20,7 +20,7 @@ export interface CrashSeen {
 export type Crashes = Readonly<Record<string, CrashSeen>>;
 
 type Place = Pick<UnitInstance, 'name' | 'machineId'>;
-const keyOf = ({ name, machineId }: Place): string => `${name} ${machineId}`;
+export const keyOf = ({ name, machineId }: Place): string => `${name} ${machineId}`;
 
 /** Longer than one restart of a Deis unit takes: a later crash is a new one. */
 const MAX_RESTART_MS = 6_000;

@@ -6,6 +6,7 @@ import { describeFirewall } from './describeFirewall';
 import { describeLosses } from './describeLosses';
 import { describeNodes, memberOf, unexpectedDropletRemedy } from './describeNodes';
 import { describeUnits } from './describeUnits';
+import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countQuorum, evaluate, type Quorum } from './verdict';
@@ -14,10 +15,10 @@ import { countQuorum, evaluate, type Quorum } from './verdict';
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
   // A damaged journal does not tell which droplets belong to the cluster and whether they are billed.
   const seen = cluster.spec.instances === 0 ? NOTHING_SEEN : observed;
-  const nodes = describeNodes(cluster, seen, providerNow);
+  const nodes = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
   const quorum = countQuorum(cluster, nodes, seen);
   const units = describeUnits(seen.fleet, nodes, {
-    isReliable: !quorum.isLost && !seen.isRemembered,
+    isReliable: !quorum.isLost && !quorum.isImpossible && !seen.isRemembered,
     cluster,
   });
   const firewall = describeFirewall(cluster, seen, nodes);
@@ -117,16 +118,18 @@ function describeProblems(
   nodes: readonly NodeSnapshot[],
   losses: readonly (string | undefined)[],
 ): string | undefined {
-  const problems = [...losses, cluster.problem, seen.cloudProblem];
+  const noMembers = nodes.filter(({ isNoMember }) => isNoMember === true);
+  const others = nodes.filter(({ name }) => !noMembers.some((node) => node.name === name));
+  const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, cluster.problem, seen.cloudProblem];
   const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
-  const unexpectedDroplets = nodes.filter((node) => !knownIds.has(node.dropletId));
+  const unexpectedDroplets = others.filter((node) => !knownIds.has(node.dropletId));
   if (unexpectedDroplets.length > 0 && cluster.activity === undefined) {
     const names = unexpectedDroplets.map((node) => node.name).join(', ');
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
     const remedy = unexpectedDropletRemedy(cluster, unexpectedDroplets, seen.members);
     problems.push(`Unexpected droplets with the cluster's tag: ${names}.${billed} ${remedy}`);
   }
-  const gone = nodes.filter(({ state }) => state === 'gone');
+  const gone = others.filter(({ state }) => state === 'gone');
   if (gone.length > 0 && cluster.activity !== 'destroying') {
     problems.push(`Deleted droplets: ${gone.map((node) => node.name).join(', ')}.`);
   }

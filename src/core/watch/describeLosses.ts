@@ -60,7 +60,7 @@ function findSwapLosses(
   for (const row of rows.filter(({ name, isStale }) => name === SWAP_UNIT && !isStale)) {
     const condition = conditionOf(row);
     const node = nodes.find(({ name }) => name === row.node);
-    if (node === undefined || condition === 'starting') continue;
+    if (node === undefined || condition === 'starting' || row.isMoving === true) continue;
     if (node.vitals !== undefined && !hasWholeSwap(spec, node.vitals.swapTotalMb)) without.push(node.name);
     else if (condition !== 'running') idle.push(node.name);
   }

@@ -1,7 +1,8 @@
 import { isBilled, type ClusterNode, type ClusterSpec } from '../model/cluster';
 import type { NodeSnapshot, NodeState, NodeVitals } from '../model/snapshot';
 import type { EtcdMember } from '../ports';
-import { currentStatus, isCutOff, type DropletSeen, type NodeSeen, type Observation } from './observation';
+import { lacksQuorum as isWithoutQuorum } from './cutOff';
+import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import { findLeader } from './leader';
 import type { TrackedCluster } from './tracked';
 
@@ -35,7 +36,7 @@ function describeNode(view: View, node: ClusterNode): NodeSnapshot {
   const publicAddress = droplet?.publicAddress ?? node.publicAddress;
   const privateAddress = droplet?.privateAddress ?? node.privateAddress;
   const machineId = seen?.machineId;
-  const lacksQuorum = state === 'ready' && seen?.etcd !== undefined && isCutOff(seen.etcd);
+  const lacksQuorum = state === 'ready' && isWithoutQuorum(view.seen, seen);
   const problem = problemOf({ spec: view.cluster.spec, state, droplet, seen, lacksQuorum });
   return {
     name: node.name,
@@ -82,14 +83,21 @@ function stateOf(view: View, droplet: DropletSeen | undefined, seen: NodeSeen | 
   }
 }
 
-/** Finds a node's etcd member by the address in its peer URL, or by its name, which is the machine id (ETCD_NAME=%m). */
+export const isMachineId = (name: string): boolean => /^[0-9a-f]{32}$/.test(name);
+
+/**
+ * Finds a node's etcd member by the address in its peer URL, or by its name, which is the machine id (ETCD_NAME=%m). A new machine
+ * may have got the address of a member that was deleted.
+ */
 export function memberOf(
   members: readonly EtcdMember[],
   privateAddress: string | undefined,
   machineId: string | undefined,
 ): EtcdMember | undefined {
-  const hasAddress = ({ peerUrls }: EtcdMember): boolean =>
-    privateAddress !== undefined && peerUrls.some((url) => url.includes(`//${privateAddress}:`));
+  const hasAddress = ({ name, peerUrls }: EtcdMember): boolean =>
+    privateAddress !== undefined &&
+    (machineId === undefined || name === machineId || !isMachineId(name)) &&
+    peerUrls.some((url) => url.includes(`//${privateAddress}:`));
   return members.find(hasAddress) ?? members.find(({ name }) => machineId !== undefined && name === machineId);
 }
 

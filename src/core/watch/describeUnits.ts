@@ -2,6 +2,7 @@ import { isAppUnit } from '../model/apps';
 import { BUILDER } from '../model/platformUnits';
 import type { NodeSnapshot, PlatformSnapshot } from '../model/snapshot';
 import { healthOf, isRunning, type ObservedUnit } from '../model/unitHealth';
+import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
 import { describePlatform, type PlatformPlan } from './describePlatform';
 import { isOutdated, type FleetSeen } from './observation';
@@ -63,6 +64,7 @@ export function describeUnits(
       ...(unavailable === undefined ? {} : { unavailable }),
       ...(since === undefined ? {} : { restartingSince: since }),
       ...(isRecovering(fleet.crashes ?? {}, instance) ? { isRecovering: true } : {}),
+      ...(isMoving(fleet, instance) ? { isMoving: true } : {}),
       ...(node === undefined ? {} : { node: node.name }),
       isGlobal: units.get(instance.name)?.isGlobal ?? false,
       // fleet lists the units of a dead node as running for up to 30 s.

@@ -4,6 +4,7 @@ import type { Exposure } from '../model/exposure';
 import type { NodeVitals } from '../model/snapshot';
 import type { DesiredState, FleetMachine, UnitInstance } from '../model/units';
 import type { EtcdMember } from '../ports';
+import type { Arrivals } from './arrivals';
 import type { Crashes } from './crashes';
 
 /**
@@ -18,6 +19,9 @@ export interface Observation {
   readonly exposure?: Exposure;
   /** The cluster's firewall lacks the rules by which the nodes reach each other. */
   readonly areNodesSeparated?: boolean;
+  /** Names of deleted nodes that a droplet without the tag has, and when they were read. Not cached. */
+  readonly untaggedNamesakes?: readonly string[];
+  readonly namesakesAt?: number;
   /** By droplet id. */
   readonly nodes: Readonly<Record<string, NodeSeen>>;
   /** The configured etcd members, as last read. */
@@ -72,6 +76,10 @@ export interface EtcdSeen {
   readonly unhealthyLooks: number;
   /** The time of the first of these checks, in the provider's time. */
   readonly unhealthySince?: number;
+  /** The first answer since which it has had quorum, or has had none. Not cached. */
+  readonly sinceAt?: number;
+  /** When it was last asked. Not cached. */
+  readonly askedAt?: number;
 }
 
 export interface UnitSeen {
@@ -89,6 +97,8 @@ export interface FleetSeen {
   readonly units: readonly UnitSeen[];
   readonly instances: readonly UnitInstance[];
   readonly crashes?: Crashes;
+  /** Not cached. */
+  readonly arrivals?: Arrivals;
   /** The wanted number of routers, from etcd. Only read while there are fewer routers than nodes. */
   readonly routerCount?: number;
   readonly seenAt: number;
@@ -97,9 +107,6 @@ export interface FleetSeen {
 }
 
 export const NOTHING_SEEN: Observation = { droplets: [], nodes: {}, members: [], isRemembered: true };
-
-/** True if the member has had no quorum for longer than an election takes. */
-export const isCutOff = ({ isUp, unhealthyLooks }: EtcdSeen): boolean => isUp && unhealthyLooks >= 2;
 
 /** Undefined while the provider does not answer: the droplet may have been powered on or off. Only a deletion is final. */
 export function currentStatus(

@@ -4,8 +4,10 @@ import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo } from '../parse/proc';
 import { parseUpTimes } from '../parse/upTime';
+import { readExactTime } from '../plan/readExactTime';
 import type { EtcdSelf, NodeConnection, Provider } from '../ports';
 import type { EtcdSeen } from './observation';
+import type { UserTime } from './pollInterval';
 
 /** Login can take long on a node that swaps. A node without power never answers. */
 const CONNECT_MS = 15_000;
@@ -20,6 +22,7 @@ interface Question {
   readonly provider: Provider;
   readonly connect: (signal: AbortSignal) => Promise<NodeConnection>;
   readonly before: EtcdSeen | undefined;
+  readonly time: UserTime;
   /** How long the members may be without a leader. */
   readonly electionMs: number;
   readonly signal: AbortSignal;
@@ -38,37 +41,40 @@ export async function probeNode(question: Question): Promise<Probe> {
 }
 
 /** The calls have their own deadlines, so that the adapter can tell a dead node from a slow one. */
-async function probeOnce({ provider, connect, before, electionMs, signal }: Question): Promise<Probe> {
+async function probeOnce({ provider, connect, before, time, electionMs, signal }: Question): Promise<Probe> {
   const connection = await withDeadline(provider, CONNECT_MS, signal, connect);
-  const { etcd } = provider;
+  const { etcd, clock } = provider;
+  // An election lasts a moment of real time in a fast provider, so an estimate of its time is not good enough.
+  const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());
+  const askedOn = before?.unhealthyLooks === 1 ? await readTime() : clock.now();
+  const askedAt = time.now();
   try {
     const [isHealthy, self] = await Promise.all([
       etcd.isHealthy(connection, signal),
       etcd.getSelf(connection, signal).then(toRole, () => ({})),
     ]);
-    const health = isHealthy ? { unhealthyLooks: 0 } : countUnhealthy(before, provider.clock.now(), electionMs);
-    return { connection, etcd: { isUp: true, ...health, ...self } };
+    const isAsBefore = before?.isUp === true && isHealthy === (before.unhealthyLooks === 0);
+    const sinceAt = (isAsBefore ? before.sinceAt : undefined) ?? time.now();
+    const unhealthySince = isHealthy ? undefined : (before?.unhealthySince ?? (await readTime()));
+    const health =
+      unhealthySince === undefined
+        ? { unhealthyLooks: 0 }
+        : { unhealthyLooks: countUnhealthy(before, askedOn - unhealthySince < electionMs), unhealthySince };
+    return { connection, etcd: { isUp: true, sinceAt, askedAt, ...health, ...self } };
   } catch (error) {
     signal.throwIfAborted();
     if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged')) {
       throw error;
     }
-    if (provider.clock.isHung?.() === true) throw error;
+    if (clock.isHung?.() === true) throw error;
     // A node without power also keeps the connection silent. Only a command shows the difference.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
     return { connection, etcd: { isUp: false, unhealthyLooks: 0 } };
   }
 }
 
-function countUnhealthy(
-  before: EtcdSeen | undefined,
-  now: number,
-  electionMs: number,
-): Pick<EtcdSeen, 'unhealthyLooks' | 'unhealthySince'> {
-  const { unhealthyLooks = 0, unhealthySince = now } = before ?? {};
-  const mayBeElecting = now - unhealthySince < electionMs;
-  return { unhealthyLooks: unhealthyLooks === 1 && mayBeElecting ? 1 : unhealthyLooks + 1, unhealthySince };
-}
+const countUnhealthy = (before: EtcdSeen | undefined, mayBeElecting: boolean): number =>
+  before?.unhealthyLooks === 1 && mayBeElecting ? 1 : (before?.unhealthyLooks ?? 0) + 1;
 
 export const toRole = ({ id, leaderId }: EtcdSelf): Pick<EtcdSeen, 'memberId' | 'leaderId'> => ({
   memberId: id,

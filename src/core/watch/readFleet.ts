@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../model/cluster';
 import { isPlatformUnit } from '../model/platformUnits';
 import { hasRoomForRouter, parseRouterCount, ROUTER_COUNT_KEY } from '../model/routerCount';
+import type { Unit } from '../model/units';
 import type { NodeConnection, Provider } from '../ports';
 import type { FleetSeen } from './observation';
 import { toUnitSeen } from './unitSeen';
@@ -10,7 +11,7 @@ export async function readFleet(
   connection: NodeConnection,
   spec: ClusterSpec,
   signal: AbortSignal,
-): Promise<Pick<FleetSeen, 'machines' | 'units' | 'instances' | 'routerCount'>> {
+): Promise<Pick<FleetSeen, 'machines' | 'units' | 'instances' | 'routerCount'> & { readonly states: readonly Unit[] }> {
   const [machines, units, listed] = await Promise.all([
     fleet.listMachines(connection, signal),
     fleet.listUnits(connection, signal),
@@ -24,5 +25,11 @@ export async function readFleet(
     platform.length > 0 && hasRoomForRouter(spec, platform)
       ? parseRouterCount(await etcd.getKey(connection, ROUTER_COUNT_KEY, signal))
       : undefined;
-  return { machines, units: units.map(toUnitSeen), instances, ...(routerCount === undefined ? {} : { routerCount }) };
+  return {
+    machines,
+    units: units.map(toUnitSeen),
+    states: units,
+    instances,
+    ...(routerCount === undefined ? {} : { routerCount }),
+  };
 }

@@ -1,5 +1,6 @@
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
 import type { ClusterState, NodeSnapshot } from '../model/snapshot';
+import { isLongWithoutQuorum } from './cutOff';
 import { memberOf } from './describeNodes';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Losses } from './describeLosses';
@@ -15,6 +16,8 @@ export interface Quorum {
   readonly isProven: boolean;
   /** True if members answer but none has had quorum for longer than an election takes. */
   readonly isLost: boolean;
+  /** True if too many members are known to be down. */
+  readonly isImpossible: boolean;
 }
 
 /** Counts the configured members, including dead ones but not proxies. A member that is cut off counts as down. */
@@ -22,14 +25,17 @@ export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapsho
   const members = seen.members.length > 0 ? seen.members.length : cluster.spec.instances;
   const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(node.etcd));
   const looksOf = (node: NodeSnapshot): number => seen.nodes[node.dropletId]?.etcd?.unhealthyLooks ?? 0;
-  const up = answering.filter((node) => looksOf(node) < 2).length;
-  const isProven = answering.some((node) => looksOf(node) === 0);
+  const voting = answering.filter(({ lacksQuorum }) => lacksQuorum !== true);
+  const up = voting.length;
   const needed = quorumSize(members);
+  // Answers from before and after an election contradict each other until all have answered again.
+  const isUnsettled = up >= needed && voting.some(({ dropletId }) => isLongWithoutQuorum(seen.nodes[dropletId]));
+  const isProven = !isUnsettled && answering.some((node) => looksOf(node) === 0);
   // If too many members are down, an earlier report of quorum is outdated.
   const isImpossible = members - countDown(nodes, seen) < needed;
   const isLost = answering.length > 0 && (isImpossible || (!isProven && up < needed));
   // Without quorum, members that are cut off count as up.
-  return { members, up: isLost ? answering.length : up, isProven: isProven && !isLost, isLost };
+  return { members, up: isLost ? answering.length : up, isProven: isProven && !isLost, isLost, isImpossible };
 }
 
 const countDown = (nodes: readonly NodeSnapshot[], seen: Observation): number =>
@@ -109,13 +115,18 @@ function evaluateState({ cluster, nodes, units, quorum, firewall, losses }: Find
     const isElecting = quorum.up >= needed;
     return isElecting
       ? { state: 'degraded', summary: `${membersUp(quorum)}; electing a leader` }
-      : { state: 'unknown', summary: `etcd does not answer on any of the ${ready} reachable nodes` };
+      : {
+          state: quorum.isImpossible ? 'noQuorum' : 'unreachable',
+          summary: `etcd does not answer on any of the ${ready} reachable nodes`,
+        };
   }
   const tolerance = Math.max(0, remainingTolerance(quorum.members, quorum.up));
   const cutOff = nodes.filter(({ lacksQuorum }) => lacksQuorum === true);
   // Units on a node that is cut off are not reported separately.
   const unitTrouble = describeTrouble(without(nodes, cutOff), units) ?? losses.facts[0];
-  const troubles = [firewall?.fact, describeCutOff(cutOff), unitTrouble].filter((fact) => fact !== undefined);
+  const troubles = [firewall?.fact, describeNoMembers(nodes), describeCutOff(cutOff), unitTrouble].filter(
+    (fact) => fact !== undefined,
+  );
   const [trouble] = troubles;
   const facts = {
     summary: join(membersUp(quorum), mayFail(quorum), ...troubles),
@@ -131,6 +142,13 @@ function evaluateState({ cluster, nodes, units, quorum, firewall, losses }: Find
 
 const without = (nodes: readonly NodeSnapshot[], some: readonly NodeSnapshot[]): NodeSnapshot[] =>
   nodes.filter((node) => !some.includes(node));
+
+function describeNoMembers(nodes: readonly NodeSnapshot[]): string | undefined {
+  const names = [...new Set(nodes.filter(({ isNoMember }) => isNoMember === true).map(({ name }) => name))];
+  return names.length === 0
+    ? undefined
+    : `${names.join(', ')} ${names.length === 1 ? 'is no member' : 'are no members'}`;
+}
 
 function describeCutOff(nodes: readonly NodeSnapshot[]): string | undefined {
   const names = nodes.map(({ name }) => name).join(', ');

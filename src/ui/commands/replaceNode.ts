@@ -1,11 +1,12 @@
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
+import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
 import type { Command } from './command';
 
-const isLost = ({ state }: NodeSnapshot): boolean => state === 'gone' || state === 'unreachable' || state === 'off';
+const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
+  isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';
 
 /** Replaces a lost node with a new droplet of the same name. The cluster keeps running. */
 export const replaceNode: Command = async ({ operator }, call) => {
@@ -15,10 +16,14 @@ export const replaceNode: Command = async ({ operator }, call) => {
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to replace?',
     node: isLost,
+    anyDroplet: true,
     none: 'No node is deleted, unreachable or powered off.',
   });
   if (found?.node === undefined) return undefined;
-  const { cluster, node } = found;
+  const { cluster } = found;
+  // A droplet that is no member stands for the node whose name it has.
+  if (found.node.isNoMember !== true) ensureRecorded(cluster, found.node);
+  const node = findNamed(cluster, found.node.name) ?? found.node;
   const { members, dns } = await operator.get();
   if (call.by === 'user') {
     const forecast = await forecastChange(members, cluster, 'replace', node.name);

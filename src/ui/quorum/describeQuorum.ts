@@ -7,7 +7,7 @@ import type { QuorumRecord } from '../../core/quorum/quorumFiles';
 import { runningUnits } from '../../core/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/quorum/sides';
 import { describeSlowdown } from '../practice/speedWords';
-import { describeState, NODE_STATES, PROVIDER_NAMES } from '../words';
+import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, PROVIDER_NAMES } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 
 const MAX_MEMBERS = 9;
@@ -20,7 +20,10 @@ export function describeQuorum(
   speed: Speed | undefined,
   slowedTo?: number,
 ): QuorumData {
-  const nodes = allNodes.slice(0, MAX_MEMBERS);
+  // The page finds a node by its name. Of two droplets with one name, the first is the node.
+  const nodes = allNodes
+    .filter((node) => allNodes.find(({ name }) => name === node.name) === node)
+    .slice(0, MAX_MEMBERS);
   const cluster: ClusterSnapshot = { ...rest, nodes };
   const { quorum } = cluster;
   const slowdown = describeSlowdown(slowedTo);
@@ -29,7 +32,7 @@ export function describeQuorum(
   return {
     clusterId: cluster.id,
     name: `${cluster.name} · ${PROVIDER_NAMES[cluster.provider]}`,
-    headline: describeHeadline(cluster),
+    headline: describeHeadline({ ...rest, nodes: allNodes }),
     ...(quorum === undefined
       ? {}
       : { votes: { members: quorum.members, up: countVotes(cluster, quorum), needed: quorum.needed } }),
@@ -71,7 +74,9 @@ function describeHeadline(cluster: ClusterSnapshot): string {
   if (isHeld !== up >= needed) {
     return `${known}${describeState({ ...cluster, state: state === 'noQuorum' ? state : 'degraded' })}`;
   }
-  return `${known}${up} of ${members} up · ${isHeld ? describeTolerance(members, up) : `no quorum: ${needed} needed`}`;
+  const reason = describeNoMember(cluster) ?? (up === members ? describeIdleNode(cluster) : undefined);
+  const verdict = isHeld ? describeTolerance(members, up) : `no quorum: ${needed} needed`;
+  return `${known}${up} of ${members} up · ${verdict}${reason === undefined ? '' : ` · ${reason}`}`;
 }
 
 const describeSide = (votes: number, hasMajority: boolean): string =>
@@ -94,7 +99,7 @@ function describeMember(cluster: ClusterSnapshot, node: NodeSnapshot, units: rea
     name,
     isLeader: etcd === 'leader',
     vote,
-    state: words,
+    state: node.isNoMember === true ? NO_MEMBER : words,
     units: units.slice(0, MAX_UNITS),
     moreUnits: Math.max(0, units.length - MAX_UNITS),
   };

@@ -38,7 +38,9 @@ function itemsFor({ operator }: Services, cluster: ClusterSnapshot, node: NodeSn
     : node.state === 'off'
       ? [command('$(play) Power On', 'deis.node.powerOn')]
       : [];
-  if (isBilled(cluster) || node.state === 'gone' || node.state === 'missing') return power;
+  if (node.state === 'gone' || node.isNoMember === true)
+    return [command('$(sync) Replace Node', 'deis.node.replace'), ...power];
+  if (isBilled(cluster) || node.state === 'missing') return power;
   const cut = findCutOff(cluster);
   const isCut = cut.includes(node.dropletId);
   if (!isCut && isAlone(cluster, node)) return power;

@@ -8,7 +8,7 @@ import { CLUSTER_STATES, describeCost, describeState, PROVIDER_NAMES, shortHourl
 import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
 import { lastSeen } from './lastSeen';
-import { nodesRow } from './nodeRows';
+import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { Row } from './row';
 import { securityRow } from './securityRows';
@@ -86,11 +86,16 @@ function problemRow(cluster: ClusterSnapshot): Row | undefined {
 }
 
 /** The command that runs when the user clicks the problem. */
-function problemAction({ id, state, isRepairable }: ClusterSnapshot): { hint: string; command: vscode.Command } {
+function problemAction(cluster: ClusterSnapshot): { hint: string; command: vscode.Command } {
+  const { id, state, isRepairable } = cluster;
   const onCluster = { arguments: [new Target(id)] };
   if (state === 'setupStopped') {
     const command = { command: 'deis.cluster.resume', title: 'Resume Setup', ...onCluster };
     return { hint: 'Click to resume the setup.', command };
+  }
+  const noMember = cluster.nodes.find(({ isNoMember }) => isNoMember === true);
+  if (noMember !== undefined && state !== 'noQuorum') {
+    return { hint: `Click to replace ${noMember.name}.`, command: replaceCommand(cluster, noMember) };
   }
   return isRepairable === true
     ? {

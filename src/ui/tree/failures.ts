@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { healthOf } from '../../core/model/unitHealth';
-import { NODE_STATES } from '../words';
+import { NO_MEMBER, NODE_STATES } from '../words';
 
 /** The failures that the badge counts. Empty while the cluster is being created or destroyed. */
 export function failuresOf(cluster: ClusterSnapshot): string[] {
@@ -11,8 +11,11 @@ export function failuresOf(cluster: ClusterSnapshot): string[] {
     .filter((step) => step.state === 'failed')
     .map((step) => `${cluster.name}: ${step.title} failed`);
   const nodes = cluster.nodes
-    .filter((node) => node.state === 'unreachable' || node.state === 'gone' || node.state === 'off')
-    .map((node) => `${node.name}: ${NODE_STATES[node.state]}`);
+    .filter(
+      (node) =>
+        node.state === 'unreachable' || node.state === 'gone' || node.state === 'off' || node.isNoMember === true,
+    )
+    .map((node) => `${node.name}: ${node.isNoMember === true ? NO_MEMBER : NODE_STATES[node.state]}`);
   const withoutQuorum = cluster.nodes
     .filter((node) => node.lacksQuorum === true)
     .map((node) => `${node.name}: no quorum`);

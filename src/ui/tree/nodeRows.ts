@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { nodeTarget, Target } from '../target';
-import { ETCD_ROLES, NODE_STATES } from '../words';
+import { ETCD_ROLES, NO_MEMBER, NODE_STATES } from '../words';
 import { isBilled } from '../../core/model/cluster';
 import { withoutSuffix } from '../../core/model/units';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
@@ -21,7 +21,9 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
     return undefined;
   }
   const withoutQuorum = nodes.filter((node) => node.lacksQuorum === true).length;
-  const ready = nodes.filter((node) => node.state === 'ready').length - withoutQuorum;
+  const ready = nodes.filter(
+    (node) => node.state === 'ready' && node.lacksQuorum !== true && node.isNoMember !== true,
+  ).length;
   const summary = `${ready} of ${nodes.length} ready${withoutQuorum === 0 ? '' : `, ${withoutQuorum} without quorum`}`;
   return new Row({
     id: `${cluster.id}/nodes`,
@@ -43,10 +45,11 @@ const rowId = ({ id }: ClusterSnapshot, { name, dropletId }: NodeSnapshot): stri
 function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const units = cluster.units.filter((unit) => unit.machineId === node.machineId);
   const stale = lastSeen(node);
-  const role = node.etcd === 'unknown' || node.state === 'off' ? undefined : ETCD_ROLES[node.etcd];
+  const { isNoMember = false } = node;
+  const role = isNoMember || node.etcd === 'unknown' || node.state === 'off' ? undefined : ETCD_ROLES[node.etcd];
   // Most important first, because a narrow sidebar cuts off the end. The icon shows that a node is ready.
   const parts = [
-    node.lacksQuorum === true ? WITHOUT_QUORUM : node.state === 'ready' ? undefined : NODE_STATES[node.state],
+    describeCondition(node),
     stale === undefined ? undefined : `seen ${stale}`,
     node.etcd === 'down' && role !== undefined ? `etcd ${role}` : role,
     node.publicAddress,
@@ -56,8 +59,8 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     id: rowId(cluster, node),
     label: node.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
-    icon: node.lacksQuorum === true ? PROBLEM_ICON : NODE_ICONS[node.state],
-    context: `node.${node.state}${isBilled(cluster) ? '' : '.practice'}`,
+    icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
+    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${isBilled(cluster) ? '' : '.practice'}`,
     target: nodeTarget(cluster, node),
     tooltip: nodeTooltip(node, units, stale),
     screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `etcd ${role}`]
@@ -66,6 +69,19 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     children: () => [...problemRows(cluster, node), ...factRows(cluster, node), ...unitsOf(cluster, node, units)],
   });
 }
+
+function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {
+  if (isNoMember === true) return NO_MEMBER;
+  if (lacksQuorum === true) return WITHOUT_QUORUM;
+  return state === 'ready' ? undefined : NODE_STATES[state];
+}
+
+/** Replace Node finds a node by its name. */
+export const replaceCommand = ({ id }: ClusterSnapshot, { name }: NodeSnapshot): vscode.Command => ({
+  command: 'deis.node.replace',
+  title: 'Replace Node',
+  arguments: [new Target(id, name)],
+});
 
 function nodeTooltip(node: NodeSnapshot, units: readonly Instance[], stale: string | undefined): vscode.MarkdownString {
   return tooltip(
@@ -105,7 +121,8 @@ function problemRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
     return [];
   }
   const id = `${rowId(cluster, node)}/problem`;
-  return [new Row({ id, label: node.problem, icon: PROBLEM_ICON, tooltip: node.problem, context: 'problem' })];
+  const command = node.isNoMember === true ? replaceCommand(cluster, node) : undefined;
+  return [new Row({ id, label: node.problem, icon: PROBLEM_ICON, tooltip: node.problem, context: 'problem', command })];
 }
 
 function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {

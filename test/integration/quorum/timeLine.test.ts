@@ -63,14 +63,17 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   }
 
   /** What the practice cloud itself has recorded. */
-  async function askCloud(route: string): Promise<unknown> {
+  async function askCloud(route: string, method = 'GET', body?: object): Promise<unknown> {
     const { computer } = ready;
     const facts: unknown = JSON.parse(readFileSync(path.join(computer.folder, 'practice', 'process.json'), 'utf8'));
     const token = (await computer.secrets.get(tokenSecret('practice'))) ?? '';
     const reply = await fetch(`${String(at(facts, 'api'))}${route}`, {
-      headers: { authorization: `Bearer ${token}`, connection: 'close' },
+      headers: { authorization: `Bearer ${token}`, connection: 'close', 'content-type': 'application/json' },
+      method,
+      ...(body && { body: JSON.stringify(body) }),
     });
-    return await reply.json();
+    assert.ok(reply.ok, `${method} ${route}: ${reply.status}`);
+    return reply.status === 204 ? undefined : await reply.json();
   }
 
   /** When the last power action on the node ended. */
@@ -177,5 +180,31 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
       const back = await lineThat(new RegExp(`^${node} reaches the majority again$`));
       assertSame(back, await readJournal(node, 'etcd2', /elected leader|became leader/));
     }
+  });
+
+  it('A droplet that was made again by hand is no member, and the timeline tells that the node is back after Replace Node', async () => {
+    const { name, dropletId } = snapshot().nodes.findLast(({ etcd }) => etcd === 'follower') ?? assert.fail();
+    const droplet = at(await askCloud(`/v2/droplets/${dropletId}`), 'droplet');
+    await askCloud(`/v2/droplets/${dropletId}`, 'DELETE');
+    await until(() => namesOf(({ state }) => state === 'gone').includes(name));
+    await askCloud('/v2/droplets', 'POST', {
+      name,
+      region: at(droplet, 'region.slug'),
+      size: at(droplet, 'size_slug'),
+      image: at(droplet, 'image.id'),
+      ssh_keys: listAt(await askCloud('/v2/account/keys'), 'ssh_keys').map((key) => at(key, 'id')),
+    });
+    await ready.operator.refresh(ready.id);
+    await until(() => snapshot().summary.includes(`${name} is no member`));
+    assert.match(snapshot().problem ?? '', /Run Replace Node/);
+
+    await ready.operator.speeds.change('practice', 'max');
+    await ready.operator.members.replace(ready.id, name, context());
+
+    await lineThat(new RegExp(`^${name} is back as a new droplet$`));
+    assert.deepEqual(
+      namesOf(({ isNoMember }) => isNoMember === true),
+      [],
+    );
   });
 });

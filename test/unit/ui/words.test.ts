@@ -38,9 +38,10 @@ describe('The state of a cluster in a few words', () => {
     assert.equal(says('atRisk', { up: 2, mayFail: 0 }), '2 of 5 reachable · has quorum');
   });
 
-  it('a cluster that is being created or was not checked has no numbers', () => {
+  it('a cluster that is being created has no numbers, and one that was not checked has its last ones', () => {
     assert.equal(says('creating', { up: 4 }), 'creating');
-    assert.equal(says('unknown', { up: 4 }), 'not checked yet');
+    assert.equal(says('unknown', { up: 4, mayFail: 1 }), 'last known 4 of 5 up · 1 more may fail');
+    assert.equal(describeState({ state: 'unknown', nodes: [] }), 'not checked yet');
     assert.equal(describeState({ state: 'unreachable', nodes: [] }), 'unreachable');
   });
 });

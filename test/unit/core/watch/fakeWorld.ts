@@ -148,6 +148,10 @@ export class FakeWorld {
       listDropletActions: (id) =>
         asked(`listDropletActions ${id}`, () => this.actions.filter(({ dropletId }) => dropletId === id)),
       listSizes: () => asked('listSizes', () => this.sizes),
+      listDropletsByName: (name) =>
+        asked(`listDropletsByName ${name}`, () =>
+          [...this.droplets, ...this.untagged].filter((each) => each.name === name),
+        ),
       listFirewalls: () => asked('listFirewalls', () => this.firewalls),
       getDroplet: (id) =>
         asked(`getDroplet ${id}`, () => [...this.droplets, ...this.untagged].find((droplet) => droplet.id === id)),

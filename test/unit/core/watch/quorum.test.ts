@@ -108,6 +108,51 @@ describe('The quorum of a cluster', () => {
     assert.match(bench.cluster.summary, /can't reach each other/);
   });
 
+  /** All summaries from now on. */
+  function noteSummaries(): Set<string> {
+    const summaries = new Set<string>();
+    bench.observer.onDidChange(() => summaries.add(bench.cluster.summary));
+    return summaries;
+  }
+
+  it('no member is cut off because a dead leader reported quorum before the election', async () => {
+    await bench.watch();
+    const summaries = noteSummaries();
+    await bench.world.time.advance(500);
+    bench.world.nodes.forEach((node) => (node.etcd = 'noQuorum'));
+    bench.world.node('deis-1').ssh = 'mute';
+    await bench.world.time.advance(5_000);
+
+    assert.ok([...summaries].some((summary) => summary.includes('electing a leader')));
+    assert.doesNotMatch([...summaries].join('\n'), /cut off/);
+  });
+
+  it('no member is cut off when quorum is back and it has not answered since', async () => {
+    bench.world.nodes.forEach((node) => (node.etcd = 'noQuorum'));
+    await bench.watch();
+    await bench.world.time.advance(30_000);
+    assert.equal(bench.cluster.state, 'noQuorum');
+    const summaries = noteSummaries();
+    bench.world.nodes.forEach((node) => (node.etcd = 'healthy'));
+    await bench.nextLook();
+
+    assert.equal(bench.cluster.state, 'healthy');
+    assert.doesNotMatch([...summaries].join('\n'), /cut off/);
+  });
+
+  it('a member that lacked quorum before its power-off gets the time of an election after its boot', async () => {
+    bench.world.node('deis-2').etcd = 'noQuorum';
+    await bench.watch();
+    await bench.nextLook();
+    bench.world.powerOff('deis-2');
+    await bench.nextLook();
+    bench.world.setStatus('deis-2', 'active');
+    bench.world.node('deis-2').ssh = 'open';
+    await bench.observer.refresh();
+
+    assert.deepEqual([bench.node('deis-2').state, bench.node('deis-2').lacksQuorum], ['ready', undefined]);
+  });
+
   it('after a network split the larger part has quorum, whichever node answers first', async () => {
     await bench.watch();
     bench.world.node('deis-1').etcd = 'noQuorum';

@@ -1,0 +1,60 @@
+import { clusterTag } from '../model/cluster';
+import type { NodeSnapshot } from '../model/snapshot';
+import type { Provider } from '../ports';
+import { memberOf } from './describeNodes';
+import type { DropletSeen, Observation } from './observation';
+import type { TrackedCluster } from './tracked';
+
+/** The names of deleted nodes that a droplet of no cluster now has. */
+export async function readUntaggedNamesakes(
+  { cloud }: Provider,
+  cluster: TrackedCluster,
+  droplets: readonly DropletSeen[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const gone = cluster.nodes.filter(({ dropletId }) =>
+    droplets.some(({ id, status }) => id === dropletId && status === 'gone'),
+  );
+  const found = await Promise.all(gone.map(({ name }) => cloud.listDropletsByName(name, signal)));
+  return found
+    .flat()
+    .filter(({ tags }) => !tags.some((tag) => tag.startsWith(clusterTag(''))))
+    .map(({ name }) => name);
+}
+
+/**
+ * A droplet that was made again by hand has the name of a node, but is no member. A running operation may be about to make it one.
+ */
+export function markNamesakes(
+  cluster: TrackedCluster,
+  seen: Observation,
+  nodes: readonly NodeSnapshot[],
+): NodeSnapshot[] {
+  if (cluster.isBusy === true || cluster.activity !== undefined) return [...nodes];
+  const recorded = nodes.slice(0, cluster.nodes.length);
+  const hasLostMember = seen.members.some((member) => !recorded.some((node) => memberIdOf(node, seen) === member.id));
+  const isNamesake = (node: NodeSnapshot): boolean => {
+    if (node.state === 'gone') return seen.untaggedNamesakes?.includes(node.name) === true;
+    if (recorded.includes(node))
+      return node.privateAddress !== undefined && hasLostMember && memberIdOf(node, seen) === undefined;
+    const old = recorded.find(({ name, state }) => name === node.name && state === 'gone');
+    return old !== undefined && !wasReplacedElsewhere(old, node, seen);
+  };
+  return nodes.map((node) =>
+    isNamesake(node) ? { ...node, isNoMember: true, problem: describeNoMember(node) } : node,
+  );
+}
+
+const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined =>
+  memberOf(members, node.privateAddress, node.machineId)?.id;
+
+/** A new droplet may get the address of the deleted one. Then only fleet tells whether the member with that address lives. */
+function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapshot, seen: Observation): boolean {
+  const member = memberOf(seen.members, privateAddress, undefined);
+  if (member === undefined) return false;
+  return privateAddress !== old.privateAddress || seen.fleet?.machines.some(({ id }) => id === member.name) === true;
+}
+
+/** Replace Node deletes only a droplet with the cluster's tag. */
+const describeNoMember = ({ name, state }: NodeSnapshot): string =>
+  `${name} is no member of etcd: its droplet was deleted, and another one has its name. Run Replace Node${state === 'gone' ? ', and delete the other droplet in the account' : ''}.`;

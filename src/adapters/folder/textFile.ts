@@ -1,6 +1,7 @@
 import { readFile, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../../core/errors';
+import { decodeText } from '../../core/parse/decodeText';
 import { isMissing, invalid, unreadable } from './folderErrors';
 
 const MAX_BYTES = 1024 * 1024;
@@ -45,8 +46,5 @@ async function read(file: string): Promise<Buffer | undefined> {
   }
 }
 
-/** `>` in Windows PowerShell writes UTF-16. */
-function withoutUtf16(content: Buffer): Buffer {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[content.toString('hex', 0, 2)];
-  return encoding === undefined ? content : Buffer.from(new TextDecoder(encoding).decode(content));
-}
+/** Only UTF-16 has zero bytes. Other files stay as they are, also if they are not UTF-8. */
+const withoutUtf16 = (content: Buffer): Buffer => (content.includes(0) ? Buffer.from(decodeText(content)) : content);

@@ -59,7 +59,8 @@ export function readAccessFile(text: string): AccessFile {
   if (Buffer.byteLength(text) > MAX_ACCESS_FILE_BYTES) {
     throw invalid(`This file was not saved by Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`);
   }
-  const value = parseJson(text);
+  // From a note or a message, it may come with text around it.
+  const value = parseJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   if (!isOurFormat(value)) {
     throw text.includes(FORMAT) ? damaged() : invalid('This file was not saved by Export Access. Choose another file.');
   }
@@ -107,7 +108,7 @@ function checksumOf({ cluster, salt, iv, tag, data }: Omit<AccessFile, 'format' 
 
 export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''));
+    return JSON.parse(text);
   } catch {
     return undefined;
   }

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
 import { ClusterError } from '../../core/errors';
+import { decodeText } from '../../core/parse/decodeText';
 import type { Arguments } from '../arguments';
 
 export const FILTERS = { 'Access to a Deis cluster': ['json'] };
@@ -18,7 +19,7 @@ export async function readAccess(file: vscode.Uri): Promise<string> {
   try {
     const { size } = await vscode.workspace.fs.stat(file);
     if (size <= MAX_ACCESS_FILE_BYTES) {
-      return Buffer.from(await vscode.workspace.fs.readFile(file)).toString('utf8');
+      return decodeText(await vscode.workspace.fs.readFile(file));
     }
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);

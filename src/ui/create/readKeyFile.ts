@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../../core/errors';
-import { decodeKeyFile } from '../../core/guide/keys/keyText';
+import { decodeText } from '../../core/parse/decodeText';
 
 /** A private key is a few KB. A larger file was chosen by mistake. */
 const MAX_KEY_BYTES = 64 * 1024;
@@ -16,7 +16,7 @@ export async function readKeyFile(given: string): Promise<string> {
     if (facts.isDirectory()) throw unusable(`${file} is a folder. Choose a key file.`);
     if (!facts.isFile()) throw unusable(`${file} is not a regular file. Choose a key file.`);
     if (facts.size > MAX_KEY_BYTES) throw unusable(`${file} is too large for a private key. Choose another file.`);
-    return decodeKeyFile(await readFile(file));
+    return decodeText(await readFile(file));
   } catch (error) {
     throw ClusterError.is(error) ? error : unusable(describe(file, error));
   }

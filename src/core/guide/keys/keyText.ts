@@ -1,13 +1,5 @@
 import { readOpenSshHeader } from './sshFormat';
 
-/** Decodes a key file: UTF-8 or UTF-16, with or without a byte-order mark. */
-export function decodeKeyFile(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  return new TextDecoder(isBigEndian ? 'utf-16be' : isLittleEndian ? 'utf-16le' : 'utf-8').decode(bytes);
-}
-
 export interface KeyBlock {
   /** Only the key block, in lines of 64 characters. */
   readonly pem: string;

@@ -81,6 +81,11 @@ describe('Access to a cluster', () => {
     assert.deepEqual([there.snapshots(), [...secrets.values.keys()]], [[], [tokenSecret('digitalocean')]]);
   });
 
+  it('a file with a byte order mark, CRLF and text around it is imported', async () => {
+    const note = `\uFEFFMy cluster:\n\`\`\`json\n${file}\`\`\`\n`.replaceAll('\n', '\r\n');
+    assert.equal((await here.access.import(note, PASSPHRASE)).nodes.length, 5);
+  });
+
   it('an import replaces existing or damaged records, but not during another operation', async () => {
     const before = await first.journal(id);
     await here.access.import(file, PASSPHRASE);

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { generateHostKey } from '../../../../src/core/guide/userData/hostKey';
 import { ClusterError } from '../../../../src/core/errors';
-import { decodeKeyFile } from '../../../../src/core/guide/keys/keyText';
+import { decodeText } from '../../../../src/core/parse/decodeText';
 import {
   checkPrivateKey,
   convertPrivateKey,
@@ -75,7 +75,7 @@ describe('SSH key of the cluster', () => {
       ['in one line', Buffer.from(pem.replaceAll('\n', ' '))],
       ['below a certificate', Buffer.from(`-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n${pem}`)],
     ] as const) {
-      assert.equal(convertPrivateKey({ privateKey: decodeKeyFile(file) }), pem, how);
+      assert.equal(convertPrivateKey({ privateKey: decodeText(file) }), pem, how);
     }
   });
 

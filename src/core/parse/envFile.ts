@@ -5,7 +5,7 @@ export type EnvFile = { readonly values: ReadonlyMap<string, string> } | { reado
 const MAX_LENGTH = 1_000_000;
 
 /** Before the value: `export NAME = `, or `NAME: `. */
-const NAME = /(?:export[^\S\n]+)?([^=:\n]*)[=:]([^\S\n]*)/y;
+const NAME = /([^=:\n]*)[=:]([^\S\n]*)/y;
 const BLANK_OR_COMMENT = /\s+|#[^\n]*/y;
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const REST_OF_LINE = /[^\n]*/y;
@@ -31,19 +31,20 @@ export function parseEnvFile(given: string): EnvFile {
   let closedAt = -1;
   while (at < text.length) {
     if (take(BLANK_OR_COMMENT) !== null) continue;
-    const [start, name = '', blank = ''] = take(NAME) ?? [];
+    const [start, head = '', blank = ''] = take(NAME) ?? [];
     if (start === undefined) {
       return closedAt < 0 || text.slice(closedAt, at).includes('\n')
         ? refuse('has no "=". Enter NAME=value, one on each line.')
         : refuse('has text after the closing quote. Put the whole value in quotes, and \\ before a quote in it.');
     }
+    const name = head.trim().replace(/^export\s+/, '');
     if (/["']/.test(text.charAt(at))) {
       const quoted = take(QUOTED)?.[0];
       if (quoted === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
-      values.set(name.trim(), unquote(quoted));
+      values.set(name, unquote(quoted));
       closedAt = at;
     } else {
-      values.set(name.trim(), withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''));
+      values.set(name, withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''));
     }
   }
   return { values };

@@ -111,8 +111,6 @@ function describeRest({ notMoved }: DrillReport | Input['facts']): string | unde
 function describeMethod({ facts, measured, availability, isBilled }: Input): string {
   const { target, visited, offAt, endedAt } = measured;
   const page = code(`http://${visited.name}${pageOf(visited.name, target.host).path}`);
-  const { answeredByAnother } = facts.livingRouters;
-  const detours = answeredByAnother === 0 ? '' : ` That saved ${answeredByAnother} requests.`;
   const pause = Math.max(...Object.values(availability).map(({ longestPauseMs }) => longestPauseMs));
   const { before, unmeasuredMs } = availability.web;
   const { status = 200 } = target;
@@ -120,7 +118,7 @@ function describeMethod({ facts, measured, availability, isBilled }: Input): str
   return [
     `- Requests count for ${formatDuration(endedAt - offAt)}, from the power-off until the nodes were back. At most one a second was sent to each part, from this computer.`,
     `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
-    `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.${detours}`,
+    `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.`,
     `- An error page counted as a failure${exception}.`,
     ...(facts.app === undefined
       ? []
@@ -142,7 +140,9 @@ function describeMethod({ facts, measured, availability, isBilled }: Input): str
 function describeSpeed(speed: Speed | undefined): string {
   if (speed === undefined) return '';
   if (speed === 'max') return ', which runs as fast as possible';
-  return speed === 1 ? ', which runs as fast as real time' : `, which runs at ${speed} times the speed of real time`;
+  return speed === 1
+    ? ', which runs as fast as real time'
+    : `, which runs at up to ${speed} times the speed of real time`;
 }
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

@@ -101,7 +101,9 @@ function summarize({ plan, visited }: DrillMeasurement, web: PartReport, livingR
       ? `all ${web.requests} requests failed, because ${visited.name} does not resolve`
       : countRequests(web);
   const visitor = `As a visitor, ${plan.app ?? 'the routers'} ${verdict} ${during}: ${result}.`;
-  return `${visitor} At the living routers, ${countRequests(livingRouters)}.`;
+  const { answeredByAnother: retried } = livingRouters;
+  const retries = retried === 0 ? '' : `; ${retried} needed more than one try`;
+  return `${visitor} At the living routers, ${countRequests(livingRouters)}${retries}.`;
 }
 
 function countRequests({ requests, failed, longestGapSeconds }: PartReport): string {

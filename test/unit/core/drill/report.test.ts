@@ -82,7 +82,7 @@ describe('The report of a fault drill', () => {
     assert.equal(
       summary,
       '**As a visitor, shop kept answering while deis-2 and deis-4 were powered off and on: all 200 requests were answered. ' +
-        'At the living routers, all 200 requests were answered.**',
+        'At the living routers, all 200 requests were answered; 99 needed more than one try.**',
     );
     assert.match(
       name ?? '',
@@ -135,7 +135,7 @@ describe('The report of a fault drill', () => {
     assert.equal(report.keptAnswering, false);
     assert.match(
       report.summary,
-      /^As a visitor, shop did not always answer .*: 23 of 200 requests failed, and the longest gap was 23 s\. At the living routers, all 200 requests were answered\.$/,
+      /^As a visitor, shop did not always answer .*: 23 of 200 requests failed, and the longest gap was 23 s\. At the living routers, all 200 requests were answered; 99 needed more than one try\.$/,
     );
   });
 
@@ -171,7 +171,7 @@ describe('The report of a fault drill', () => {
     const methodAt = (speed: number): string =>
       createReport(measure(probe(() => true)), 'deis', PRACTICE_SPEC, speed).markdown.split('\n\n')[1] ?? '';
     assert.match(methodAt(1), /^_Simulated time: .* in its own time, which runs as fast as real time\./);
-    assert.match(methodAt(60), /in its own time, which runs at 60 times the speed of real time\./);
+    assert.match(methodAt(60), /in its own time, which runs at up to 60 times the speed of real time\./);
   });
 
   it('The drill report names each part, each move with its time, and what could not move', () => {

@@ -1,3 +1,4 @@
+import { parseEnvFile } from '../parse/envFile';
 import { cleanText } from '../parse/typedText';
 
 /** The controller's rules for what users type, checked before a call. Each function returns the problem, or undefined. */
@@ -93,27 +94,16 @@ function describeCharacter(character: string): string {
 
 export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
 
-/** Reads `KEY=value` lines as in an .env file: `export`, quotes around a value, empty lines and comments are allowed. */
+/** Reads the lines of an .env file, and checks that Deis can pass each value to an app. */
 export function parseConfigLines(text: string): ParsedConfig {
-  const values = new Map<string, string>();
-  for (const line of text.split(/\r\n|\r|\n/)) {
-    const trimmed = line.trim().replace(/^export\s+/, '');
-    if (trimmed === '' || trimmed.startsWith('#')) continue;
-    const at = trimmed.indexOf('=');
-    // The line is not shown: it may be a part of a secret.
-    if (at < 0) return { problem: 'A line has no "=". Enter NAME=value, one on each line.' };
-    const key = trimmed.slice(0, at).trim();
-    const value = unquote(trimmed.slice(at + 1).trim());
+  const parsed = parseEnvFile(text);
+  if ('problem' in parsed) return parsed;
+  const { values } = parsed;
+  for (const [key, value] of values) {
     const problem = configKeyProblem(key) ?? configValueProblem(value, key);
     if (problem !== undefined) return { problem };
-    values.set(key, value);
   }
   return values.size === 0 ? { problem: 'Enter NAME=value.' } : { values: Object.fromEntries(values) };
-}
-
-function unquote(value: string): string {
-  const quote = value.at(0);
-  return value.length >= 2 && (quote === '"' || quote === "'") && value.endsWith(quote) ? value.slice(1, -1) : value;
 }
 
 export type ParsedAppDomain = { readonly domain: string } | { readonly problem: string };

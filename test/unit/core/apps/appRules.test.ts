@@ -53,7 +53,7 @@ describe('What users type for apps', () => {
   });
 
   it('pasted lines of an .env file become values', () => {
-    const text = '# comment\r\nexport A=1\n\nB="two words"\nC=a=b\nD=\n';
+    const text = '# comment\r\nexport A=1 # one\n\nB="two words" # title\nC=a=b\nD=\n';
 
     assert.deepEqual(parseConfigLines(text), { values: { A: '1', B: 'two words', C: 'a=b', D: '' } });
   });

@@ -33,6 +33,11 @@ describe('Three nodes of Debian 13 with our user data', () => {
     );
   });
 
+  it('Debian nodes do not reboot before cloud-init has ended', async () => {
+    const states = await cluster.ask('sh', '-c', 'cat /var/lib/at-end-of-cloud-init || echo cut off');
+    assert.deepEqual(states, ['starting', 'starting', 'starting']);
+  });
+
   it('cloud-init finds the user data of Debian nodes valid and applies it without a warning', async () => {
     const verdicts = await cluster.ask('sudo', 'cloud-init', 'schema', '--system');
     verdicts.forEach((verdict) => assert.match(verdict, /Valid schema user-data/));

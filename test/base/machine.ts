@@ -12,6 +12,13 @@ const REBOOT = 133;
 /** Enters the control groups named before `--`, and becomes the program named after it. */
 const ENTER = 'while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done; shift; exec "$@"';
 
+/** cloud-init runs it once, after our user data. It still works when the node's setup is ready to reboot. */
+const SLOW_END = `#!/bin/sh
+until [ -e /boot/cmdline ]; do sleep 0.2; done
+sleep 3
+systemctl is-system-running > /var/lib/at-end-of-cloud-init || true
+`;
+
 /** A container with an init of its own: it boots, and loses its power, like a droplet. */
 export class Machine {
   /** Its files, as they would be on its disk. */
@@ -34,6 +41,9 @@ export class Machine {
     for (const [name, content] of Object.entries(seed)) {
       writeFileSync(path.join(folder, name), content);
     }
+    const scripts = path.join(this.disk, 'var/lib/cloud/instances', this.name, 'scripts');
+    mkdirSync(scripts, { recursive: true });
+    writeFileSync(path.join(scripts, 'slow-end'), SLOW_END, { mode: 0o755 });
   }
 
   async powerOn(): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Program } from './program';
 import { aptPrograms } from './debian/apt';
+import { buildah } from './buildah/buildah';
 import { grubPrograms } from './debian/grub';
 import { allocatePrograms } from './disks/allocate';
 import { bash, sh } from './bash';
@@ -45,6 +46,7 @@ export const shellPrograms: readonly Program[] = [
   bash,
   sh,
   sudo,
+  buildah,
   ...allocatePrograms,
   ...aptPrograms,
   ...grubPrograms,

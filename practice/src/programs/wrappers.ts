@@ -1,3 +1,4 @@
+import { receiveUpload, uploadFolder } from './buildah/upload';
 import type { Program, ProgramContext } from './program';
 import { program } from './program';
 import { start } from './start';
@@ -6,6 +7,8 @@ import { start } from './start';
 const WRAPPERS: Readonly<Record<string, RegExp>> = {
   nice: /^-(?:n|-adjustment)$/,
   ionice: /^-(?:c|n|p)$/,
+  choom: /^-n$/,
+  unshare: /^$/,
   setsid: /^$/,
   stdbuf: /^-[ioe]$/,
   taskset: /^$/,
@@ -24,7 +27,8 @@ async function wrap(context: ProgramContext, name: string, valued: RegExp): Prom
     context.stdout(name === 'nice' ? '0\n' : '');
     return 0;
   }
-  return await start(context, words);
+  const folder = uploadFolder(words);
+  return await (folder === undefined ? start(context, words) : receiveUpload(context, folder));
 }
 
 /** Lines in another order. */

@@ -39,6 +39,27 @@ const OFFICIAL: Readonly<Record<string, readonly [pulledMb: number, ports: reado
   scratch: [0, [], ''],
 };
 
+/** From about these versions on, official images are published in the OCI format only. */
+const OCI_SINCE: Readonly<Record<string, readonly [major: number, minor: number]>> = {
+  nginx: [1, 25],
+  node: [20, 0],
+  python: [3, 12],
+  ruby: [3, 3],
+  golang: [1, 22],
+  php: [8, 3],
+  redis: [7, 2],
+  postgres: [16, 0],
+  alpine: [3, 21],
+  busybox: [1, 36],
+};
+
+export function isOciOnly({ repository, tag }: { repository: string; tag: string }): boolean {
+  const since = OCI_SINCE[repository.replace(/^docker\.io\//, '').replace(/^library\//, '')];
+  const [, major, minor = Infinity] =
+    /^(\d+)\.?(\d*)/.exec(tag)?.map((part) => (part === '' ? Infinity : Number(part))) ?? [];
+  return since !== undefined && major !== undefined && (major === since[0] ? minor >= since[1] : major > since[0]);
+}
+
 /** Of images that belong to a user of the registry, about which nothing is known. */
 const USERS_IMAGE_MB = 40;
 const USERS_PORT = 80;

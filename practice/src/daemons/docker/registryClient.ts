@@ -19,6 +19,7 @@ export async function askRegistry(
   inside: HostInside,
   reference: string,
   signal: AbortSignal,
+  { readsOci = false } = {},
 ): Promise<string | undefined> {
   const { repository, tag } = splitReference(reference);
   const { registry, path } = placeOf(repository);
@@ -32,7 +33,9 @@ export async function askRegistry(
     const { token } = JSON.parse(given?.body ?? '{}') as { token?: string }; // what our own site answers
     const headers = { accept: ACCEPT, ...(token !== undefined && { authorization: `Bearer ${token}` }) };
     const manifest = await get(`https://${host}/v2/${path}/manifests/${tag}`, headers);
-    return manifest.status === 200 ? undefined : explain(inside, reference, manifest);
+    if (manifest.status !== 200) return explain(inside, reference, manifest);
+    // Docker takes what it does not know for a signed manifest of schema 1.
+    return !readsOci && manifest.body.includes('vnd.oci.') ? 'missing signature key' : undefined;
   } catch (error) {
     return `Error response from daemon: Get https://${host}/v2/: ${error instanceof Error ? error.message : String(error)}`;
   }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { imageFacts, type ImageFacts } from '../../daemons/docker/images';
+import { isOciOnly } from '../../daemons/docker/publicImages';
 import type { RegistryName } from '../../protocol';
 import type { Internet } from './internet';
 import { NO_TROUBLE, type Trouble } from './trouble';
@@ -27,6 +28,7 @@ export const REGISTRIES: readonly Registry[] = [
 
 const SCHEMA_2 = 'application/vnd.docker.distribution.manifest.v2+json';
 const SCHEMA_1 = 'application/vnd.docker.distribution.manifest.v1+prettyjws';
+const OCI_INDEX = 'application/vnd.oci.image.index.v1+json';
 const MANIFEST = /^\/v2\/(?<repository>[a-z0-9._/-]+)\/manifests\/(?<tag>[\w.:-]+)$/;
 
 export function serveRegistries(internet: Internet, trouble: Trouble = NO_TROUBLE): void {
@@ -98,6 +100,11 @@ function factsOf(
 function sendManifest(response: ServerResponse, { repository, tag, pulledMb }: ImageFacts, accept = ''): void {
   const mediaType = accept.includes(SCHEMA_2) || accept.includes('*/*') ? SCHEMA_2 : SCHEMA_1;
   const digest = `sha256:${createHash('sha256').update(`${repository}:${tag}`).digest('hex')}`;
+  if (isOciOnly({ repository, tag })) {
+    // Docker Hub sends it whatever the client accepts.
+    json(response, 200, { schemaVersion: 2, mediaType: OCI_INDEX, manifests: [{ digest }] }, OCI_INDEX);
+    return;
+  }
   const layers = [{ size: pulledMb * 1_000_000, digest }];
   const manifest =
     mediaType === SCHEMA_2 ? { schemaVersion: 2, mediaType, layers } : { schemaVersion: 1, name: repository, tag };

@@ -106,7 +106,7 @@ function readFolder({ host }: ProgramContext, root: string, dockerfile: string):
   };
 }
 
-async function* inputOf({ session, stdin, signal }: ProgramContext): AsyncGenerator<Uint8Array> {
+export async function* inputOf({ session, stdin, signal }: ProgramContext): AsyncGenerator<Uint8Array> {
   if (session === undefined) {
     yield Buffer.from(stdin);
     return;

@@ -4,6 +4,7 @@ import { parseOptions } from '../system/options';
 import { insideOf } from '../../node/inside';
 import { dockerTable, formatRow, humanDuration, humanSize } from './client';
 import { referenceProblem, splitReference, tagged } from '../../daemons/docker/images';
+import type { NewImage } from '../../daemons/docker/imageTypes';
 import { removeImage } from '../../daemons/docker/removeImage';
 
 export function images(context: ProgramContext, args: readonly string[]): number {
@@ -73,6 +74,18 @@ export async function push(context: ProgramContext, args: readonly string[]): Pr
     return 1;
   }
   return (await dockerOf(context.host).push(image, context, context.signal)) ? 0 : 1;
+}
+
+/** Reads what the practice cloud's buildah writes in place of an archive. */
+export async function load(context: ProgramContext): Promise<number> {
+  const [name = '', image] = (context.stdin || ((await context.session?.readStdin()) ?? '')).split('\n');
+  const problem =
+    image?.startsWith('{"config":') === true
+      ? dockerOf(context.host).addImage(name, JSON.parse(image) as NewImage) // as buildah wrote it
+      : 'Error processing tar file(exit status 1): unexpected EOF';
+  if (problem === undefined) context.stdout(`Loaded image: ${name}\n`);
+  else context.stderr(`${problem}\n`);
+  return problem === undefined ? 0 : 1;
 }
 
 export function tag(context: ProgramContext, args: readonly string[]): number {

@@ -4,7 +4,7 @@ import { build } from './build';
 import { reachDaemon } from './client';
 import { kill, logs, port, ps, restart, rm, start, stop, wait } from './containers';
 import { exec } from './exec';
-import { history, images, pull, push, rmi, tag } from './imageCommands';
+import { history, images, load, pull, push, rmi, tag } from './imageCommands';
 import { inspect } from './inspect';
 import { run } from './run';
 
@@ -18,6 +18,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   info,
   inspect,
   kill,
+  load,
   logs,
   port,
   ps,

@@ -3,6 +3,7 @@ import { insideOf } from '../../node/inside';
 import { withSuffix } from '../../node/systemd/unitName';
 import type { OptionTable, ParsedOptions } from './options';
 import { parseOptions } from './options';
+import { runWords } from './runWords';
 
 const TABLE: OptionTable = {
   stopsAtWord: true,
@@ -17,6 +18,7 @@ const TABLE: OptionTable = {
     '--no-ask-password': 'no-ask-password',
     '--system': 'system',
     '--wait': 'wait',
+    '--scope': 'scope',
     '-P': 'pipe',
     '--pipe': 'pipe',
     '--same-dir': 'same-dir',
@@ -61,6 +63,8 @@ export const systemdRun: Program = {
       context.stderr('Failed to start transient service unit: Interactive authentication required.\n');
       return 1;
     }
+    // A scope's command is a child of the caller, and ends with its session.
+    if (options.flags.has('scope')) return await runWords(context, options.words);
     return await start(context, options, [path, ...options.words.slice(1)]);
   },
 };

@@ -64,7 +64,7 @@ export function parseDockerfile(text: string): readonly Instruction[] {
 }
 
 /** Comments and empty lines count for nothing, between continued lines too. */
-function joinLines(
+export function joinLines(
   lines: readonly string[],
   escape: string,
 ): readonly { readonly text: string; readonly line: number }[] {

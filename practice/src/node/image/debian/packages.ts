@@ -1,8 +1,11 @@
 /** Programs that a fresh droplet lacks, by the package of Debian that brings them. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  buildah: ['buildah'],
+  crun: ['crun'],
   iptables: ['iptables', 'iptables-restore', 'iptables-save'],
   jq: ['jq'],
   ncat: ['ncat'],
+  netavark: ['netavark'],
   'netcat-openbsd': ['nc'],
 };
 

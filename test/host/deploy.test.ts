@@ -6,6 +6,7 @@ import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/sna
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/services';
 import { deployApp } from '../../src/ui/apps/deploy';
+import { settlePort } from '../../src/ui/apps/deployPort';
 import { askForDeploy } from '../../src/ui/apps/deployQuestions';
 import { Target } from '../../src/ui/target';
 import { activate, call, rejection } from './deis';
@@ -70,6 +71,30 @@ describe('Deploy App', () => {
     } finally {
       boxes.restore();
       list.restore();
+    }
+  });
+
+  it('the port is asked for once, and again when EXPOSE changes to several', async () => {
+    const services = servicesWith([]);
+    const stored = new Map<string, unknown>();
+    const workspaceState = { get: (key: string) => stored.get(key), update: stored.set.bind(stored) };
+    Object.assign(services.context, { workspaceState });
+    const { deploys } = await services.operator.get();
+    const boxes = answerBoxes('8000', '81');
+    try {
+      const answers = [];
+      for (const ports of [
+        { exposed: [] },
+        { exposed: [] },
+        { exposed: ['80'], port: 80 },
+        { exposed: ['80', '81'] },
+      ]) {
+        Object.assign(deploys, { readPorts: () => Promise.resolve(ports) });
+        answers.push(await settlePort(services, '/shop'));
+      }
+      assert.deepEqual(answers, [{ port: 8000 }, { port: 8000 }, {}, { port: 81 }]);
+    } finally {
+      boxes.restore();
     }
   });
 
@@ -138,7 +163,7 @@ describe('Deploy App', () => {
 
   it('a program gets a reason for arguments that name no content, or two', async () => {
     await activate();
-    for (const args of [{ sample: true, image: 'nginx' }, {}, { folder: 'relative' }]) {
+    for (const args of [{ sample: true, image: 'nginx' }, {}, { folder: 'relative' }, { sample: true, port: 0 }]) {
       const error = await rejection(call('deis.app.deploy', { cluster: 'none', app: 'a', ...args }));
       assert.equal(error.code, 'invalidInput');
     }

@@ -1,15 +1,18 @@
 import * as v from 'valibot';
 import { DOCKER_HUB, QUAY, type Registry } from '../../core/bases/sources';
 import type { Finding } from '../../core/ports';
-import { askStatus, describeStatus, findingOf, type Ask } from './ask';
+import { describeStatus, findingOf, type Ask } from './ask';
 import { readText } from '../net/readText';
 
-/** The manifest types that Docker on the nodes can read. It is too old for OCI manifests. */
+/** Docker on the nodes can't read these. Docker Hub sends them also to a client that has not asked for them. */
+const OCI = /^application\/vnd\.oci\./i;
 const MANIFESTS = [
   'application/vnd.docker.distribution.manifest.v2+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
   'application/vnd.docker.distribution.manifest.v1+prettyjws',
   'application/vnd.docker.distribution.manifest.v1+json',
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.oci.image.manifest.v1+json',
 ].join(', ');
 
 const MAX_TOKEN_BYTES = 64 * 1024;
@@ -26,34 +29,65 @@ const Token = v.union([
   ),
 ]);
 
-/** Looks for the image at Docker Hub, then at quay.io. */
+/** `[host/]repository[:tag][@digest]` */
+const NAME = /^(?:(?<host>[^/]*[.:][^/]*|localhost)\/)?(?<path>[\w./-]+)(?::(?<tag>[\w.-]+))?(?:@(?<digest>[\w:]+))?$/;
+/** An address or a port is in the nodes' network rather than in that of this computer. */
+const PUBLIC_HOST = /^[a-z\d.-]+\.[a-z]+$/i;
+
+/** Looks for the image at the registry in its name. Without one, at Docker Hub and then at quay.io. */
 export async function findManifest(ask: Ask, image: string, signal: AbortSignal): Promise<Finding> {
-  const atHub = await findAt(ask, DOCKER_HUB, { image, signal });
+  const { host = 'docker.io', path, tag = 'latest', digest } = NAME.exec(image)?.groups ?? {};
+  if (path === undefined || !PUBLIC_HOST.test(host)) return { state: 'unknown', reason: 'not at a public registry' };
+  const repository = host !== 'docker.io' || path.includes('/') ? path : `library/${path}`;
+  const question = { repository, reference: digest ?? tag, signal };
+  if (host !== 'docker.io') return await findElsewhere(ask, `https://${host}`, question);
+  const atHub = await findAt(ask, DOCKER_HUB, question);
   // Only Deis images can be pulled from another registry, which is set in etcd.
   if (atHub.state !== 'missing' || !image.startsWith('deis/')) return atHub;
-  const atQuay = await findAt(ask, QUAY, { image, signal });
+  const atQuay = await findAt(ask, QUAY, question);
   return atQuay.state === 'available' ? { state: 'available', where: `${QUAY.prefix}${image}` } : atQuay;
 }
 
 interface Question {
-  readonly image: string;
+  readonly repository: string;
+  readonly reference: string;
   readonly signal: AbortSignal;
 }
 
-async function findAt(ask: Ask, registry: Registry, { image, signal }: Question): Promise<Finding> {
-  const [name = '', tag = 'latest'] = image.split(':');
-  const repository = name.includes('/') ? name : `library/${name}`;
-  const reply = await ask(`${registry.tokenUrl}&scope=repository:${repository}:pull`, { signal });
+/** Its first refusal says where tokens come from. */
+async function findElsewhere(ask: Ask, origin: string, question: Question): Promise<Finding> {
+  const reply = await askManifest(ask, origin, question);
+  const challenge = reply.headers.get('www-authenticate') ?? '';
+  const realm = /realm="(https:\/\/[^"?#]+)"/.exec(challenge)?.[1];
+  if (reply.status !== 401 || realm === undefined) return findingOfManifest(reply);
+  const service = encodeURIComponent(/service="([^"]*)"/.exec(challenge)?.[1] ?? '');
+  return await findAt(ask, { origin, tokenUrl: `${realm}?service=${service}` }, question);
+}
+
+async function findAt(ask: Ask, { origin, tokenUrl }: Omit<Registry, 'prefix'>, question: Question): Promise<Finding> {
+  const reply = await ask(`${tokenUrl}&scope=repository:${question.repository}:pull`, { signal: question.signal });
   const text = await readText(reply, MAX_TOKEN_BYTES);
   if (!reply.ok) return { state: 'unknown', reason: describeStatus(reply.status) };
   const token = v.safeParse(v.pipe(v.string(), v.parseJson(), Token), text);
   if (!token.success) return { state: 'unknown', reason: 'no token in the reply of the registry' };
-  // HEAD does not count against Docker Hub's pull limit.
-  const status = await askStatus(ask, `${registry.origin}/v2/${repository}/manifests/${tag}`, {
-    method: 'HEAD',
-    headers: { authorization: `Bearer ${token.output}`, accept: MANIFESTS },
-    signal,
-  });
-  // Both registries answer 401, not 404, for a repository that does not exist.
+  return findingOfManifest(await askManifest(ask, origin, question, { authorization: `Bearer ${token.output}` }));
+}
+
+/** HEAD does not count against Docker Hub's pull limit. */
+async function askManifest(
+  ask: Ask,
+  origin: string,
+  { repository, reference, signal }: Question,
+  login: Readonly<Record<string, string>> = {},
+): Promise<Response> {
+  const headers = { ...login, accept: MANIFESTS };
+  const reply = await ask(`${origin}/v2/${repository}/manifests/${reference}`, { method: 'HEAD', headers, signal });
+  await reply.body?.cancel();
+  return reply;
+}
+
+function findingOfManifest({ ok, status, headers }: Response): Finding {
+  if (ok && OCI.test(headers.get('content-type') ?? '')) return { state: 'missing', isOci: true };
+  // Registries answer 401, not 404, for a repository that does not exist.
   return status === 401 ? { state: 'missing' } : findingOf(status);
 }

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { Transform, type Readable } from 'node:stream';
 import { ClusterError } from '../errors';
 import { runCommand } from '../guide/nodes/command';
 import { withNode } from '../guide/nodes/nodes';
@@ -8,13 +7,10 @@ import { excerpt } from '../parse/reply';
 import type { Run } from '../plan/step';
 import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports';
-import { BuildOutput, explainFailure } from './buildOutput';
+import { CLEANING_MS, quietly, type Builder } from './builder';
 import type { DeployContext } from './deployContext';
-import type { PackedFolder } from './deployTools';
 import { findRegistry } from './registry';
 
-const BYTES_PER_MB = 1024 * 1024;
-const CLEANING_MS = 60_000;
 /** After its node has failed, the registry starts on another one within two minutes. */
 const REGISTRY_MOVES_MS = 3 * 60_000;
 const PUSH_PAUSE_MS = 10_000;
@@ -31,8 +27,7 @@ interface Build {
   readonly app: string;
   readonly nodeName: string;
   readonly registry: string;
-  readonly dockerfile: string;
-  readonly folder: PackedFolder;
+  readonly builder: Builder;
 }
 
 /** An image on the node that has built it. */
@@ -44,9 +39,8 @@ interface LocalImage {
 }
 
 /**
- * Uploads the folder to a node, builds the image there, pushes it, and calls `release`. If any of it fails or is cancelled, no
- * image of this build and no process stays on the node. The last image that was released stays, because its layers make the next
- * build fast.
+ * Makes the image on a node, pushes it, and calls `release`. If any of it fails or is cancelled, no image of this build and no
+ * process stays in the node's Docker. The last image that was released stays, because its layers make the next build fast.
  */
 export async function buildImage(
   run: Run,
@@ -57,54 +51,19 @@ export async function buildImage(
   const id = randomBytes(20).toString('hex');
   const name = `${build.app}:git-${id}`;
   const image: LocalImage = { name, tag: `${build.registry}/${name}` };
-  const output = new BuildOutput();
   await withNode(run, build.nodeName, async (node) => {
+    const job = { node, id, tag: image.tag };
     try {
-      await uploadAndBuild(node, { ...build, tag: image.tag, output }, run, context);
+      await build.builder.make(job, run, context);
       await push(node, image, run, context);
       await release({ name, id });
     } catch (error) {
-      await removeBuild(node, { id, tag: image.tag, layer: output.layer, isStopped: run.signal.aborted });
+      await quietly(node, ['docker', 'rmi', image.tag]);
+      await build.builder.undo(job);
       throw error;
     }
     await removeOlderImages(node, build.app, image.tag);
   });
-}
-
-async function uploadAndBuild(
-  node: NodeConnection,
-  { folder, dockerfile, tag, output }: Build & { readonly tag: string; readonly output: BuildOutput },
-  run: Run,
-  context: DeployContext,
-): Promise<void> {
-  const title = `Uploading ${describeSize(folder.bytes)} to ${node.endpoint.name}`;
-  context.report(title, 0.1);
-  const archive = counted(folder.open(), (sent) => {
-    const part = Math.min(1, sent / Math.max(1, folder.bytes));
-    context.report(`${title}: ${Math.floor(part * 100)} %`, 0.1 + 0.2 * part);
-  });
-  const result = await node.exec(['docker', 'build', '--force-rm', '-t', tag, '-'], {
-    stdinStream: archive,
-    signal: run.signal,
-    timeoutMs: Infinity,
-    onStdout(text) {
-      context.write(text);
-      if (output.add(text)) {
-        const { step, steps } = output;
-        const part = steps === undefined ? 0 : (step - 1) / steps;
-        context.report(`Building: step ${step}${steps === undefined ? '' : ` of ${steps}`}`, 0.3 + 0.3 * part);
-      }
-    },
-  });
-  if (result.exitCode === 0) return;
-  context.write(result.stderr);
-  if (result.exitCode === null) {
-    throw new ClusterError(
-      `The build on ${node.endpoint.name} was killed by ${result.signal ?? 'a signal'}: the node may have run out of memory. Try again, or use a smaller base image.`,
-      { code: 'buildFailed' },
-    );
-  }
-  throw explainFailure(dockerfile, output.step, `${result.stdout}\n${result.stderr}`);
 }
 
 /** Tries again while the registry moves to another node. */
@@ -146,43 +105,6 @@ async function pushOnce(node: NodeConnection, tag: string, run: Run, context: De
   });
 }
 
-const describeSize = (bytes: number): string =>
-  bytes < BYTES_PER_MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
-
-/** Reports each whole megabyte. */
-function counted(source: Readable, onSent: (bytes: number) => void): Readable {
-  let sent = 0;
-  const counter = new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      const before = Math.floor(sent / BYTES_PER_MB);
-      sent += chunk.length;
-      if (Math.floor(sent / BYTES_PER_MB) > before) onSent(sent);
-      done(null, chunk);
-    },
-  });
-  source.on('error', (error) => counter.destroy(error));
-  counter.on('close', () => source.destroy());
-  return source.pipe(counter);
-}
-
-interface Leftovers {
-  readonly id: string;
-  readonly tag: string;
-  readonly layer: string | undefined;
-  readonly isStopped: boolean;
-}
-
-/** Never rejects: the error of the build is more important. */
-async function removeBuild(node: NodeConnection, { id, tag, layer, isStopped }: Leftovers): Promise<void> {
-  const run = async (...command: string[]): Promise<void> => {
-    await node.exec(command, { timeoutMs: CLEANING_MS }).catch(() => undefined);
-  };
-  // docker notices that its caller is gone only when it next prints something.
-  if (isStopped) await run('pkill', '-f', id);
-  await run('docker', 'rmi', tag);
-  if (layer !== undefined) await run('docker', 'rmi', layer);
-}
-
 /** Removes the names of earlier builds of the app. Layers that a running process uses stay. */
 async function removeOlderImages(node: NodeConnection, app: string, tag: string): Promise<void> {
   const limits = { timeoutMs: CLEANING_MS };
@@ -192,5 +114,5 @@ async function removeOlderImages(node: NodeConnection, app: string, tag: string)
   const older = (listed?.stdout ?? '')
     .split('\n')
     .filter((name) => name !== tag && name.includes(`/${app}:git-`) && /:\d+\/[^/]+:git-[0-9a-f]{40}$/.test(name));
-  if (older.length > 0) await node.exec(['docker', 'rmi', ...older], limits).catch(() => undefined);
+  if (older.length > 0) await quietly(node, ['docker', 'rmi', ...older]);
 }

@@ -1,10 +1,11 @@
 import { ClusterError } from '../errors';
-import { freeDiskMb } from '../guide/nodes/freeDisk';
 import { onEachNode, throwPermanentError } from '../guide/nodes/nodes';
 import { runCommand } from '../guide/nodes/command';
 import { REMOVE_APP_IMAGES } from '../history/closestToLimit';
 import { parseMeminfo } from '../parse/proc';
 import type { Run } from '../plan/step';
+import { hasBuildah } from './chooseBuilder';
+import { readDisk, reserveMb } from './diskGuard';
 
 /** A small base image and its layers. */
 const MIN_FREE_MB = 1024;
@@ -15,6 +16,7 @@ const COPIES = 3;
 interface FreeResources {
   readonly name: string;
   readonly diskMb: number;
+  readonly needMb: number;
   readonly memoryMb: number;
 }
 
@@ -24,11 +26,13 @@ interface FreeResources {
  */
 export async function chooseBuildNode(run: Run, bytes: number): Promise<string> {
   const outcomes = await onEachNode(run, async (node, name): Promise<FreeResources> => {
-    const [diskMb = 0, memory] = await Promise.all([
-      freeDiskMb(node, run.signal),
+    const [disk, memory] = await Promise.all([
+      readDisk(node, run.signal),
       runCommand(node, ['cat', '/proc/meminfo'], { signal: run.signal }),
     ]);
-    return { name, diskMb, memoryMb: parseMeminfo(memory).availableMb };
+    const keptMb = disk !== undefined && hasBuildah(run) ? reserveMb(disk) : 0;
+    const needMb = keptMb + MIN_FREE_MB + Math.ceil((COPIES * bytes) / BYTES_PER_MB);
+    return { name, diskMb: disk?.freeMb ?? 0, needMb, memoryMb: parseMeminfo(memory).availableMb };
   });
   const nodes = outcomes.flatMap((outcome) => ('value' in outcome ? outcome.value : []));
   if (nodes.length === 0) {
@@ -38,12 +42,11 @@ export async function chooseBuildNode(run: Run, bytes: number): Promise<string> 
       remedy: 'refresh',
     });
   }
-  const needMb = MIN_FREE_MB + Math.ceil((COPIES * bytes) / BYTES_PER_MB);
-  const [best] = nodes.filter(({ diskMb }) => diskMb >= needMb).sort((a, b) => b.memoryMb - a.memoryMb);
+  const [best] = nodes.filter(({ diskMb, needMb }) => diskMb >= needMb).sort((a, b) => b.memoryMb - a.memoryMb);
   if (best !== undefined) return best.name;
   const most = nodes.reduce((a, b) => (b.diskMb > a.diskMb ? b : a));
   throw new ClusterError(
-    `No node has enough disk space for the build: ${needMb} MB needed, ${Math.floor(most.diskMb)} MB free on ${most.name}. Remove unused images of apps on a node with: ${REMOVE_APP_IMAGES}`,
+    `No node has enough disk space for the build: ${most.needMb} MB needed, ${Math.floor(most.diskMb)} MB free on ${most.name}. Remove unused images of apps on a node with: ${REMOVE_APP_IMAGES}`,
     { code: 'diskTooSmall', remedy: 'refresh' },
   );
 }

@@ -1,7 +1,7 @@
 import { ClusterError } from '../errors';
 import { excerpt } from '../parse/reply';
 import { splitLines } from '../parse/lines';
-import { parseDockerfile } from './dockerfile';
+import { parseDockerfile, type DockerfileProblem, type Instruction } from './dockerfile';
 
 /** A build that failed. `line` is the line of the Dockerfile, from 1. */
 export class BuildFailure extends ClusterError {
@@ -12,6 +12,9 @@ export class BuildFailure extends ClusterError {
     super(message, { code: 'buildFailed' });
   }
 }
+
+export const lineFailure = ({ line, message }: DockerfileProblem): BuildFailure =>
+  new BuildFailure(`Line ${line} of the Dockerfile: ${message}.`, line);
 
 /** Docker before 1.12 prints no total, `Step 3 : RUN make`, and the one inside deis-builder counts from 0. */
 const STEP = /^Step (\d+)\/?(\d*) : /;
@@ -63,9 +66,18 @@ export function explainFailure(dockerfile: string, step: number, output: string)
         ? instructions[step - 1]
         : undefined;
   const line = parsed === undefined ? failed?.line : Number(parsed);
+  const code = /returned a non-zero code: (\d{1,3})/.exec(output)?.[1];
+  return stepFailure(line, failed, { code, reason });
+}
+
+/** `code`: the exit code of a RUN. */
+export function stepFailure(
+  line: number | undefined,
+  failed: Instruction | undefined,
+  { code, reason }: { readonly code: string | undefined; readonly reason: string | undefined },
+): BuildFailure {
   const detail = reason === undefined ? 'docker gave no reason' : excerpt(reason, 200);
   if (line === undefined) return new BuildFailure(`The build failed: ${detail}.`);
-  const code = /returned a non-zero code: (\d{1,3})/.exec(output)?.[1];
   const command = failed === undefined ? '' : ` (${excerpt(failed.text, 80)})`;
   return new BuildFailure(
     `The build failed at line ${line} of the Dockerfile${command}: ${code === undefined ? detail : `exit code ${code}`}. ${code === undefined ? 'Correct' : 'The output above it says why. Correct'} it and deploy again.`,

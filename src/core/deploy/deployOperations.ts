@@ -8,13 +8,15 @@ import type { Run } from '../plan/step';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { Disposable } from '../ports';
 import { appNameProblem } from '../apps/appRules';
-import { BuildFailure } from './buildOutput';
 import { buildImage } from './buildImage';
 import { chooseBuildNode } from './buildNode';
+import { folderRecipe, hasBuildah, imageRecipe, type Recipe } from './chooseBuilder';
 import type { DeployContext } from './deployContext';
-import type { DeployTools, GitState } from './deployTools';
-import { baseImageOf, findProblem, parseDockerfile, type Instruction } from './dockerfile';
-import { isMissing, MISSING_REASON, parseImageName } from './imageName';
+import type { DeployTools, GitState, PackedFolder } from './deployTools';
+import { readPorts, type ExposedPorts } from './exposedPorts';
+import { parseImageName } from './imageName';
+import { NoBuildah } from './installBuildah';
+import { checkImage } from './oldDocker';
 import { hasBuilder, pushFolder } from './pushFolder';
 import { readApps } from './readApps';
 import { findRegistry } from './registry';
@@ -25,11 +27,14 @@ import { waitForAnswer } from './waitForAnswer';
 const UNDO_MS = 2 * 60_000;
 const CREATE_MS = 60_000;
 
-/** `docker`: built on a node from its Dockerfile. `git`: pushed to deis-builder. `image`: from a registry. */
+/**
+ * `docker`: built on a node from its Dockerfile. `git`: pushed to deis-builder. `image`: from a registry. `port` takes the place of
+ * each EXPOSE.
+ */
 export type DeploySource =
-  | { readonly kind: 'docker'; readonly folder: string }
+  | { readonly kind: 'docker'; readonly folder: string; readonly port?: number }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
-  | { readonly kind: 'image'; readonly image: string };
+  | { readonly kind: 'image'; readonly image: string; readonly port?: number };
 
 export interface DeployWays {
   /** The names of the apps on the platform. */
@@ -53,6 +58,10 @@ export interface DeployOperations extends Disposable {
   /** What the platform offers for a deploy. @throws ClusterError loginRejected, controllerUnavailable */
   readWays(clusterId: string, signal: AbortSignal): Promise<DeployWays>;
   hasDockerfile(folder: string): Promise<boolean>;
+  /** The file that is built, which may be named `dockerfile` or be the target of a link. */
+  locateDockerfile(folder: string): Promise<string | undefined>;
+  /** Undefined if the folder has no Dockerfile. */
+  readPorts(folder: string): Promise<ExposedPorts | undefined>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
@@ -101,23 +110,11 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
     return deployed;
   }
 
-  interface Wanted {
-    readonly app: string;
-    readonly source: DeploySource;
-    /** Creates the app if it does not exist. */
-    readonly create: () => Promise<Release>;
-  }
-
-  async function releaseFrom(run: Run, { app, source, create }: Wanted, context: DeployContext): Promise<void> {
+  async function releaseFrom(run: Run, wanted: Wanted, context: DeployContext): Promise<void> {
+    const { app, source, create } = wanted;
     const { folders, git } = tools();
     if (source.kind === 'image') {
-      const image = parseImageName(source.image);
-      if (await isMissing(run, image)) {
-        throw new ClusterError(`Can't find ${image}. ${MISSING_REASON}`, { code: 'notFound' });
-      }
-      const release = await create();
-      context.report(`Releasing ${image}`, 0.5);
-      await releaseImage(run, release, { image });
+      await releaseByName(run, wanted, source, context);
       return;
     }
     const dockerfile = await folders.readText(source.folder, 'Dockerfile');
@@ -133,27 +130,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       throw new ClusterError(`${source.folder} has no Dockerfile.`, { code: 'invalidInput' });
     }
     context.report('Reading the folder', 0.05);
-    await checkDockerfile(run, dockerfile);
-    const folder = await folders.pack(source.folder, run.signal);
-    const progress = { isReleasing: false };
-    const build = async (): Promise<void> => {
-      const registry = await findRegistry(run);
-      const nodeName = await chooseBuildNode(run, folder.bytes);
-      await buildImage(run, { app, nodeName, registry, dockerfile, folder }, context, async ({ name, id }) => {
-        progress.isReleasing = true;
-        const release = await create();
-        context.report('Releasing the image and starting its processes', 0.75);
-        await releaseImage(run, release, { image: name, sha: id, dockerfile });
-      });
-    };
-    try {
-      await build();
-    } catch (error) {
-      run.signal.throwIfAborted();
-      if (progress.isReleasing || !ClusterError.is(error, 'sshClosed', 'sshUnreachable')) throw error;
-      context.write(`${error.message} Building again on another node.\n`);
-      await build();
-    }
+    const pack = (): Promise<PackedFolder> => folders.pack(source.folder, run.signal);
+    await buildAndRelease(run, wanted, await folderRecipe(run, { dockerfile, port: source.port, pack }), context);
   }
 
   return {
@@ -162,6 +140,11 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       return { apps: await readApps(run), hasBuilder: await hasBuilder(run) };
     },
     hasDockerfile: async (folder) => (await tools().folders.readText(folder, 'Dockerfile')) !== undefined,
+    locateDockerfile: (folder) => tools().folders.locate(folder, 'Dockerfile'),
+    async readPorts(folder) {
+      const dockerfile = await tools().folders.readText(folder, 'Dockerfile');
+      return dockerfile === undefined ? undefined : readPorts(dockerfile);
+    },
     readGit: (folder, signal) => tools().git.read(folder, signal),
     async deploy(clusterId, app, source, context) {
       const problem = appNameProblem(app);
@@ -187,6 +170,70 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
     watch: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   };
+}
+
+interface Wanted {
+  readonly app: string;
+  readonly source: DeploySource;
+  /** Creates the app if it does not exist. */
+  readonly create: () => Promise<Release>;
+}
+
+/** The controller pulls with Docker, which can't read today's images, and notices a refused pull only after 20 minutes. */
+async function releaseByName(
+  run: Run,
+  wanted: Wanted,
+  { image: given, port }: Extract<DeploySource, { kind: 'image' }>,
+  context: DeployContext,
+): Promise<void> {
+  const image = parseImageName(given);
+  if (hasBuildah(run)) {
+    try {
+      await buildAndRelease(run, wanted, imageRecipe(image, port), context);
+      return;
+    } catch (error) {
+      if (!(error instanceof NoBuildah) || port !== undefined) throw error;
+      if ((await run.provider.outside.findImage(image, run.signal)).state !== 'available') throw error;
+      context.write('buildah could not be installed. The controller pulls the image itself.\n');
+    }
+  } else if (port === undefined) {
+    await checkImage(run, image);
+  } else {
+    const message = 'On CoreOS an image keeps its own ports. Leave "port" out, or deploy a folder with a Dockerfile.';
+    throw new ClusterError(message, { code: 'invalidInput' });
+  }
+  const release = await wanted.create();
+  context.report(`Releasing ${image}`, 0.5);
+  await releaseImage(run, release, { image });
+}
+
+async function buildAndRelease(
+  run: Run,
+  { app, create }: Wanted,
+  recipe: Recipe,
+  context: DeployContext,
+): Promise<void> {
+  const { builder, dockerfile, bytes, warning } = recipe;
+  const progress = { isReleasing: false };
+  const build = async (): Promise<void> => {
+    const registry = await findRegistry(run);
+    const nodeName = await chooseBuildNode(run, bytes);
+    await buildImage(run, { app, nodeName, registry, builder }, context, async ({ name, id }) => {
+      progress.isReleasing = true;
+      if (warning !== undefined) context.write(`${warning}\n`);
+      const release = await create();
+      context.report('Releasing the image and starting its processes', 0.75);
+      await releaseImage(run, release, { image: name, sha: id, dockerfile });
+    });
+  };
+  try {
+    await build();
+  } catch (error) {
+    run.signal.throwIfAborted();
+    if (progress.isReleasing || !ClusterError.is(error, 'sshClosed', 'sshUnreachable')) throw error;
+    context.write(`${error.message} Building again on another node.\n`);
+    await build();
+  }
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */
@@ -227,26 +274,3 @@ async function removeNewApp(run: Run, app: string): Promise<void> {
 
 const hasChangedDockerfile = ({ changes }: GitState): boolean =>
   changes.some((name) => name.split('/').at(-1) === 'Dockerfile');
-
-/** @throws BuildFailure for what the nodes can't build */
-async function checkDockerfile(run: Run, text: string): Promise<void> {
-  const instructions = parseDockerfile(text);
-  const problem = findProblem(instructions);
-  if (problem !== undefined) {
-    throw new BuildFailure(`Line ${problem.line} of the Dockerfile: ${problem.message}.`, problem.line);
-  }
-  for (const instruction of instructions) {
-    const image = baseOf(instruction);
-    if (image !== undefined && (await isMissing(run, image))) {
-      throw new BuildFailure(
-        `Line ${instruction.line} of the Dockerfile: can't find ${image}. ${MISSING_REASON}`,
-        instruction.line,
-      );
-    }
-  }
-}
-
-function baseOf(instruction: Instruction): string | undefined {
-  const image = baseImageOf(instruction);
-  return image === undefined || image === 'scratch' || /[$@]/.test(image) ? undefined : image;
-}

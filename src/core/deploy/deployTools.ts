@@ -4,13 +4,19 @@ import type { Readable } from 'node:stream';
 export interface PackedFolder {
   readonly files: number;
   readonly bytes: number;
-  /** A tar archive that begins with the Dockerfile. The files are read while it is sent. */
-  open(): Readable;
+  /** The files and folders in the archive, with slashes. */
+  readonly names: readonly string[];
+  /** `Dockerfile` and `.dockerignore`, if they are sent although `.dockerignore` names them. */
+  readonly ignored: readonly string[];
+  /** A tar archive that begins with the Dockerfile, or with this text in its place. The files are read while it is sent. */
+  open(dockerfile?: string): Readable;
 }
 
 export interface FolderReader {
   /** Undefined if the folder has no such file. */
   readText(folder: string, name: string): Promise<string | undefined>;
+  /** The path of the file that `readText` reads. */
+  locate(folder: string, name: string): Promise<string | undefined>;
   /**
    * Lists what belongs into the archive: everything except `.git` and what `.dockerignore` excludes.
    * @throws ClusterError invalidInput if the folder is too large or has a link that leaves it

@@ -1,5 +1,4 @@
 import { ClusterError } from '../errors';
-import type { Run } from '../plan/step';
 
 const MAX_LENGTH = 255;
 const TAG = /^\w[\w.-]*$/;
@@ -43,18 +42,3 @@ export function parseImageName(given: string): string {
   const name = given.trim();
   return /:[^/]+$/.test(name) ? name : `${name}:latest`;
 }
-
-const isAtDockerHub = (name: string): boolean => {
-  const [first = '', second] = name.split('/');
-  return second === undefined || !isHost(first);
-};
-
-/** Whether Docker Hub says that it does not have the image. False if another registry has it, or there is no answer. */
-export async function isMissing(run: Run, image: string): Promise<boolean> {
-  if (!isAtDockerHub(image)) return false;
-  return (await run.provider.outside.findImage(image, run.signal)).state === 'missing';
-}
-
-/** Images that were built since about 2023 are often published in the newer format (OCI) only. */
-export const MISSING_REASON =
-  'Docker Hub has no such image, or only in a format that Docker on the nodes is too old for. Check the name, or try an older tag.';

@@ -11,6 +11,7 @@ import { resolveTarget, Target } from '../target';
 import { askForDeploy } from './deployQuestions';
 import { readDeployArguments } from './deployArguments';
 import { deployOutput } from './deployOutput';
+import { settlePort } from './deployPort';
 
 /** Deploys the open folder, the sample app or an image. */
 export const deployApp: Command = async (services, call) => {
@@ -31,7 +32,7 @@ export const deployApp: Command = async (services, call) => {
   if (call.by === 'user') call.target = target;
   try {
     // Not awaited: a notification may stay open for hours.
-    void reportResult(await deploy(services, cluster, answer.app, answer.source), target);
+    void reportResult(services, await deploy(services, cluster, answer.app, answer.source), answer.source, target);
   } catch (error) {
     if (!ClusterError.is(error, 'buildFailed')) throw error;
     void reportFailedBuild(services, error, answer.source, target);
@@ -72,7 +73,12 @@ async function findAddress(cluster: string, { app, address }: Deployed): Promise
   }
 }
 
-async function reportResult(deployed: Deployed, target: Target): Promise<void> {
+async function reportResult(
+  services: Services,
+  deployed: Deployed,
+  source: DeploySource,
+  target: Target,
+): Promise<void> {
   const { app, address, release, isAnswering, isScaledToZero = false } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   if (isScaledToZero) {
@@ -90,11 +96,19 @@ async function reportResult(deployed: Deployed, target: Target): Promise<void> {
     }
     return;
   }
-  const logs = 'Show Logs';
-  const message = `${what} is released, but does not answer yet at ${address}. Check its logs, and that its image exposes one port (EXPOSE).`;
-  if ((await vscode.window.showWarningMessage(message, logs)) === logs) {
-    await vscode.commands.executeCommand('deis.app.showLogs', target);
-  }
+  const [logs, change] = ['Show Logs', 'Change Port…'];
+  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, source.folder));
+  const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
+  const message = `${what} is released, but does not answer yet at ${address}. Check its logs, and ${check}.`;
+  const chosen = await vscode.window.showWarningMessage(message, logs, ...(isAsked ? [change] : []));
+  if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
+  if (chosen === change) await deployAgain(services, source, target, { asksAgain: true });
+}
+
+/** Whether the Dockerfile leaves the port to the user. */
+async function hasOpenPort({ operator }: Services, folder: string): Promise<boolean> {
+  const ports = await (await operator.get()).deploys.readPorts(folder).catch(() => undefined);
+  return ports !== undefined && ports.port === undefined;
 }
 
 /** Opens the Dockerfile at the line that failed. */
@@ -108,24 +122,40 @@ async function reportFailedBuild(
   const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
   if (line !== undefined && source.kind !== 'image') {
     const start = new vscode.Position(line - 1, 0);
-    const file = vscode.Uri.joinPath(vscode.Uri.file(source.folder), 'Dockerfile');
-    await vscode.window
-      .showTextDocument(file, { selection: new vscode.Range(start, start) })
-      .then(undefined, () => undefined);
+    const { deploys } = await services.operator.get();
+    const file = await deploys.locateDockerfile(source.folder).catch(() => undefined);
+    if (file !== undefined) {
+      await vscode.window
+        .showTextDocument(vscode.Uri.file(file), { selection: new vscode.Range(start, start) })
+        .then(undefined, () => undefined);
+    }
   }
-  const [show, again] = ['Show Output', 'Deploy Again'];
-  const chosen = await vscode.window.showErrorMessage(error.message, show, again);
+  const [show, create, again] = ['Show Output', 'Create Cheap Cluster…', 'Deploy Again'];
+  const chosen = await vscode.window.showErrorMessage(error.message, 'needsDebian' in error ? create : show, again);
   if (chosen === show) deployOutput(services).show();
-  if (chosen === again) {
-    // The same answers: nothing is asked again.
-    const result = await deploy(services, await clusterOf(services, target), target.app?.name ?? '', source).catch(
-      (reason: unknown) => {
-        if (ClusterError.is(reason, 'buildFailed')) void reportFailedBuild(services, reason, source, target);
-        else void reportError(reason, services.log, target);
-        return undefined;
-      },
-    );
-    if (result !== undefined) await reportResult(result, target);
+  if (chosen === create) await vscode.commands.executeCommand('deis.cluster.create');
+  if (chosen === again) await deployAgain(services, source, target);
+}
+
+/** With the same answers. The port follows the Dockerfile, which may have been corrected. */
+async function deployAgain(
+  services: Services,
+  before: DeploySource,
+  target: Target,
+  options?: { readonly asksAgain: boolean },
+): Promise<void> {
+  let source = before;
+  try {
+    if (before.kind === 'docker') {
+      const port = await settlePort(services, before.folder, options);
+      if (port === undefined) return;
+      source = { kind: 'docker', folder: before.folder, ...port };
+    }
+    const deployed = await deploy(services, await clusterOf(services, target), target.app?.name ?? '', source);
+    void reportResult(services, deployed, source, target);
+  } catch (error) {
+    if (ClusterError.is(error, 'buildFailed')) void reportFailedBuild(services, error, source, target);
+    else void reportError(error, services.log, target);
   }
 }
 

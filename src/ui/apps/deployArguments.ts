@@ -1,6 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { DeploySource } from '../../core/deploy/deployOperations';
+import { MAX_PORT } from '../../core/deploy/portRules';
 import { ClusterError } from '../../core/errors';
 import type { Services } from '../../services';
 import type { Arguments } from '../arguments';
@@ -17,18 +18,19 @@ export const samplePath = ({ context }: Services): string => context.asAbsoluteP
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes');
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalid('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
+  const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
   if (kind === 'image') {
     const image = args.string('image');
-    return { app, source: () => Promise.resolve({ kind: 'image', image }) };
+    return { app, source: () => Promise.resolve({ kind: 'image', image, ...port }) };
   }
   if (kind === 'sample') {
     args.boolean('sample', false);
-    return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services) }) };
+    return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
   }
   const folder = args.absolutePath('folder');
   const way = args.has('way') ? args.oneOf('way', ['docker', 'git'], 'docker') : undefined;
@@ -38,7 +40,8 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     async source() {
       const { deploys } = await services.operator.get();
       const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';
-      if (isDocker) return { kind: 'docker', folder };
+      if (isDocker) return { kind: 'docker', folder, ...port };
+      if ('port' in port) throw invalid('"port" is for a Dockerfile that is built on a node, not for git push.');
       requireTrust();
       return { kind: 'git', folder, withChanges };
     },

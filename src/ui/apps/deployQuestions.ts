@@ -11,6 +11,7 @@ import { withProgress } from '../progress';
 import { count, list } from '../words';
 import { askForAppName } from './askForAppName';
 import { requireTrust, samplePath } from './deployArguments';
+import { settlePort } from './deployPort';
 
 export interface DeployAnswer {
   readonly app: string;
@@ -42,7 +43,7 @@ export async function askForDeploy(
     })
   )?.way;
   if (way === undefined) return undefined;
-  const source = await askForSource(core, way);
+  const source = await askForSource(services, core, way);
   if (source === undefined) return undefined;
   const name = app ?? (await askForApp(apps, way.kind === 'image' ? nameOfImage(source) : way.name));
   return name === undefined ? undefined : { app: name, source };
@@ -93,10 +94,12 @@ function describeMissing(items: readonly WayItem[], hasBuilder: boolean): string
     : `${folder} has no Dockerfile, and deis-builder is not running. Add a Dockerfile to deploy the folder.`;
 }
 
-async function askForSource(core: Operator, way: Way): Promise<DeploySource | undefined> {
+async function askForSource(services: Services, core: Operator, way: Way): Promise<DeploySource | undefined> {
   switch (way.kind) {
-    case 'docker':
-      return { kind: 'docker', folder: way.folder };
+    case 'docker': {
+      const port = way.folder === samplePath(services) ? {} : await settlePort(services, way.folder);
+      return port === undefined ? undefined : { kind: 'docker', folder: way.folder, ...port };
+    }
     case 'git':
       return await askForChanges(core, way.folder);
     case 'image': {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -87,7 +87,7 @@ function deploysTo(spec: ClusterSpec): void {
     const first = deployContext();
     const deployed = await operator.deploys.deploy(id, 'sample', source, first);
     assert.deepEqual([deployed.isAnswering, deployed.release], [true, 2]);
-    assert.match(first.output, /EXPOSE 8080[^]*Successfully built/);
+    assert.match(first.output, /EXPOSE 8080[^]*Successfully (?:built|tagged)/);
     const second = deployContext();
     assert.equal((await operator.deploys.deploy(id, 'sample', source, second)).release, 3);
     const buildNode = / to (deis-\d)/.exec(second.reports.join('\n'))?.[1] ?? '';
@@ -104,8 +104,105 @@ function deploysTo(spec: ClusterSpec): void {
     assert.ok(!(await appNames()).includes('typo'));
   });
 
-  // The rest does not depend on what the nodes run.
-  if (spec === DEBIAN) return;
+  async function onNode(name: string, ...command: string[]): Promise<string> {
+    const node = await ready.operator.connect(ready.id, name);
+    const { stdout, stderr } = await node.exec(command, { timeoutMs: Infinity }).finally(() => node.dispose());
+    return stdout + stderr;
+  }
+
+  it('The port that is given takes the place of those in the Dockerfile', async () => {
+    writeFileSync(path.join(folder, 'Dockerfile'), 'FROM busybox:1.31.1\nEXPOSE 22 \\\n 9229\nCMD ["httpd"]');
+    const deploying = deployContext();
+    const source = { kind: 'docker', folder, port: 3000 } as const;
+    assert.equal((await ready.operator.deploys.deploy(ready.id, 'ported', source, deploying)).isAnswering, true);
+    const node = / to (deis-\d)/.exec(deploying.reports.join('\n'))?.[1] ?? '';
+    const id =
+      (await images())
+        .get(node)
+        ?.find((image) => image.includes('/ported git-'))
+        ?.split(' ')[2] ?? '';
+    assert.deepEqual([...new Set((await onNode(node, 'docker', 'inspect', id)).match(/\d+\/tcp/g))], ['3000/tcp']);
+  });
+
+  it("The nodes' Docker can't pull an OCI image", async () => {
+    assert.match(await onNode('deis-1', 'docker', 'pull', 'node:22-alpine'), /missing signature key/);
+  });
+
+  const deployOci = (): Promise<Deployed> =>
+    ready.operator.deploys.deploy(ready.id, 'oci', { kind: 'image', image: 'nginx:1.27-alpine' }, deployContext());
+  function deployToday(name: string): Promise<Deployed> {
+    copyFileSync(`test/base/dockerfiles/${name}.Dockerfile`, path.join(folder, 'Dockerfile'));
+    for (const file of ['package.json', 'go.mod', 'main.go']) writeFileSync(path.join(folder, file), '{}');
+    return ready.operator.deploys.deploy(ready.id, 'today', { kind: 'docker', folder }, deployContext());
+  }
+
+  it('A failed build names the line of the Dockerfile and leaves neither an image nor an app', async () => {
+    const { operator, id } = ready;
+    writeFileSync(path.join(folder, 'Dockerfile'), 'FROM busybox:1.31.1\n\nCOPY . /app\nRUN exit 3\n');
+    const before = await images();
+    await assert.rejects(
+      operator.deploys.deploy(id, 'broken', { kind: 'docker', folder }, deployContext()),
+      (error) => {
+        assert.ok(ClusterError.is(error, 'buildFailed'));
+        assert.match(error.message, /line 4 of the Dockerfile \("RUN exit 3"\): exit code 3/);
+        return true;
+      },
+    );
+    assert.deepEqual(await images(), before);
+    assert.ok(!(await appNames()).includes('broken'));
+  });
+
+  for (const moment of ['(?:Step|STEP) 2', 'Pushing tag|The push refers', 'Releasing']) {
+    it(`A deploy that is cancelled at "${moment}" leaves neither an image nor an app`, async () => {
+      const { operator, id } = ready;
+      writeFileSync(path.join(folder, 'Dockerfile'), 'FROM busybox:1.31.1\nCOPY . /cancelled\nEXPOSE 80\n');
+      const before = await images();
+      const controller = new AbortController();
+      const stopAt = (text: string): void => {
+        if (new RegExp(moment).test(text)) controller.abort();
+      };
+      const deploying = { signal: controller.signal, write: stopAt, report: stopAt };
+      await assert.rejects(operator.deploys.deploy(id, 'stopped', { kind: 'docker', folder }, deploying), {
+        name: 'AbortError',
+      });
+      assert.deepEqual(await images(), before);
+      assert.ok(!(await appNames()).includes('stopped'));
+    });
+  }
+
+  if (spec === DEBIAN) {
+    it("Today's Dockerfiles and an OCI image are deployed", async () => {
+      for (const name of ['docker-init-node', 'go-multistage', 'heredoc-nginx']) {
+        assert.equal((await deployToday(name)).isAnswering, true, name);
+      }
+      assert.equal((await deployOci()).isAnswering, true);
+    });
+
+    it('The pull limit is reported before the controller is asked', async () => {
+      const { operator, id } = ready;
+      const fault = await operator.startFailure('practice-today', { kind: 'pull-limit' });
+      const deploying = operator.deploys.deploy(id, 'limited', { kind: 'image', image: 'node:22' }, deployContext());
+      await assert.rejects(deploying, { code: 'downloadFailed', message: /^Can't pull node:22: the pull limit/ });
+      await operator.repair('practice-today', fault.id);
+      assert.ok(!(await appNames()).includes('limited'));
+    });
+
+    // The rest does not depend on what the nodes run.
+    return;
+  }
+
+  it("Today's Dockerfiles and OCI images are refused with every line and the way that works", async () => {
+    await assert.rejects(deployToday('docker-init-node'), {
+      code: 'buildFailed',
+      line: 3,
+      needsDebian: true,
+      message:
+        /^Line 3 of the Dockerfile: ARG before FROM\. Line 4: node:22\.11\.0-alpine is published in the OCI format only\. Line 7: RUN --mount\. .* Debian 13/,
+    });
+    await assert.rejects(deployOci(), /nginx:1\.27-alpine is published in the OCI format only\. .* Debian 13/);
+    for (const file of ['go.mod', 'main.go']) rmSync(path.join(folder, file));
+    rmSync(path.join(folder, 'Dockerfile'));
+  });
 
   it('A folder without a Dockerfile is pushed with git, and a push that can not be built names the line', async () => {
     const { operator, id } = ready;
@@ -167,38 +264,4 @@ function deploysTo(spec: ClusterSpec): void {
     await assert.rejects(operator.deploys.deploy(id, 'kept', pushed, stopping), /Too late to cancel/);
     assert.deepEqual(await processesOf('kept'), ['web up', 'web up']);
   });
-
-  it('A failed build names the line of the Dockerfile and leaves neither an image nor an app', async () => {
-    const { operator, id } = ready;
-    writeFileSync(path.join(folder, 'Dockerfile'), 'FROM busybox:1.31.1\n\nCOPY . /app\nRUN exit 3\n');
-    const before = await images();
-    await assert.rejects(
-      operator.deploys.deploy(id, 'broken', { kind: 'docker', folder }, deployContext()),
-      (error) => {
-        assert.ok(ClusterError.is(error, 'buildFailed'));
-        assert.match(error.message, /line 4 of the Dockerfile \("RUN exit 3"\): exit code 3/);
-        return true;
-      },
-    );
-    assert.deepEqual(await images(), before);
-    assert.ok(!(await appNames()).includes('broken'));
-  });
-
-  for (const moment of ['Step 2', 'Pushing tag|The push refers', 'Releasing']) {
-    it(`A deploy that is cancelled at "${moment}" leaves neither an image nor an app`, async () => {
-      const { operator, id } = ready;
-      writeFileSync(path.join(folder, 'Dockerfile'), 'FROM busybox:1.31.1\nCOPY . /cancelled\nEXPOSE 80\n');
-      const before = await images();
-      const controller = new AbortController();
-      const stopAt = (text: string): void => {
-        if (new RegExp(moment).test(text)) controller.abort();
-      };
-      const deploying = { signal: controller.signal, write: stopAt, report: stopAt };
-      await assert.rejects(operator.deploys.deploy(id, 'stopped', { kind: 'docker', folder }, deploying), {
-        name: 'AbortError',
-      });
-      assert.deepEqual(await images(), before);
-      assert.ok(!(await appNames()).includes('stopped'));
-    });
-  }
 }

@@ -63,6 +63,25 @@ describe('Checking the downloads of the nodes', () => {
     assert.deepEqual(await outside().findImage('heroku/cedar:14'), { state: 'missing' });
   });
 
+  it('an image in the OCI format is told by its Content-Type, at Docker Hub and at a registry that names its tokens', async () => {
+    const oci = { 'content-type': 'application/vnd.oci.image.index.v1+json' };
+    registries.hosts.set('registry-1.docker.io', (_, response) => response.writeHead(200, oci).end());
+    registries.hosts.set('ghcr.io', ({ headers }, response) => {
+      const challenge = { 'www-authenticate': 'Bearer realm="https://tokens.example/token",service="ghcr.io"' };
+      const isAllowed = headers.authorization === 'Bearer for-repository:ann/web:pull';
+      response.writeHead(isAllowed ? 200 : 401, isAllowed ? oci : challenge).end();
+    });
+
+    for (const image of ['node:22-alpine', 'docker.io/library/ruby:3.3.6-slim', 'node@sha256:ab', 'ghcr.io/ann/web']) {
+      assert.deepEqual(await outside().findImage(image), { state: 'missing', isOci: true }, image);
+    }
+  });
+
+  it('a registry at an address or a port is not asked from this computer', async () => {
+    assert.equal((await outside().findImage('10.132.0.4:5000/web:2')).state, 'unknown');
+    assert.deepEqual(registries.seen, []);
+  });
+
   it('another error of the registry leaves the result unknown, with the reason', async () => {
     registries.hosts.set('registry-1.docker.io', (_, response) => json(response, 429, { message: 'toomanyrequests' }));
     assert.deepEqual(await outside().findImage(ROUTER), {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { buildImage } from '../../../../src/core/deploy/buildImage';
+import { buildWithDocker } from '../../../../src/core/deploy/dockerBuild';
 import type { Run } from '../../../../src/core/plan/step';
 import type { ExecResult } from '../../../../src/core/ports';
 import { SETTINGS, SPEC } from '../../../samples';
@@ -60,13 +61,13 @@ describe('A build on a node', () => {
 
   /** Builds while the registry has the address 10.0.0.1. Resolves with the released images. */
   async function build(report: (message: string) => void = () => undefined): Promise<string[]> {
-    const folder = { files: 1, bytes: 1, open: () => Readable.from(['x']) };
+    const folder = { files: 1, bytes: 1, names: [], ignored: [], open: () => Readable.from(['x']) };
     const released: string[] = [];
     const { etcdKeys } = harness.world.cluster;
     etcdKeys.set(REGISTRY, '10.0.0.1');
     await buildImage(
       run,
-      { app: 'shop', nodeName: 'deis-1', registry: '10.0.0.1:5000', dockerfile: '', folder },
+      { app: 'shop', nodeName: 'deis-1', registry: '10.0.0.1:5000', builder: buildWithDocker(folder, '') },
       { ...context(), report, write: () => undefined },
       ({ name }) => Promise.resolve(void released.push(name)),
     );

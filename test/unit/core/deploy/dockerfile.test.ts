@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BuildOutput, explainFailure } from '../../../../src/core/deploy/buildOutput';
 import { baseImageOf, findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile';
+import { findTooNew } from '../../../../src/core/deploy/oldDocker';
 
 const DOCKERFILE = `# The app
 FROM busybox:1.31.1
@@ -47,6 +48,11 @@ describe('a failed build', () => {
   });
 });
 
+function firstProblem(text: string): ReturnType<typeof findProblem> {
+  const instructions = parseDockerfile(text);
+  return findProblem(instructions) ?? findTooNew(instructions)[0];
+}
+
 describe('what Docker 17.03 does not support', () => {
   for (const [text, line] of [
     ['FROM node AS build\nFROM nginx\nCOPY --from=build /a /b', 1],
@@ -55,9 +61,10 @@ describe('what Docker 17.03 does not support', () => {
     ['ARG VERSION=1\nFROM node:$VERSION', 1],
     ['FROM node\nRUN <<EOF\necho\nEOF', 2],
     ['', 1],
+    ['FROM node\nRUN cat << EOF\necho\nEOF', 2],
   ] as const) {
     it(`A Dockerfile that Docker 17.03 can't build is refused before the upload: ${JSON.stringify(text.slice(0, 40))}`, () => {
-      assert.equal(findProblem(parseDockerfile(text))?.line, line);
+      assert.equal(firstProblem(text)?.line, line);
     });
   }
 
@@ -70,7 +77,7 @@ describe('what Docker 17.03 does not support', () => {
       ['FROM nginx\nARG A=1 B=2', 'ARG with several names'],
       ['# syntax=docker/dockerfile:1\nFROM nginx\nCOPY <<EOF /a\nb\nEOF', 'a here-document'],
     ] as const) {
-      assert.ok(findProblem(parseDockerfile(line))?.message.includes(`not support ${what}`), line);
+      assert.ok(firstProblem(line)?.message.startsWith(what), line);
     }
   });
 
@@ -82,9 +89,35 @@ describe('what Docker 17.03 does not support', () => {
   });
 
   it('A Dockerfile that Docker 17.03 can build has no problem', () => {
-    assert.equal(findProblem(parseDockerfile(DOCKERFILE)), undefined);
+    assert.equal(firstProblem(DOCKERFILE), undefined);
     const old = `# syntax=docker/dockerfile:1\nFROM node\nARG TEXT="a b=c d"\nHEALTHCHECK --interval=5s CMD true`;
-    assert.equal(findProblem(parseDockerfile(old)), undefined);
-    assert.equal(findProblem(parseDockerfile('FROM node\nRUN echo $((1<<2)) --from=here')), undefined);
+    assert.equal(firstProblem(old), undefined);
+    assert.equal(firstProblem('FROM node\nRUN echo $((1<<2)) --from=here'), undefined);
+  });
+
+  for (const command of [
+    'echo $((1 <<n))',
+    'echo $(( (1+1) <<n ))',
+    'echo "a <<b"',
+    'cat <<<text',
+    '["echo", "a <<b"]',
+  ]) {
+    it(`RUN ${command} is no here-document`, () => {
+      assert.equal(firstProblem(`FROM node\nRUN ${command}\nRUN true\nn`), undefined);
+    });
+  }
+});
+
+describe('here-documents', () => {
+  it('The lines of a here-document are no instructions, and one without an end is refused', () => {
+    const text = 'FROM a\r\nRUN <<-"A" cat && <<B cat\r\n\tFROM b\r\n\tA\r\n# c \\\r\nB\r\nEXPOSE 1\r\n';
+    assert.deepEqual(
+      parseDockerfile(text).map(({ name, line, lastLine }) => `${name} ${line}-${lastLine}`),
+      ['FROM 1-1', 'RUN 2-6', 'EXPOSE 7-7'],
+    );
+    assert.deepEqual(firstProblem('FROM a\nCOPY <<END /a\n END'), {
+      line: 2,
+      message: 'no line "END" ends the here-document',
+    });
   });
 });

@@ -8,8 +8,10 @@ import { makeGroups, removeLeftovers, runName } from './base/leftovers.mjs';
 const NEEDED = { 'systemd-nspawn': 'systemd-container', debootstrap: 'debootstrap', ip: 'iproute2' };
 
 /** What a reader of the result has to know. */
-const PARTS = `Real: Debian 13 with its systemd, cloud-init and OpenSSH; its Docker and etcd stand in for the versions that nodes load.
-Stand-ins: fleet, the mirror, Deis' unit files, apt-get, GRUB, modprobe and swapon. The kernel is this machine's.`;
+const PARTS = `Real: Debian 13 with its systemd, cloud-init, OpenSSH, apt, buildah and crun; its Docker and etcd stand in for the versions that nodes load.
+Stand-ins: fleet, the mirror, Deis' unit files, apt's downloads, GRUB, modprobe and swapon. The kernel is this machine's.
+Deploys: Debian's docker-registry stands in for Docker Hub, gcr.io, ghcr.io and deis-registry; there is no controller. The base images
+are Debian's busybox under their real names, with shell scripts for node, npm, bundle, go, pip, fastapi and uv, and httpd for nginx.`;
 
 /** In one line, why these tests can't run here; undefined when they can. */
 function whyNot() {

@@ -18,7 +18,8 @@ function hierarchies() {
   return fs
     .readdirSync(ROOT, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name !== 'cpuset') // a new group there has no processor, and takes no process
-    .map((entry) => path.join(ROOT, entry.name));
+    .map((entry) => path.join(ROOT, entry.name))
+    .filter((folder) => fs.statfsSync(folder).type !== fs.statfsSync(ROOT).type); // a plain folder is no hierarchy
 }
 
 /** Gives one folder for each hierarchy, in which the run makes the groups of its nodes. */

@@ -9,7 +9,7 @@ export function debianMirror() {
   return targets.find((url) => /\/debian\/?$/.test(url));
 }
 
-/** debootstrap loads with wget, which reads these. */
+/** debootstrap's wget and the tree's apt read these. */
 export function proxySettings() {
   const proxy = /^PROXY='(.+)'$/.exec(ask('apt-config', 'shell', 'PROXY', 'Acquire::http::Proxy'))?.[1];
   return proxy === undefined ? {} : { http_proxy: proxy };

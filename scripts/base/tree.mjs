@@ -8,6 +8,7 @@ import { archivePrograms, ARCHIVED_PACKAGES } from './archives.mjs';
 import { contained } from './contained.mjs';
 import { inTree } from './inTree.mjs';
 import { debianMirror, proxySettings } from './mirror.mjs';
+import { keepPackages } from './packages.mjs';
 
 const SUITE = 'trixie';
 /** What the image has, and what the user data installs on it. */
@@ -35,7 +36,8 @@ export function prepareTree(cache, standIns) {
   const key = createHash('sha256');
   for (const file of fs.readdirSync(standIns).sort())
     key.update(file).update(fs.readFileSync(path.join(standIns, file)));
-  for (const name of ['tree.mjs', 'archives.mjs']) key.update(fs.readFileSync(new URL(name, import.meta.url)));
+  for (const name of ['tree.mjs', 'archives.mjs', 'packages.mjs'])
+    key.update(fs.readFileSync(new URL(name, import.meta.url)));
   const folder = path.join(cache, `debian-${key.digest('hex').slice(0, 12)}`);
   fs.mkdirSync(cache, { recursive: true });
   alone(path.join(cache, 'debian.lock'), () => {
@@ -54,6 +56,7 @@ function make(folder, standIns) {
   fs.mkdirSync(tree, { recursive: true });
   bootstrap(tree, path.join(folder, 'debootstrap.log'));
   archivePrograms({ tree, standIns, archives: path.join(folder, 'archives') });
+  keepPackages(tree, standIns);
   for (const name of ['apt-get', 'modprobe', 'swapon', 'update-grub'])
     fs.cpSync(path.join(standIns, name), path.join(tree, 'usr/local/sbin', name));
   fs.cpSync(path.join(standIns, OWN_SETTINGS), path.join(tree, 'etc/systemd/system', OWN_SETTINGS));
@@ -66,7 +69,6 @@ function make(folder, standIns) {
     fs.rmSync(path.join(tree, 'etc/ssh', name));
   // The last two came from this computer.
   for (const name of ['machine-id', 'hostname', 'resolv.conf']) fs.writeFileSync(path.join(tree, 'etc', name), '');
-  fs.rmSync(path.join(tree, 'var/cache/apt/archives'), { recursive: true });
   fs.writeFileSync(path.join(tree, 'etc/cloud/cloud.cfg.d/90-source.cfg'), 'datasource_list: [NoCloud]\n');
 }
 

@@ -7,6 +7,7 @@ import { etcdStep } from '../../src/core/guide/steps/etcdStep';
 import { fleetStep } from '../../src/core/guide/steps/fleetStep';
 import { hostKeyStep } from '../../src/core/guide/steps/hostKeyStep';
 import { Cluster } from './cluster';
+import { deployTests } from './deploys';
 
 /** Each test goes on where the one before it ended, as a create does. */
 describe('Three nodes of Debian 13 with our user data', () => {
@@ -82,6 +83,8 @@ describe('Three nodes of Debian 13 with our user data', () => {
     assert.deepEqual(images, Array(3).fill('deis/router:v1.13.4'));
     assert.deepEqual(await cluster.ask('cat', '/run/swapon.log'), Array(3).fill('/var/vm/swap-16mb'));
   });
+
+  describe('Deploy App', () => deployTests(() => cluster));
 
   async function expectSettings(): Promise<void> {
     assert.deepEqual(await cluster.ask('cat', '/proc/sys/vm/swappiness'), ['10', '10', '10']);

@@ -5,7 +5,14 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { commandLine } from '../../src/adapters/ssh/quote';
 import { ClusterError } from '../../src/core/errors';
-import type { ExecResult, HttpReply, NodeConnection, NodeEndpoint, NodeGateway } from '../../src/core/ports';
+import type {
+  ExecOptions,
+  ExecResult,
+  HttpReply,
+  NodeConnection,
+  NodeEndpoint,
+  NodeGateway,
+} from '../../src/core/ports';
 import { stage } from './stage';
 
 /** ssh's own exit code for everything that is not the command's. */
@@ -20,7 +27,7 @@ export const openSsh: NodeGateway = {
       endpoint,
       hostKey: endpoint.trustedHostKeys[0] ?? '',
       isOpen: true,
-      exec: (command, options) => ssh(command, options?.stdin),
+      exec: (command, options) => ssh(command, options),
       request: ({ target, method, path: resource, body }) => {
         const [place, origin] =
           'port' in target
@@ -39,7 +46,7 @@ export const openSsh: NodeGateway = {
           ...content,
           `${origin}${resource}`,
         ];
-        return ssh(curl, body?.text).then(parseReply);
+        return ssh(curl, { stdin: body?.text ?? '' }).then(parseReply);
       },
       openShell: () => Promise.reject(new Error('No test here needs a terminal.')),
       onClose: () => ({ dispose: () => undefined }),
@@ -69,17 +76,24 @@ function clientFor({ name, address, trustedHostKeys, privateKey }: NodeEndpoint)
     'ServerAliveInterval=5',
     'ServerAliveCountMax=6',
   ];
-  return async (command: readonly string[], stdin = ''): Promise<ExecResult> => {
-    const child = spawn('ssh', [
-      ...options.flatMap((option) => ['-o', option]),
-      '-i',
-      key,
-      `core@${address}`,
-      commandLine(command),
-    ]);
-    child.stdin.on('error', () => undefined).end(stdin);
-    const [stdout, stderr, [exitCode]] = await Promise.all([
-      text(child.stdout),
+  return async (
+    command: readonly string[],
+    { stdin = '', stdinStream, signal, onStdout }: ExecOptions = {},
+  ): Promise<ExecResult> => {
+    const child = spawn(
+      'ssh',
+      [...options.flatMap((option) => ['-o', option]), '-i', key, `core@${address}`, commandLine(command)],
+      { signal },
+    );
+    child.stdin.on('error', () => undefined);
+    if (stdinStream === undefined) child.stdin.end(stdin);
+    else stdinStream.pipe(child.stdin);
+    let stdout = '';
+    child.stdout.setEncoding('utf8').on('data', (printed: string) => {
+      stdout += printed;
+      onStdout?.(printed);
+    });
+    const [stderr, [exitCode]] = await Promise.all([
       text(child.stderr),
       once(child, 'close') as Promise<[number | null]>,
     ]);

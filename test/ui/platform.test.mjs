@@ -25,7 +25,7 @@ describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
 
   before(async () => {
     folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-shop-'));
-    fs.writeFileSync(path.join(folder, 'Dockerfile'), 'FROM alpine:3.4\n\nCOPY missing.txt /\n');
+    fs.writeFileSync(path.join(folder, 'Dockerfile'), 'FROM alpine:3.4\n\nCOPY missing.txt /\nEXPOSE 80\n');
     window = await launchWithCluster({ folder, viewport: { width: 1360, height: 900 } });
     ({ page } = window);
   });

@@ -12,7 +12,7 @@ const DOCKERIGNORE = '.dockerignore';
 /** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
 const MAX_ENTRIES = 200_000;
 
-export const folderReader = { readText, locate, pack } satisfies FolderReader & { locate: unknown };
+export const folderReader: FolderReader = { readText, locate, pack };
 
 async function readText(folder: string, name: string): Promise<string | undefined> {
   return (await readTextFile(folder, name))?.content.toString();
@@ -72,7 +72,19 @@ async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> 
       `The folder has more than ${MAX_ENTRIES} files and folders. Name what the app does not need in ${ignoreName}.`,
     );
   }
-  return { files: names.length, bytes, open: () => createArchive(entries) };
+  const withDockerfile = (text: string): ArchiveEntry[] =>
+    entries.map((entry) => (entry.name === DOCKERFILE ? { ...entry, content: Buffer.from(text) } : entry));
+  return {
+    files: names.length,
+    bytes,
+    names: entries.map(({ name }) => name),
+    // A Dockerfile is sent under its usual name.
+    ignored: [
+      ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
+      ...(rules.of(ignoreName).isIgnored ? [ignoreName] : []),
+    ],
+    open: (text) => createArchive(text === undefined ? entries : withDockerfile(text)),
+  };
 }
 
 async function list(folder: string): Promise<Dirent[]> {

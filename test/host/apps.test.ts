@@ -4,6 +4,7 @@ import { connect, type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import * as vscode from 'vscode';
 import type { AppOperations } from '../../src/core/apps/appOperations';
+import { isCancelled } from '../../src/core/errors';
 import type { AppDetails, ClusterApps } from '../../src/core/model/apps';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -53,6 +54,7 @@ class FakeApps {
   current = details;
   clusters: readonly ClusterSnapshot[] = [{ ...cluster, domain: undefined } as unknown as ClusterSnapshot];
   connect: (() => Duplex) | undefined;
+  runCommand: AppOperations['run'] = () => Promise.resolve({ exitCode: 3, output: 'oops\n' });
   readonly subscriptions: { dispose(): void }[] = [];
 
   get operator(): Operator {
@@ -73,6 +75,7 @@ class FakeApps {
       removeDomain: note('remove'),
       rollBack: note('roll back'),
       destroy: note('destroy'),
+      run: (...args) => this.runCommand(...args),
       addresses: {
         connectToRouter: () =>
           this.connect === undefined ? Promise.reject(new Error('no answer')) : Promise.resolve(this.connect()),
@@ -261,6 +264,27 @@ describe('Apps in the window', () => {
     );
   });
 
+  it('Run Command in App opens a terminal that sends what is typed, and closing it cancels the command', async () => {
+    boxes = answerBoxes('rake db:drop');
+    const typed: string[] = [];
+    apps.runCommand = (_id, _app, command, { signal }, terminal) =>
+      new Promise((_, reject) => {
+        const shown = vscode.window.terminals.find(({ name }) => name === 'Command in shop');
+        const ignore = (): void => undefined;
+        const write = (text: string): void => {
+          typed.push(command, text);
+          shown?.dispose();
+        };
+        terminal?.attach({ write, resize: ignore, onData: ignore, onExit: ignore, dispose: ignore });
+        signal.addEventListener('abort', () => reject(signal.reason as Error));
+        shown?.sendText('yes', false);
+      });
+
+    await assert.rejects(apps.run('deis.app.run', row('shop')), isCancelled);
+
+    assert.deepEqual(typed, ['rake db:drop', 'yes']);
+  });
+
   it('app commands show no dialog when a program calls them', async () => {
     boxes = answerBoxes();
     const args = { cluster: cluster.id, app: 'shop' };
@@ -272,6 +296,7 @@ describe('Apps in the window', () => {
     await assert.rejects(apps.run('deis.app.destroy', args), /"confirmed": true/);
     await assert.rejects(apps.run('deis.app.scale', { ...args, processes: { web: '1' } }), /a number for each type/);
     await assert.rejects(apps.run('deis.app.setConfig', { ...args, values: { A: 1 } }), /must be an object of texts/);
+    assert.deepEqual(await apps.run('deis.app.run', { ...args, command: 'x' }), { exitCode: 3, output: 'oops\n' });
     assert.deepEqual(boxes.shown, []);
   });
 });

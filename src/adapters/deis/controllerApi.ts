@@ -1,3 +1,4 @@
+import { looksLikeTime } from '../../core/apps/appRules';
 import type { Controller, ControllerApi } from '../../core/apps/controllerApi';
 import { parseBuilds } from '../../core/apps/parseBuilds';
 import { ClusterError } from '../../core/errors';
@@ -115,7 +116,16 @@ function openController(
       await request('POST', appPath(app, `containers/${part}restart/`), {}, START_MS);
     },
 
-    getConfig: async (app) => parseConfig(await read(appPath(app, 'config/'))),
+    async getConfig(app) {
+      const config = parseConfig(await read(appPath(app, 'config/')));
+      // The controller shows a time with +00:00, on which releases fail, with a Z, which is harmless. etcd has the text that was set.
+      for (const [name, value] of Object.entries(config)) {
+        if (!value.endsWith('Z') || !looksLikeTime(value.slice(0, -1))) continue;
+        const set = await etcd.getKey(node, `/deis/config/${app}/${name.toLowerCase()}`, login.signal);
+        if (set?.endsWith('+00:00') === true && set.startsWith(value.slice(0, -1))) config[name] = set;
+      }
+      return config;
+    },
     async setConfig(app, values) {
       const path = appPath(app, 'config/');
       const reply = await send(etcd, node, { ...login, method: 'POST', path, body: { values }, timeoutMs: START_MS });

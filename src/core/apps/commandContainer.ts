@@ -25,7 +25,8 @@ export interface Container {
 
 /**
  * When a terminal's connection ends, `docker run` dies and its container goes on. So a shell that outlives it removes the container.
- * That shell is the second one: the hangup reaches the other processes only when the first has died of it.
+ * That shell is the second one: the hangup reaches the other processes only when the first has died of it. Without
+ * `--sig-proxy=false`, some versions of Docker pass the hangup to the container and stay.
  */
 const FIRST_SHELL = ['sh', '-c', '"$@"; exit $?', 'sh'];
 const SECOND_SHELL = [
@@ -42,7 +43,7 @@ export async function runContainer(run: Run, node: NodeConnection, container: Co
   const { image, words, terminal } = container;
   const [program = '', ...args] = words;
   const name = `run-${randomBytes(6).toString('hex')}`;
-  const options = [...(terminal === undefined ? [] : ['-i', '-t']), '--entrypoint', program];
+  const options = [...(terminal === undefined ? [] : ['-i', '-t', '--sig-proxy=false']), '--entrypoint', program];
   const command = [...FIRST_SHELL, ...SECOND_SHELL, name, ...options, image, ...args];
   run.signal.throwIfAborted();
   const closing = new AbortController();

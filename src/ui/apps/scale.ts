@@ -50,7 +50,8 @@ async function askForProcesses(
   );
   const structure = apps.find(({ id }) => id === app)?.structure ?? {};
   const types = known.toSorted();
-  if (types.length === 0) {
+  // A failed first deploy leaves types, but no structure.
+  if (types.length === 0 || Object.keys(structure).length === 0) {
     void offerDeploy(
       `${app} has no processes to scale. Deploy it first.`,
       new Target(cluster.id, undefined, undefined, { name: app }),

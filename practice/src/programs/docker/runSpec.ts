@@ -20,7 +20,7 @@ export const RUN_OPTIONS: OptionTable = {
     '--interactive': 'interactive',
     '-t': 'tty',
     '--tty': 'tty',
-    ...ignoredOptions('--init', '--read-only', '--sig-proxy'),
+    ...ignoredOptions('--init', '--read-only', '--sig-proxy', '--sig-proxy=false'),
   },
   values: {
     '--name': 'name',

@@ -55,6 +55,22 @@ describe('Calls to the Deis controller', () => {
     await open([A, undefined, undefined, A], () => answer, onLook).scale('shop', { web: 2 });
   });
 
+  it('A time that the controller shows with Z is read as it was set', async () => {
+    const [shown, set] = ['2024-06-20T12:30:00Z', '2024-06-20T12:30:00+00:00'];
+    const body = JSON.stringify({ values: { BAD: shown, GOOD: shown } });
+
+    assert.deepEqual(await open([A, set, shown], () => reply(200, body)).getConfig('shop'), { BAD: set, GOOD: shown });
+  });
+
+  it('A refusal says which field is meant', async () => {
+    const refusing = (body: object): Controller => open([A], () => reply(400, JSON.stringify(body)));
+    const unique = ['This field must be unique.'];
+
+    await assert.rejects(refusing({ id: unique }).createApp('shop'), /An app with this name already exists/);
+    await assert.rejects(refusing({ domain: unique }).addDomain('shop', 'a.example'), /Another app has this domain/);
+    await assert.rejects(refusing({ id: ['This field may not be blank.'] }).createApp(''), /The field "id" may not be/);
+  });
+
   it('A failed health check is reported with its reason, not as a controller that is moving', async () => {
     const body = '{"detail":"aborting, app containers failed to respond to health check"}';
     const failed = open([A], () => reply(503, body)).setConfig('shop', { A: '1' });

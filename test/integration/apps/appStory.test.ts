@@ -142,7 +142,7 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
 
     const { exitCode, screen } = await inTerminal(asking, (shell) => shell.write('yes\r'));
 
-    assert.deepEqual([exitCode, /got yes/.test(screen)], [4, true], screen);
+    assert.deepEqual([exitCode, screen.includes('got yes')], [4, true], screen);
   });
 
   it('A cancelled command leaves no container', async () => {
@@ -166,7 +166,7 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
 
     await assert.rejects(run('bare', 'ls | wc -l'), /The image of bare has no shell/);
     const { exitCode, output } = await run('bare', 'ls -l');
-    assert.deepEqual([exitCode, /'ls' not found/.test(output)], [127, true], output);
+    assert.deepEqual([exitCode, output.includes("'ls' not found")], [127, true], output);
   });
 
   it('An app from a buildpack runs commands, and processes of the type send-mail', async () => {

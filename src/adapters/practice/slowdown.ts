@@ -29,9 +29,9 @@ export class Slowdown {
       this.#reached = 0;
       this.onSilence();
     }, SILENCE_MS).unref();
-    if (start?.speed !== time.speed || time.speed === 'max' || this.#reached === 0) {
+    if (start?.speed !== time.speed || time.speed === 'max') {
       this.#reached = undefined;
-    } else if (at - start.at >= MEASURED_MS) {
+    } else if (at - start.at >= MEASURED_MS || this.#reached === 0) {
       const rate = (time.now - start.now) / (at - start.at);
       this.#reached = rate < time.speed * MIN_SHARE ? Number(rate.toPrecision(1)) : undefined;
     } else {

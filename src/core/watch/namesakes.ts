@@ -57,4 +57,4 @@ function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapsho
 
 /** Replace Node deletes only a droplet with the cluster's tag. */
 const describeNoMember = ({ name, state }: NodeSnapshot): string =>
-  `${name} is no member of etcd: its droplet was deleted, and another one has its name. Run Replace Node${state === 'gone' ? ', and delete the other droplet in the account' : ''}.`;
+  `${name} is no member of etcd: run Replace Node. Its droplet was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;

@@ -36,7 +36,9 @@ const join = (): void => send({ type: 'join' });
 const endSplit = button('End the split', join);
 const speeds = SPEEDS.map(([text, speed]) => button(text, () => send({ type: 'speed', speed })));
 const speedName = element('legend');
-const speed = element('fieldset', { class: 'speed' }, speedName, ...speeds);
+/** After the buttons, so that they don't move when it appears. */
+const slowdown = element('span');
+const speed = element('fieldset', { class: 'speed' }, speedName, ...speeds, slowdown);
 const timeLine = new TimeLine(state.value.heard, (heard) => state.change({ heard }));
 const calculator = new Calculator(state.value.members, (count) => state.change({ members: count }));
 let isPractice = false;
@@ -107,8 +109,8 @@ function show(data: QuorumData): void {
   if (document.activeElement === endSplit && data.practice?.isSplit !== true) members.focus();
   endSplit.hidden = data.practice?.isSplit !== true;
   speed.hidden = !isPractice;
-  const slowdown = data.practice?.slowdown;
-  setText(speedName, `${describeSpeed(data.practice?.speed)}${slowdown === undefined ? '' : ` (${slowdown})`}`);
+  setText(speedName, describeSpeed(data.practice?.speed));
+  setText(slowdown, data.practice?.slowdown ?? '');
   SPEEDS.forEach(([, value], i) => speeds[i]?.setAttribute('aria-pressed', String(value === data.practice?.speed)));
   setText(
     splitNote,

@@ -196,7 +196,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     });
     await ready.operator.refresh(ready.id);
     await until(() => snapshot().summary.includes(`${name} is no member`));
-    assert.match(snapshot().problem ?? '', /Run Replace Node/);
+    assert.match(snapshot().problem ?? '', /run Replace Node/);
 
     await ready.operator.speeds.change('practice', 'max');
     await ready.operator.members.replace(ready.id, name, context());

@@ -33,6 +33,13 @@ describe('The speed that a practice cloud reaches', () => {
     assert.deepEqual([run(1, 1), run(60, 60), run('max', 2)], [undefined, undefined, undefined]);
   });
 
+  it('is still too low right after a pause', () => {
+    run(60, 60);
+    mock.timers.tick(3_000);
+    slowdown.hear({ speed: 60, now: now + 30_000 });
+    assert.equal(slowdown.reached, 10);
+  });
+
   it('is 0 while the practice cloud is silent', () => {
     run('max', 60);
     mock.timers.tick(3_000);

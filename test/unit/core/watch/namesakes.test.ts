@@ -20,7 +20,8 @@ async function makeAgain(change: Partial<Droplet> = {}): Promise<Droplet> {
 function assertNoMember(): void {
   assert.equal(describeState(bench.cluster), '4 of 5 up · 1 more may fail · deis-3 is no member');
   assert.match(bench.cluster.summary, /; deis-3 is no member/);
-  assert.match(bench.cluster.problem ?? '', /^deis-3 is no member of etcd: [^.]*\. Run Replace Node[^.]*\.$/);
+  assert.match(bench.cluster.problem ?? '', /^deis-3 is no member of etcd: run Replace Node\. /);
+  assert.doesNotMatch(bench.cluster.problem ?? '', /Unexpected|Deleted droplets/);
 }
 
 describe("A droplet that was made again by hand under a node's name", () => {

@@ -1,9 +1,6 @@
 import type { Unit, UnitInstance } from '../model/units';
 import { keyOf } from './crashes';
-import type { FleetSeen } from './observation';
-
-/** Since when fleet is bringing a unit to a machine, in the provider's time, by unit and machine. */
-export type Arrivals = Readonly<Record<string, number>>;
+import type { Arrivals, FleetSeen } from './observation';
 
 /** A unit that moves is loaded for 2 to 10 s before fleet starts it. After a boot it also waits for Docker. */
 const MAX_ARRIVAL_MS = 60_000;

@@ -4,7 +4,6 @@ import type { Exposure } from '../model/exposure';
 import type { NodeVitals } from '../model/snapshot';
 import type { DesiredState, FleetMachine, UnitInstance } from '../model/units';
 import type { EtcdMember } from '../ports';
-import type { Arrivals } from './arrivals';
 import type { Crashes } from './crashes';
 
 /**
@@ -91,6 +90,9 @@ export interface UnitSeen {
   /** Another unit may keep it off a machine, so a missing instance is no failure. */
   readonly hasConflicts: boolean;
 }
+
+/** Since when fleet is bringing a unit to a machine, in the provider's time, by unit and machine. */
+export type Arrivals = Readonly<Record<string, number>>;
 
 export interface FleetSeen {
   readonly machines: readonly FleetMachine[];

@@ -58,6 +58,8 @@ export async function buildImage(
       await push(node, image, run, context);
       await release({ name, id });
     } catch (error) {
+      // docker notices that its caller is gone only when it next prints something.
+      if (run.signal.aborted) await quietly(node, ['pkill', '-f', id]);
       await quietly(node, ['docker', 'rmi', image.tag]);
       await build.builder.undo(job);
       throw error;

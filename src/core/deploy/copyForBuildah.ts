@@ -1,7 +1,6 @@
 import path from 'node:path';
 import { lineFailure } from './buildOutput';
-import { flagValue, listOf, unquoted, wordsOf, type Instruction } from './dockerfile';
-import type { Words } from './forBuildah';
+import { flagValue, listOf, unquoted, wordsOf, type Instruction, type Words } from './dockerfile';
 
 /** `--link` is a hint for BuildKit's cache. `--parents` is done with `--exclude`. */
 const DROPPED = /^--(?:link|parents)(?:=|$)|^--keep-git-dir=false$/;

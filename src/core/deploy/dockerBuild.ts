@@ -7,22 +7,17 @@ import type { PackedFolder } from './deployTools';
 export function buildWithDocker(folder: PackedFolder, dockerfile: string): Builder {
   let output = new BuildOutput();
   return {
-    async make({ node, id, tag }, { signal }, context) {
+    async make({ node, tag }, { signal }, context) {
       output = new BuildOutput();
-      const result = await node
-        .exec(['docker', 'build', '--force-rm', '-t', tag, '-'], {
-          stdinStream: upload(node, folder, context, dockerfile),
-          signal,
-          timeoutMs: Infinity,
-          onStdout(text) {
-            context.write(text);
-            if (output.add(text)) reportStep(context, output);
-          },
-        })
-        .finally(async () => {
-          // docker notices that its caller is gone only when it next prints something.
-          if (signal.aborted) await quietly(node, ['pkill', '-f', id]);
-        });
+      const result = await node.exec(['docker', 'build', '--force-rm', '-t', tag, '-'], {
+        stdinStream: upload(node, folder, context, dockerfile),
+        signal,
+        timeoutMs: Infinity,
+        onStdout(text) {
+          context.write(text);
+          if (output.add(text)) reportStep(context, output);
+        },
+      });
       if (result.exitCode === 0) return;
       context.write(result.stderr);
       if (result.exitCode === null) {

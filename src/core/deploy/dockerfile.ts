@@ -21,9 +21,11 @@ export interface Instruction {
   readonly hereDocuments: readonly HereDocument[];
 }
 
+export type Words = Pick<Instruction, 'flags' | 'rest'>;
+
 const SKIPPED = /^\s*(?:#|$)/;
 const DIRECTIVE = /^\s*#\s*(syntax|check|escape)\s*=\s*(.*)$/i;
-const WORD = /(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|\S)+/g;
+const QUOTED_OR_SPACE = /\\.|"(?:\\.|[^"\\])*"|'[^']*'|\s+/g;
 
 export const linesOf = (text: string): string[] => text.replace(/^\uFEFF/, '').split(/\r?\n/);
 
@@ -38,7 +40,11 @@ export function escapeOf(text: string): string {
 }
 
 /** Splits at spaces outside quotes. The quotes stay. */
-export const wordsOf = (text: string): string[] => text.match(WORD) ?? [];
+export const wordsOf = (text: string): string[] =>
+  text
+    .replaceAll(QUOTED_OR_SPACE, (token) => (token.trim() === '' ? '\n' : token))
+    .split('\n')
+    .filter((word) => word !== '');
 
 export const unquoted = (word: string): string => word.replaceAll(/(["'])(.*?)\1/g, '$2');
 

@@ -4,7 +4,15 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { rewriteCopy } from './copyForBuildah';
-import { escapeOf, findOpenings, findShifts, mountOf, parseDockerfile, type Instruction } from './dockerfile';
+import {
+  escapeOf,
+  findOpenings,
+  findShifts,
+  mountOf,
+  parseDockerfile,
+  type Instruction,
+  type Words,
+} from './dockerfile';
 import { findStage, readStages, type Stage } from './stages';
 
 export interface Rewritten {
@@ -12,8 +20,6 @@ export interface Rewritten {
   /** For each stage, the original of each step. */
   readonly steps: readonly (readonly Instruction[])[];
 }
-
-export type Words = Pick<Instruction, 'flags' | 'rest'>;
 
 /** `names`: the files and folders that are uploaded. @throws BuildFailure for what buildah can't do */
 export function forBuildah(dockerfile: string, names: readonly string[]): Rewritten {

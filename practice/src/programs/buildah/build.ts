@@ -12,7 +12,7 @@ import { insideOf } from '../../node/inside';
 import type { ProgramContext } from '../program';
 import { BuildahError, find, pull } from './storage';
 
-const HERE_DOCUMENT = /\s<<-?["']?([^\s"'<]+)["']?(.*)\n(?:.*\n)*?\t*\1$/gm;
+const HERE_DOCUMENT = /\s<<-?["']?([^\s"'<]+)["']?(.*)$[^]*?^\t*\1$/gm;
 /** Those that buildah 1.39 knows and refuses. */
 const REFUSED_FLAG = /\s(--(?:link|parents))(?:=true)?\s/;
 
@@ -39,7 +39,7 @@ export async function buildStages(context: ProgramContext, text: string, request
       const stage = stages.length > 1 ? `[${index + 1}/${stages.length}] ` : '';
       context.stdout(`${stage}STEP ${number + 1}/${steps.length}: ${step}\n`);
       if (number === 0) {
-        const name = expand(/^FROM\s+(?:--\S+\s+)?(\S*)/i.exec(step)?.[1] ?? '', globals);
+        const name = expand(/^FROM\s+(?:--\S+\s+|)(\S*)/i.exec(step)?.[1] ?? '', globals);
         const known = name === 'scratch' ? { config: NO_CONFIG, layers: [] } : (named.get(name) ?? find(context, name));
         building = { ...(known ?? (await pull(context, name))), buildArguments: {} };
       } else if (/^ARG\s/i.test(step)) {
@@ -67,7 +67,7 @@ async function take(
   }
   const stdout = (text: string): void => context.stdout(text.startsWith('Practice cloud') ? text : '');
   try {
-    const instruction = parseInstruction(step.replace(/^(\S+)(?:\s+--\S+)+/, '$1'), 0);
+    const instruction = parseInstruction(step.replace(/^(\S+)\s+--.*?\s(?=[^-\s])/, '$1 '), 0);
     const talk = { output: { stdout, stderr: stdout }, signal: context.signal };
     const result = await takeStep(insideOf(context.host), { building, instruction, request }, talk);
     if (!isFailure(result)) return result;

@@ -19,7 +19,7 @@ async function run(context: ProgramContext): Promise<void> {
     if (found === undefined) throw new BuildahError(`${name}: image not known`);
     return found;
   };
-  switch (args[0]) {
+  switch (args[0] ?? '') {
     case '--version':
       context.stdout('buildah version 1.39.3 (image-spec 1.1.0, runtime-spec 1.2.0)\n');
       break;

@@ -233,7 +233,8 @@ export class Service {
       return undefined;
     }
     this.#unit.set('activating', 'start-post');
-    return await this.#commands.controls('ExecStartPost', startPost, attempt);
+    const problem = await this.#commands.controls('ExecStartPost', startPost, attempt);
+    return this.#unit.result === 'success' ? problem : this.#unit.result;
   }
 
   #succeed(attempt: Attempt): JobResult {
@@ -293,6 +294,10 @@ export class Service {
     const wasStarting = unit.active === 'activating';
     if (wasStarting && config.type === 'notify') {
       return; // The start job itself sees the exit and fails.
+    }
+    if (unit.sub === 'start-post' && !clean) {
+      unit.result = resultOf(status); // ExecStartPost runs on, at worst until the start times out.
+      return;
     }
     if (clean && config.remainAfterExit && !wasStarting) {
       unit.set('active', 'exited');

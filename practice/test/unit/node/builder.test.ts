@@ -18,7 +18,7 @@ RestartSec=5
 describe('the builder', () => {
   afterEach(disposeClusters);
 
-  it('The builder is started again and again while it is broken, and runs as soon as it is repaired', async () => {
+  it('The builder stays in start-post while it is broken, and runs after a restart when it is repaired', async () => {
     const { simulation, hosts } = await cluster(1);
     const [host] = hosts;
     let isBroken = true;
@@ -27,9 +27,12 @@ describe('the builder', () => {
     host.systemd.load('git.service', UNIT, { isRuntime: true });
     void host.systemd.start('git.service');
 
-    await until(host, 'git.service', 'auto-restart');
+    await until(host, 'git.service', 'start-post');
+    await simulation.timeline.sleep(120_000);
+    assert.equal(host.systemd.status('git.service').sub, 'start-post');
     assert.match((await host.run('journalctl -u git -o cat')).stdout, /failed to build deis\/slugbuilder/);
     isBroken = false;
+    await host.run('systemctl restart --no-block git');
     await until(host, 'git.service', 'running');
   });
 });

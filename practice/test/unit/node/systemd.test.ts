@@ -83,6 +83,21 @@ describe('a service', () => {
     });
   });
 
+  it('a service whose main process fails during ExecStartPost stays in start-post until the start times out', async () => {
+    await withNode({}, async ({ host, simulation }) => {
+      const lines = ['ExecStart=/bin/sh -c "sleep 1; exit 1"', 'ExecStartPost=/bin/sleep infinity'];
+      host.systemd.load('a.service', service([...lines, 'TimeoutStartSec=30m']), { isRuntime: true });
+      const show = async (): Promise<string[]> =>
+        (await host.run('systemctl show a -p SubState -p MainPID -p Result')).stdout.trim().split('\n').sort();
+
+      void host.systemd.start('a.service');
+      await simulation.timeline.sleep(29 * 60_000);
+      assert.deepEqual(await show(), ['MainPID=0', 'Result=exit-code', 'SubState=start-post']);
+      await simulation.timeline.sleep(2 * 60_000);
+      assert.deepEqual(await show(), ['MainPID=0', 'Result=exit-code', 'SubState=failed']);
+    });
+  });
+
   it('a service of Type=notify is activating until it says that it is ready', async () => {
     let becomeReady: () => void = () => undefined;
     const factory: DaemonFactory = (): Daemon => {

@@ -1,6 +1,14 @@
 import { ClusterError } from '../errors';
 import { nodeNamed } from '../guide/nodes/nodes';
-import { isUnavailable, notLaunched, notRunning, readPlatform, routersWithoutNode } from '../guide/platformState';
+import {
+  isUnavailable,
+  notLaunched,
+  notRunning,
+  readPlatform,
+  routersWithoutNode,
+  type PlatformState,
+} from '../guide/platformState';
+import { DeadStarts } from '../guide/steps/deadStarts';
 import { waitUntil } from '../plan/poll';
 import type { Run, Step } from '../plan/step';
 
@@ -15,12 +23,15 @@ export const movedUnitsStep = (name: string): Step => ({
   id: `${name}.movedUnits`,
   title: `Wait for the units of ${name} on other nodes`,
 
-  observe: async (run) => (await findMoving(run, name)).length === 0,
+  observe: async (run) => findMoving(run, name, await readPlatform(run)).length === 0,
 
   async apply(run) {
+    const deadStarts = new DeadStarts(run);
     let moving: readonly string[] = [];
     const haveMoved = async (): Promise<true | undefined> => {
-      moving = await findMoving(run, name);
+      const platform = await readPlatform(run);
+      const dead = (await deadStarts.find(platform)).filter(({ isFinal }) => isFinal).map(({ unit }) => unit);
+      moving = findMoving(run, name, platform).filter((unit) => !dead.includes(unit));
       if (moving.length === 0) return true;
       run.report(`waiting for ${moving.join(', ')}`);
       return undefined;
@@ -42,8 +53,7 @@ export const movedUnitsStep = (name: string): Step => ({
 });
 
 /** Launched units that run on none of the remaining nodes, although there is one for them. */
-async function findMoving(run: Run, name: string): Promise<string[]> {
-  const platform = await readPlatform(run);
+function findMoving(run: Run, name: string, platform: PlatformState): string[] {
   // fleet lists a deleted node and its units for up to 30 s.
   const machines = platform.machines.filter(({ primaryIp }) => primaryIp !== nodeNamed(run, name).privateAddress);
   const rows = platform.rows.filter(({ machineId }) => machines.some(({ id }) => id === machineId));

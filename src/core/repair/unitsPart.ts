@@ -10,8 +10,10 @@ import {
   routersWithoutNode,
   type PlatformState,
 } from '../guide/platformState';
+import { DeadStarts, refuseDead } from '../guide/steps/deadStarts';
 import { describeStuck, StartWatchdog } from '../guide/steps/startWatchdog';
 import { readRouterCount, storeRouterCount } from '../guide/storedRouterCount';
+import { tryAgain } from '../guide/tryAgain';
 import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
 import { wantedRouters } from '../model/routerCount';
 import { conditionOf } from '../model/unitHealth';
@@ -124,6 +126,7 @@ const findStopped = (run: Run, state: PlatformState): StoppedUnit[] => {
 /** A crashing unit may be running at the moment, so that one check is no proof. */
 async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void> {
   const watchdog = new StartWatchdog(run.provider.clock);
+  const deadStarts = new DeadStarts(run);
   let waiting: readonly string[] = [];
   await waitUntil(
     async () => {
@@ -133,6 +136,7 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
       const state = { ...platform, expected, rows: platform.rows.filter(({ name }) => names.has(name)) };
       const stuck = watchdog.check(state);
       if (stuck !== undefined) throw await describeStuck(run, state, stuck);
+      refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
       const rows = notRunning(
         state,
         state.machines.map(({ id }) => id),

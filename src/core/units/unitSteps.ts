@@ -2,6 +2,7 @@ import { ClusterError } from '../errors';
 import { describeLog, lastJournalLines, runCommand } from '../guide/nodes/command';
 import { onAnyNode, withNode } from '../guide/nodes/nodes';
 import { nodeOfMachine } from '../guide/platformState';
+import { DeadStarts, refuseDead } from '../guide/steps/deadStarts';
 import { noticeLostQuorum } from '../guide/steps/noticeLostQuorum';
 import { StartWatchdog } from '../guide/steps/startWatchdog';
 import { hasStopped, isRunning } from '../model/unitHealth';
@@ -14,6 +15,7 @@ import { startStopped, type StoppedUnit } from './startStopped';
 /** A platform unit may first have to pull its image. */
 const START_MS = 20 * 60_000;
 const STOP_MS = 5 * 60_000;
+const ADVICE = 'Run Show Journal on the unit.';
 
 export type UnitVerb = 'start' | 'stop' | 'restart';
 
@@ -69,7 +71,7 @@ function stayUp(name: string, clock: Clock): Check {
       machines: rows.map(({ machineId }) => ({ id: machineId, primaryIp: '', metadata: {} })),
     });
     if (stuck !== undefined) {
-      throw new ClusterError(`${name} does not stay up. Run Show Journal on the unit.`, {
+      throw new ClusterError(`${name} does not stay up. ${ADVICE}`, {
         code: 'unitFailed',
         remedy: 'refresh',
       });
@@ -111,11 +113,16 @@ const changeStep = ({ unit: name, verb, desired, createCheck, limitMs }: Change)
     await onAnyNode(run, (node) => run.provider.fleet.putUnit(node, { name, desiredState: desired }, run.signal));
     if (desired === 'launched' && before === 'launched') await startStopped(run, await findStopped(run, name));
     const isDone = createCheck(name, run.provider.clock);
+    const deadStarts = new DeadStarts(run);
     let rows: readonly UnitInstance[] = [];
     await waitUntil(
       async () => {
         rows = await readRows(run, name);
         run.report(rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'waiting for a node');
+        if (desired === 'launched' && rows.some(({ sub }) => sub === 'start-post')) {
+          const machines = await onAnyNode(run, (node) => run.provider.fleet.listMachines(node, run.signal));
+          refuseDead(await deadStarts.find({ rows, machines }), ADVICE, 'refresh');
+        }
         return isDone(rows) ? true : undefined;
       },
       {
@@ -125,7 +132,7 @@ const changeStep = ({ unit: name, verb, desired, createCheck, limitMs }: Change)
         maxSilenceMs: SILENCE_MS,
         frequentForMs: limitMs, // A crash is visible for five seconds.
         onTimeout: () => ({
-          message: `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. Run Show Journal on the unit.`,
+          message: `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. ${ADVICE}`,
           remedy: 'refresh',
         }),
       },
@@ -162,11 +169,13 @@ function restartStep(unit: string, nodeName: string): Step {
         }
       });
       const isUp = stayUp(unit, run.provider.clock);
+      const deadStarts = new DeadStarts(run);
       await waitUntil(
         noticeLostQuorum(run, () =>
           withNode(run, nodeName, async (node) => {
             const { since, row } = await read(node, run);
             run.report(`${row.active} ${row.sub}`);
+            refuseDead(await deadStarts.findOnNodes([{ ...row, node: nodeName }]), ADVICE, 'refresh');
             const isOld = since === before && row.active === 'active';
             return !isOld && isUp([row]) ? true : undefined;
           }),

@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
+import { BUILDER } from '../../../src/core/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import type { ShellChannel } from '../../../src/core/ports';
@@ -65,6 +66,19 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
     await operator.units.run(cluster.id, ROUTER, 'start', context());
 
     assert.equal(stateOf(ROUTER), 'active');
+  });
+
+  it('Start Unit and Restart Unit say why the builder dies while systemd waits for its port', async () => {
+    const cantStart = { code: 'unitFailed', message: /can't start on small-\d\..*failed to build deis\/slugbuilder/ };
+    await operator.startFailure('practice', { kind: 'builder-fails' });
+    try {
+      await assert.rejects(operator.units.run(cluster.id, BUILDER, 'restart', context()), cantStart);
+      await assert.rejects(operator.units.run(cluster.id, BUILDER, 'start', context()), cantStart);
+    } finally {
+      await operator.repair('practice');
+    }
+    await operator.units.run(cluster.id, BUILDER, 'start', context());
+    assert.equal(stateOf(BUILDER), 'active');
   });
 
   it('A unit’s file reads as it was submitted', async () => {

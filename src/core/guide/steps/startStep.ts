@@ -1,6 +1,7 @@
 import { ClusterError } from '../../errors';
 import { describeUnfinished } from '../../members/describeChange';
-import { addressKey } from '../../model/platformUnits';
+import { addressKey, BUILDER } from '../../model/platformUnits';
+import { isRunning } from '../../model/unitHealth';
 import type { JournalNode } from '../../plan/journal';
 import { SILENCE_MS } from '../../plan/poll';
 import { isTransient } from '../../plan/retry';
@@ -8,6 +9,7 @@ import type { Run, Step } from '../../plan/step';
 import { Stopwatch } from '../../plan/stopwatch';
 import { readUpTimes } from '../../watch/probeNode';
 import { JobFollower } from '../nodes/jobFollower';
+import { DeadStarts, refuseDead } from './deadStarts';
 import { describeBuilder, describeStuck, StartWatchdog } from './startWatchdog';
 import {
   isUnavailable,
@@ -30,6 +32,8 @@ const MAX_POLL_MS = 4_000;
 const POLLS_PER_QUIET_TIME = 15;
 /** Checking the job needs a login shell on its node, so it is done only at every fifth poll. */
 const POLLS_PER_JOB_CHECK = 5;
+/** How long the setup waits for the second try of a builder that has died. If it comes up later, the tree shows it as running. */
+const SECOND_TRY_MS = 30_000;
 
 /**
  * `deisctl start platform`, which may pull images for an hour. deisctl exits with 0 even when units fail and checks
@@ -43,7 +47,8 @@ export const startStep: Step = {
   observe: () => Promise.resolve(false),
 
   async apply(run) {
-    if (!isComplete(run, await readPlatform(run))) {
+    const state = await readPlatform(run);
+    if (!isComplete(run, state) || state.rows.some((row) => row.name === BUILDER && isRunning(row))) {
       await run.journal.change((journal) => {
         delete journal.builderProblem;
       });
@@ -83,8 +88,10 @@ class PlatformStart {
   readonly #run: Run;
   readonly #follower: JobFollower;
   readonly #watchdog: StartWatchdog;
+  readonly #deadStarts: DeadStarts;
   readonly #silence: Stopwatch;
   readonly #absence: Stopwatch;
+  #sinceBuilderDied: Stopwatch | undefined;
   #attempts = 0;
   #polls = 0;
   #hasUpTimes = false;
@@ -95,6 +102,7 @@ class PlatformStart {
     this.#run = run;
     this.#follower = new JobFollower(run, UNIT);
     this.#watchdog = new StartWatchdog(clock);
+    this.#deadStarts = new DeadStarts(run);
     this.#silence = new Stopwatch(clock);
     this.#absence = new Stopwatch(clock);
   }
@@ -132,6 +140,7 @@ class PlatformStart {
     this.#silence.reset();
     report(this.#run, state);
     const stuck = this.#watchdog.check(state);
+    await this.#checkDeadStarts(state);
     const isNodeMissing = state.machines.length < this.#run.journal.data.spec.instances;
     if (isComplete(this.#run, state)) {
       if (!this.#hasUpTimes) {
@@ -151,7 +160,7 @@ class PlatformStart {
       throw await absentNodes(this.#run, state);
     }
     if (this.#watchdog.isOnlyBuilderLeft(state, stuck)) {
-      await ignoreBuilder(this.#run, state);
+      await ignoreBuilder(this.#run, await describeBuilder(this.#run, state));
       return true;
     }
     if (stuck !== undefined) {
@@ -163,6 +172,26 @@ class PlatformStart {
     }
     this.#follower.follow();
     return false;
+  }
+
+  /** The setup goes on without a builder that has died, once nothing else is missing: until then it may still come up. */
+  async #checkDeadStarts(state: PlatformState): Promise<void> {
+    const run = this.#run;
+    const deaths = await this.#deadStarts.find(state);
+    refuseDead(
+      deaths.filter(({ unit }) => unit !== BUILDER),
+      tryAgain(run),
+      'resumeSetup',
+    );
+    const builder = deaths.findLast(({ unit }) => unit === BUILDER);
+    if (builder !== undefined) this.#sinceBuilderDied ??= new Stopwatch(run.provider.clock);
+    const [first, ...others] = notRunning(state, machineIds(state));
+    if (first?.unit !== BUILDER || others.length > 0 || isUnavailable(run, BUILDER)) return;
+    if (builder !== undefined && (builder.isFinal || (this.#sinceBuilderDied?.elapsedMs ?? 0) >= SECOND_TRY_MS)) {
+      await ignoreBuilder(run, builder.problem);
+    } else if (first.row !== undefined && this.#watchdog.countCrashes(first.row) > 1) {
+      await ignoreBuilder(run, await describeBuilder(run, state));
+    }
   }
 
   /** Units that have run for a while need not be watched again. Those of a node that does not tell are watched. */
@@ -213,8 +242,7 @@ class PlatformStart {
 }
 
 /** The builder can't start when parts of its image no longer exist. The platform is useful without it. */
-async function ignoreBuilder(run: Run, state: PlatformState): Promise<void> {
-  const problem = await describeBuilder(run, state);
+async function ignoreBuilder(run: Run, problem: string): Promise<void> {
   run.log.warn(`${run.clusterId}: ${problem}`);
   await run.journal.change((journal) => {
     journal.builderProblem = problem;

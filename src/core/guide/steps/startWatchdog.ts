@@ -55,6 +55,10 @@ export class StartWatchdog {
     return this.#sinceProgress.elapsedMs;
   }
 
+  countCrashes(row: UnitInstance): number {
+    return this.#crashes.get(keyOf(row)) ?? 0;
+  }
+
   /** Whether everything runs except the builder, which is stuck or has crashed. */
   isOnlyBuilderLeft(state: PlatformState, stuck: MissingRow | undefined): boolean {
     const ids = state.machines.map(({ id }) => id);
@@ -136,7 +140,7 @@ export class StartWatchdog {
     if (row === undefined || isRunning(row)) {
       return false;
     }
-    return (hasFailed(row) && !isRestarting(row)) || (this.#crashes.get(keyOf(row)) ?? 0) >= MAX_CRASHES;
+    return (hasFailed(row) && !isRestarting(row)) || this.countCrashes(row) >= MAX_CRASHES;
   }
 }
 

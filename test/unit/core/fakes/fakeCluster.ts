@@ -40,6 +40,8 @@ export class FakeCluster {
   readonly crashing = new Set<string>();
   /** How long a crashing unit runs after each start. */
   crashAfterMs = 1_000;
+  /** At how many more starts the main process of a unit dies during ExecStartPost. */
+  readonly deaths = new Map<string, number>();
   /** Droplet names on which swapon fails. */
   readonly swapFails = new Set<string>();
   /** Units that fit on no machine: launched, but without an instance. */
@@ -113,6 +115,9 @@ export class FakeCluster {
       return this.swapWorksOn(node)
         ? { ...row, active: 'active', sub: 'exited' }
         : { ...row, active: 'failed', sub: 'failed' };
+    }
+    if ((this.deaths.get(name) ?? 0) > 0) {
+      return { ...row, active: 'activating', sub: 'start-post' };
     }
     if (this.crashing.has(name)) {
       const isUp = this.cloud.clock.now() % (this.crashAfterMs + 5_000) < this.crashAfterMs; // RestartSec=5

@@ -125,8 +125,15 @@ export class FakeNode {
 
   #systemctl(args: readonly string[]): ExecResult {
     const [verb = ''] = args;
+    const { deaths } = this.cluster;
     switch (verb) {
+      case 'restart':
+        deaths.set(args.at(-1) ?? '', (deaths.get(args.at(-1) ?? '') ?? 0) - 1);
+        return ok();
       case 'show':
+        if ((deaths.get(args[1] ?? '') ?? 0) > 0) {
+          return ok('MainPID=0\nResult=exit-code\nSubState=start-post\n');
+        }
         if (args.includes('Id')) {
           return ok(this.cluster.showStarts(this, args.slice(args.lastIndexOf('-p') + 2)));
         }

@@ -12,6 +12,8 @@ const OSD_PORT = 6800;
 /** Ceph's messenger says its version first. */
 const CEPH_BANNER = 'ceph v027';
 const JOURNAL_FILE = '/var/lib/docker/volumes/deis-store-daemon-data/journal';
+/** Written at a monitor's first start. `alone`: it has founded a second Ceph. */
+const JOINED_FILE = '/var/lib/docker/volumes/deis-store-monitor-data/joined';
 /** `mon data avail crit`, in percent. */
 const CRITICAL_PERCENT = 5;
 const DISK_CHECK_MS = 60_000;
@@ -40,9 +42,16 @@ export const monitor: Behaviour = async (context) => {
     log(`unable to bind monitor to ${known.address}:${MONITOR_PORT}/0`);
     return 1;
   }
+  // The lock names the only initial member. An empty monitor with that name elects itself, and the others never hear of it.
+  if (inside.tree.find(JOINED_FILE) === undefined) {
+    const isAlone = known === undefined && etcd.peek('/deis/store/monSetupLock') === host.name;
+    inside.tree.write(JOINED_FILE, isAlone ? 'alone' : '');
+  }
   await etcd.set(`/deis/store/hosts/${address}`, host.name);
   await work(context, 3000);
-  if (known === undefined) {
+  if (inside.tree.text(JOINED_FILE) === 'alone') {
+    log(`mon.${host.name}@0 won leader election with quorum 0`);
+  } else if (known === undefined) {
     await etcd.waitUntil('/deis/store', () => viewCeph(inside).hasQuorum);
     addMonitor(inside, host.name, address);
   }

@@ -34,6 +34,8 @@ export interface Job {
   readonly changesNodes?: boolean;
   /** Called before the first step, with the lock held. */
   readonly before?: (run: Run) => Promise<void>;
+  /** Called if etcd has a member that the journal lacks. True: it has changed the journal. */
+  readonly correctRecords?: (run: Run) => Promise<boolean>;
   /** Called after a failure or a cancel, with the lock held. The error is still thrown. */
   readonly onFailure?: (run: Run, error: unknown) => Promise<void>;
 }
@@ -59,6 +61,7 @@ export class Jobs {
     needsQuorum = false,
     changesNodes = false,
     before,
+    correctRecords,
     onFailure,
   }: Job): Promise<void> {
     await this.operations.run(clusterId, { activity, signal: context.signal }, async (signal) => {
@@ -72,8 +75,11 @@ export class Jobs {
       await before?.(run);
       if (needsQuorum && run.journal.data.isFormed === true) {
         context.report('Checking the etcd quorum', 0);
-        const { isJournalOutdated } = await ensureQuorum(run, { mayBeJoining: changesNodes });
-        if (changesNodes && isJournalOutdated === true) throw outdatedRecords();
+        const isOutdated = async (): Promise<boolean> =>
+          (await ensureQuorum(run, { mayBeJoining: changesNodes })).isJournalOutdated === true && changesNodes;
+        if (await isOutdated()) {
+          if ((await correctRecords?.(run)) !== true || (await isOutdated())) throw outdatedRecords();
+        }
       }
       try {
         await runPlan(plan, run, {

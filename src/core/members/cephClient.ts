@@ -35,7 +35,7 @@ export async function runInMonitor(run: Run, command: readonly string[], lost?: 
   for (;;) {
     const output = await runInAnyMonitor(run, command, lost);
     if (output !== undefined) return output;
-    if (stopwatch.elapsedMs >= START_MS || !(await isLaunched(run))) {
+    if (stopwatch.elapsedMs >= START_MS || !(await isMonitorLaunched(run))) {
       throw new ClusterError(
         "No node runs a monitor of Ceph, the platform's storage. Run Start Platform, then try again.",
         { code: 'unitFailed' },
@@ -45,7 +45,7 @@ export async function runInMonitor(run: Run, command: readonly string[], lost?: 
   }
 }
 
-const isLaunched = (run: Run): Promise<boolean> =>
+export const isMonitorLaunched = (run: Run): Promise<boolean> =>
   onAnyNode(
     run,
     async (node) => (await run.provider.fleet.getUnit(node, UNIT, run.signal))?.desiredState === 'launched',

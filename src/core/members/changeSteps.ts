@@ -1,6 +1,6 @@
 import { followNodesStep, leaveDnsStep } from '../dns/dnsSteps';
 import { ClusterError } from '../errors';
-import { findDroplets, mayStillAppear } from '../guide/nodes/droplets';
+import { findDroplets, findNamesakes, mayStillAppear } from '../guide/nodes/droplets';
 import { forgetFailedResume } from '../guide/finishedSetup';
 import { refuseOpenDroplet } from '../guide/firewall';
 import { userDataOf } from '../guide/userData/userData';
@@ -11,12 +11,14 @@ import type { ClusterSpec } from '../model/cluster';
 import type { Journal, JournalNode, LeavingNode, NodeChange } from '../plan/journal';
 import type { Run, Step } from '../plan/step';
 import { refuseToLeaveCeph } from './ceph';
+import { keepFounderStep } from './cephFounder';
 import { describeUnfinished } from './describeChange';
 import { listMembers, memberAt, refuseToBreakQuorum } from './etcdMembers';
 import { joinSteps } from './joinSteps';
 import { leaveSteps } from './leaveSteps';
 import { movedUnitsStep } from './movedUnitsStep';
 import { findMaxRouters, fitRoutersStep } from './fitRoutersStep';
+import { spreadStep } from './spreadStep';
 
 const POLL_MS = 2_000;
 
@@ -28,9 +30,11 @@ export function changePlan(wanted: Wanted, spec: ClusterSpec): Step[] {
   return [
     beginStep(wanted),
     ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leaveSteps(node)]),
+    keepFounderStep(node),
     // Routers go last: until the node has left, Replace Node may take the place of Remove Node.
     ...(verb === 'remove' ? [fitRoutersStep, movedUnitsStep(node)] : joinSteps(node, spec)),
     followNodesStep,
+    spreadStep,
     finishStep(wanted),
   ];
 }
@@ -46,11 +50,11 @@ const beginStep = (wanted: Wanted): Step => ({
     await endEarlierChange(run, wanted);
     const node = run.journal.data.nodes.find(({ name }) => name === wanted.node) ?? { name: wanted.node, hostKeys: [] };
     await refuseToBreakQuorum(run, wanted.verb, node);
+    const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
     if (wanted.verb !== 'remove') {
-      await ensureDropletsAvailable(run, node);
+      await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
       await refuseOpenDroplet(run);
     }
-    const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
     if (leaving?.privateAddress !== undefined) {
       await refuseToLeaveCeph(run, { name: node.name, privateAddress: leaving.privateAddress });
     }
@@ -120,7 +124,9 @@ async function isUnderWay(run: Run, { verb, node }: Wanted): Promise<boolean> {
 async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
   const { dropletId, publicAddress, privateAddress } = node;
   const memberId = memberAt(await listMembers(run), privateAddress)?.id;
+  const namesakeIds = await findNamesakes(run, node);
   return {
+    ...(namesakeIds.length === 0 ? {} : { namesakeIds }),
     ...(dropletId === undefined ? {} : { dropletId }),
     ...(publicAddress === undefined ? {} : { publicAddress }),
     ...(privateAddress === undefined ? {} : { privateAddress }),
@@ -129,7 +135,7 @@ async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode
 }
 
 /** Checked before the old droplet of `node` is deleted: a new one must be possible. */
-async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode): Promise<void> {
+async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
   const { cloud } = run.provider;
   const { spec } = run.journal.data;
   await userDataOf(run);
@@ -142,7 +148,7 @@ async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode): Pr
     cloud.getImage(spec.image, run.signal),
   ]);
   const size = sizes.find(({ slug }) => slug === spec.sizeSlug);
-  const dropletCount = { value: old === undefined ? count : count - 1 };
+  const dropletCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
   const problems = [
     ...checkAccount(account),
     ...evaluateLimit({ account: { value: account }, dropletCount }, { instances: 1 }).obstacles,

@@ -44,6 +44,16 @@ export async function listForJoin(run: Run): Promise<EtcdMember[]> {
 
 export const peerUrlOf = (privateAddress: string): string => `http://${privateAddress}:2380`;
 
+export function hostOf({ peerUrls: [url = ''] }: EtcdMember): string {
+  const host = /^http:\/\/([\d.]+):2380$/.exec(url)?.[1];
+  if (host === undefined) {
+    throw new ClusterError(`An etcd member has the unexpected peer URL "${url.slice(0, 60)}".`, {
+      code: 'badReply',
+    });
+  }
+  return host;
+}
+
 /** Finds a member by address, because a member that has not started has no name. */
 export const memberAt = (members: readonly EtcdMember[], privateAddress: string | undefined): EtcdMember | undefined =>
   privateAddress === undefined

@@ -6,7 +6,7 @@ import { startEtcd, writeMembers } from '../guide/nodes/staticMembersStart';
 import { SILENCE_MS, waitUntil } from '../plan/poll';
 import type { Run, Step } from '../plan/step';
 import type { EtcdMember, NodeConnection } from '../ports';
-import { listForJoin, memberAt, onHealthyMember, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
+import { hostOf, listForJoin, memberAt, onHealthyMember, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
 
 /** A new member loads all data of etcd, which is slow on a node that swaps. */
 const TIMEOUT_MS = 10 * 60_000;
@@ -125,16 +125,6 @@ const namedMembers = (
       ? { machineId: member.name, privateAddress: hostOf(member) }
       : { machineId, privateAddress },
   );
-
-function hostOf({ peerUrls: [url = ''] }: EtcdMember): string {
-  const host = /^http:\/\/([\d.]+):2380$/.exec(url)?.[1];
-  if (host === undefined) {
-    throw new ClusterError(`An etcd member has the unexpected peer URL "${url.slice(0, 60)}".`, {
-      code: 'badReply',
-    });
-  }
-  return host;
-}
 
 async function readEtcdLog(run: Run, name: string): Promise<string> {
   const read = (node: NodeConnection): Promise<string[]> => lastJournalLines(node, 'etcd2');

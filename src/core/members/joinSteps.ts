@@ -12,6 +12,7 @@ import { isSwapLaunched, verifySwapStep } from '../guide/steps/swapStep';
 import { tagStep } from '../guide/steps/tagStep';
 import type { ClusterSpec } from '../model/cluster';
 import { inScope, type Step } from '../plan/step';
+import { joinCephStep } from './cephFounder';
 import { addRouterStep } from './fitRoutersStep';
 import { joinEtcdStep } from './joinEtcdStep';
 import { placeUnitsStep } from './placeUnitsStep';
@@ -32,6 +33,7 @@ export const joinSteps = (name: string, spec: ClusterSpec): Step[] => [
   ...(hasSwapUnit(spec) ? [inScope([name], verifySwapIfLaunched)] : []),
   addRouterStep,
   placeUnitsStep(name),
+  joinCephStep(name),
 ];
 
 /** Skipped if the user has removed the unit from fleet: the node activates its swap at each boot. */

@@ -118,17 +118,20 @@ const leaveEtcdStep = (name: string): Step => ({
 const deleteDropletStep = (name: string): Step => ({
   id: `${name}.deleteDroplet`,
   title: `Delete the old droplet of ${name}`,
-  observe: (run) => isGone(run),
+  observe: async (run) => (await findLeft(run)).length === 0,
   async apply(run) {
-    const id = leavingOf(run)?.dropletId;
-    if (id === undefined) return;
-    await effect(run, (signal) => run.provider.cloud.deleteDroplet(id, signal));
-    await waitUntil(async () => ((await isGone(run)) ? true : undefined), {
+    let left = await findLeft(run);
+    for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteDroplet(id, signal));
+    const areGone = async (): Promise<true | undefined> => {
+      left = await findLeft(run);
+      return left.length === 0 ? true : undefined;
+    };
+    await waitUntil(areGone, {
       clock: run.provider.clock,
       signal: run.signal,
       timeoutMs: DELETE_MS,
       onTimeout: () => ({
-        message: `The old droplet of ${name} (${id}) still exists 5 minutes after it was deleted${isBilled(run.journal.data.spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
+        message: `The old droplet of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(run.journal.data.spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
       }),
     });
     run.provider.nodes.forget(run.clusterId, name);
@@ -136,12 +139,13 @@ const deleteDropletStep = (name: string): Step => ({
   verify: () => Promise.resolve(),
 });
 
-async function isGone(run: Run): Promise<boolean> {
-  const id = leavingOf(run)?.dropletId;
-  if (id !== undefined && (await run.provider.cloud.getDroplet(id, run.signal)) !== undefined) {
-    return false;
-  }
+/** The ids of the node's old droplets that still exist. */
+async function findLeft(run: Run): Promise<number[]> {
+  const { dropletId, namesakeIds = [] } = leavingOf(run) ?? {};
+  const ids = [dropletId, ...namesakeIds].filter((id) => id !== undefined);
+  const droplets = await Promise.all(ids.map((id) => run.provider.cloud.getDroplet(id, run.signal)));
+  const left = ids.filter((_, i) => droplets[i] !== undefined);
   // With another team's token every droplet looks deleted.
-  await ensureSameAccount(run);
-  return true;
+  if (left.length === 0) await ensureSameAccount(run);
+  return left;
 }

@@ -2,6 +2,7 @@ import { nodeName } from '../guide/names';
 import type { OperatorParts } from '../operatorParts';
 import { ClusterError } from '../errors';
 import { explained } from '../guide/explain';
+import { findNamesakes } from '../guide/nodes/droplets';
 import { refusePartlyDeleted } from '../guide/partlyDeleted';
 import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
@@ -9,12 +10,12 @@ import { highestRouter } from '../model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperationContext } from '../requests';
 import type { Journal, NodeChange } from '../plan/journal';
-import type { EtcdMember } from '../ports';
 import { forecastVotes } from './forecastVotes';
 import { listForJoin, memberAt } from './etcdMembers';
 import { changePlan, undoEmptyAdd } from './changeSteps';
 import { describeUnfinished } from './describeChange';
 import { adviseOnAddress, type MovedNode } from './movedAddress';
+import { findOldAddresses, restoreOldAddresses } from './oldAddresses';
 
 export type NodeVerb = NodeChange['verb'];
 
@@ -29,6 +30,8 @@ export interface NodeChangeForecast {
   /** The price of one droplet; absent if its size is no longer sold. */
   readonly price?: Price;
   readonly routersLost: number;
+  /** Droplets that were made by hand with the node's name and the cluster's tag. The change deletes them. */
+  readonly namesakeIds?: readonly number[];
 }
 
 export interface NodeChangeResult {
@@ -73,6 +76,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
         return changePlan(wanted, data.spec);
       },
       before: refusePartlyDeleted,
+      correctRecords: restoreOldAddresses,
       async onFailure({ journal }, error) {
         // The account does not allow the droplet, so Resume Setup could not finish the change.
         const isRefused = ClusterError.is(error, 'cloudRefused') && journal.data.dropletsRequestedAt === undefined;
@@ -86,23 +90,20 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     return { cluster: parts.snapshotOf(clusterId), node, ...(advice === undefined ? {} : { advice }) };
   }
 
-  /** The members as etcd lists them: lost nodes are missing after Recover Quorum. @throws ClusterError quorumLost */
-  async function readMembers(clusterId: string, signal: AbortSignal): Promise<EtcdMember[]> {
-    const run = await jobs.open(clusterId, signal);
-    return await explained(run, listForJoin(run));
-  }
-
   return {
     async forecast(clusterId, verb, nodeName, signal = new AbortController().signal) {
       await deps.observer.refresh(clusterId);
       const data = withoutEmptyAdd((await clusterStore.open(clusterId)).data, nodeName);
       const { node } = checkChange(data, verb, nodeName);
-      const members = await readMembers(clusterId, signal);
+      const run = await jobs.open(clusterId, signal);
+      // As etcd lists them: lost nodes are missing after Recover Quorum.
+      const members = await explained(run, listForJoin(run));
+      const oldAddress = (await findOldAddresses(run, members)).get(node);
       const { nodes, units, missingUnits } = parts.snapshotOf(clusterId);
       const routers = highestRouter([...units.map(({ name }) => name), ...missingUnits]);
       const isUp = ({ etcd }: { etcd: string }): boolean => ['leader', 'follower', 'member'].includes(etcd);
       const own = nodes.find(({ name }) => name === node);
-      const isNodeMember = memberAt(members, own?.privateAddress) !== undefined;
+      const isNodeMember = memberAt(members, oldAddress ?? own?.privateAddress) !== undefined;
       const { refusal, sentence } = forecastVotes(verb, {
         members: members.length,
         up: nodes.filter(isUp).length,
@@ -111,9 +112,12 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       });
       const { cloud } = await deps.openProvider(data.spec.provider);
       const size = (await cloud.listSizes(signal)).find(({ slug }) => slug === data.spec.sizeSlug);
+      const recorded = verb === 'add' ? undefined : data.nodes.find(({ name }) => name === node);
+      const namesakeIds = recorded === undefined ? [] : await findNamesakes(run, recorded);
       return {
         node,
         sentence,
+        ...(namesakeIds.length === 0 ? {} : { namesakeIds }),
         routersLost: verb === 'remove' ? Math.max(0, routers - (data.nodes.length - 1)) : 0,
         // An interrupted change was checked when it began.
         ...(refusal === undefined || data.nodeChange?.verb === verb ? {} : { refusal }),

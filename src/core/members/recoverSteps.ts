@@ -12,9 +12,11 @@ import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports';
 import { listForJoin } from './etcdMembers';
 import { joinEtcdStep } from './joinEtcdStep';
+import { keepFounderStep } from './cephFounder';
 import { recoverMonitorsStep } from './cephMonitors';
 import { forgetStoresStep, recreateLostDataStep } from './lostStores';
 import { canReturn, findDroplet, findQuorumLoss, MEMBER_DATA, wouldSaveData, type QuorumLoss } from './quorumLoss';
+import { spreadStep } from './spreadStep';
 
 /** Resume Setup does not ask whether data may be lost. */
 const OTHERWISE = 'If that is not possible, run Recover Quorum and confirm the loss.';
@@ -35,8 +37,10 @@ export const recoverPlan = (force: boolean): Step[] => [
   forceStep,
   rejoinStep,
   recoverMonitorsStep,
+  keepFounderStep(),
   forgetStoresStep,
   recreateLostDataStep,
+  spreadStep,
   finishStep,
 ];
 

@@ -46,6 +46,8 @@ const leaving = v.object({
   privateAddress: v.optional(v.string()),
   /** The id in etcd. A new droplet may get the address of the old one, so the address does not identify the member. */
   memberId: v.optional(v.string()),
+  /** Other droplets with the node's name and the cluster's tag. They are deleted with it. */
+  namesakeIds: v.optional(v.array(v.number())),
 });
 
 const nodeChange = v.object({
@@ -128,6 +130,8 @@ export const journalSchema = v.object({
       isForced: v.optional(v.boolean()),
     }),
   ),
+  /** Since Recover Quorum, the components are spread over each new node. `moving` is stopped for that and must be launched again. */
+  spreading: v.optional(v.object({ moving: v.optional(v.string()) })),
   /** A delete call was made: the rest of the cluster can only be deleted. */
   isDestroying: v.boolean(),
   /** `steps` and `problem` before an unfinished destroy, to restore them if it deletes nothing. */

@@ -37,7 +37,11 @@ export async function confirmChange({ forecast, title, button, sentences }: Ques
   if (forecast.refusal !== undefined) {
     throw new ClusterError(forecast.refusal, { code: 'quorumLost', remedy: 'powerOnNode' });
   }
-  const detail = [...sentences, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
+  const namesakes = (forecast.namesakeIds ?? []).map(
+    (id) =>
+      `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is no member. It is permanently deleted with all its data.`,
+  );
+  const detail = [...sentences, ...namesakes, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
   return (await vscode.window.showWarningMessage(title, { modal: true, detail }, button)) === button;
 }
 

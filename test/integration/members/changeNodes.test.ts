@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { isCancelled } from '../../../src/core/errors';
+import { clusterTag } from '../../../src/core/model/cluster';
 import { isRouter, routerNumber } from '../../../src/core/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { isRunning } from '../../../src/core/model/unitHealth';
 import type { Operator } from '../../../src/core/operator';
+import type { Journal } from '../../../src/core/plan/journal';
 import type { OperationContext } from '../../../src/core/requests';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
@@ -17,6 +21,17 @@ const BARE = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
 /** Each node's part in etcd, by its name. */
 const members = ({ nodes }: ClusterSnapshot): string[] =>
   nodes.filter(({ etcd }) => etcd === 'leader' || etcd === 'follower').map(({ name }) => name);
+
+async function runOn(operator: Operator, id: string, name: string, command: readonly string[]): Promise<string> {
+  const node = await operator.connect(id, name);
+  const { stdout } = await node.exec(command);
+  node.dispose();
+  return stdout.trim();
+}
+
+const LOCK = '/deis/store/monSetupLock';
+const founder = (operator: Operator, id: string): Promise<string> =>
+  runOn(operator, id, 'small-3', ['etcdctl', 'get', LOCK]);
 
 describe('a node of a cluster that serves', SUITE_LIMIT, () => {
   let world: World;
@@ -40,6 +55,17 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     const body = { type: 'rebuild', image: BARE.image };
     await world.call('POST', `/v2/droplets/${await world.dropletId(name)}/actions`, body);
   };
+  const makeAgain = async (id: string, name: string): Promise<number> => {
+    await lose(name);
+    const request = {
+      name,
+      region: SMALL.regionSlug,
+      size: SMALL.sizeSlug,
+      image: SMALL.image,
+      tags: [clusterTag(id)],
+    };
+    return Number(at(await world.call('POST', '/v2/droplets', request), 'droplet.id'));
+  };
   const powerOff = (operator: Operator, id: string, name: string): Promise<void> =>
     operator.power(id, name, 'power_off', context());
 
@@ -61,13 +87,45 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await operator.destroy(id, context());
   });
 
+  it("Replace Node deletes a droplet that was made by hand under the node's name, also after Resume Setup", async () => {
+    const { operator, id } = await world.openReady(SMALL);
+    const made = await makeAgain(id, 'small-2');
+    await fails(operator.resume(id, context()), 'notFound', /small-2.* Run Replace Node/);
+    assert.deepEqual((await operator.members.forecast(id, 'replace', 'small-2')).namesakeIds, [made]);
+
+    const { cluster } = await operator.members.replace(id, 'small-2', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+    assert.equal(cluster.quorum?.members, 3);
+    assert.deepEqual(await world.holdings(), one(SMALL));
+    assert.notEqual(await world.dropletId('small-2'), made);
+  });
+
+  it('Replace Node removes the old member also if an earlier version has recorded the droplet that was made by hand', async () => {
+    const { operator, id } = await world.openReady(SMALL);
+    const dropletId = await makeAgain(id, 'small-2');
+    const file = path.join(world.computer.folder, 'clusters', `${id}.json`);
+    const journal = JSON.parse(await readFile(file, 'utf8')) as Journal;
+    journal.nodes[1] = { name: 'small-2', dropletId, privateAddress: '10.132.0.200', hostKeys: [] };
+    await writeFile(file, JSON.stringify(journal));
+    assert.equal((await operator.members.forecast(id, 'replace', 'small-2')).refusal, undefined);
+
+    const { cluster } = await operator.members.replace(id, 'small-2', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
+    assert.equal(cluster.quorum?.members, 3);
+    assert.deepEqual(await world.holdings(), one(SMALL));
+  });
+
   it('With the platform on three nodes, Replace Node works for a node that serves, and for one that also refuses SSH', async () => {
     const spec = { ...SMALL, installPlatform: true };
     const { operator, id } = await world.openReady(spec);
 
-    await operator.members.replace(id, 'small-1', context());
-    await world.fault({ kind: 'ssh-refuses', dropletId: await world.dropletId('small-2') });
-    const { cluster } = await operator.members.replace(id, 'small-2', context());
+    // Each time it is the node that a new monitor of Ceph takes for the founder.
+    await operator.members.replace(id, await founder(operator, id), context());
+    const second = await founder(operator, id);
+    await world.fault({ kind: 'ssh-refuses', dropletId: await world.dropletId(second) });
+    const { cluster } = await operator.members.replace(id, second, context());
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual(await world.holdings(), one(spec));
@@ -75,6 +133,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     const { stdout } = await node.exec(['docker', 'exec', 'deis-store-monitor', 'ceph', 'status']);
     node.dispose();
     assert.match(stdout, /3 osds: 3 up, 3 in/);
+    assert.match(stdout, /3 mons at/);
   });
 
   it('If another node is deleted before a serving node has left etcd, the serving one stays, and both can be replaced', async () => {
@@ -192,11 +251,15 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
     const { cluster } = await operator.members.add(id, context());
     await operator.members.remove(id, 'small-2', context());
+    // Earlier versions left the name of a removed founder in the key.
+    await runOn(operator, id, 'small-3', ['etcdctl', 'set', LOCK, 'small-2']);
     const again = await operator.members.add(id, context());
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual(routersOf(cluster).sort(), all);
     assert.deepEqual(routersOf(again.cluster).sort(), all);
+    const status = await runOn(operator, id, 'small-3', ['docker', 'exec', 'deis-store-monitor', 'ceph', 'status']);
+    assert.match(status, /4 mons at/);
   });
 
   it('Remove Node ends when the router of the node runs on another one, so that the DNS records name all nodes', async () => {

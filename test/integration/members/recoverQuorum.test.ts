@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { isCancelled } from '../../../src/core/errors';
+import { COMPONENTS } from '../../../src/core/members/nextToMove';
+import type { Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/requests';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
@@ -29,6 +31,14 @@ async function cutOffAtEachStep(work: (context: OperationContext) => Promise<unk
   }
 }
 
+/** How many of the single components each node has that has any. */
+function componentsPerNode(operator: Operator): number[] {
+  const rows = operator.snapshots()[0]?.units.filter(({ name }) => COMPONENTS.includes(name)) ?? [];
+  return [...new Set(rows.map(({ node }) => node))]
+    .map((name) => rows.filter(({ node }) => node === name).length)
+    .sort();
+}
+
 describe('a cluster with the platform that has lost three of its five nodes for good', SUITE_LIMIT, () => {
   const world = new World();
   after(() => world.dispose());
@@ -44,6 +54,7 @@ describe('a cluster with the platform that has lost three of its five nodes for 
     const steps = await cutOffAtEachStep((run) => operator.recovery.recover(id, run));
     assert.ok(steps.includes('Restore the quorum of the Ceph monitors'), steps.join('\n'));
     await fails(operator.recovery.recover(id, context()), 'invalidInput', /nothing to recover/);
+    assert.deepEqual(componentsPerNode(operator), [3, 3]);
     for (const name of LOST) {
       assert.equal((await operator.members.forecast(id, 'replace', name)).refusal, undefined);
       await operator.members.replace(id, name, context());
@@ -52,6 +63,7 @@ describe('a cluster with the platform that has lost three of its five nodes for 
     const cluster = operator.snapshots().find((each) => each.id === id);
     assert.equal(cluster?.state, 'healthy', cluster?.summary);
     assert.deepEqual(await world.holdings(), one(PRACTICE_SPEC));
+    assert.deepEqual(componentsPerNode(operator), [1, 1, 1, 1, 2]);
     const node = await operator.connect(id, 'deis-3');
     const health = await node.exec(['docker', 'exec', 'deis-store-monitor', 'ceph', 'health']);
     node.dispose();

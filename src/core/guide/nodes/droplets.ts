@@ -15,7 +15,7 @@ const INVISIBLE_MS = 60_000;
 export async function findDroplets(run: Run): Promise<Map<string, Droplet>> {
   const leavingId = run.journal.data.nodeChange?.leaving?.dropletId;
   const all = await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal);
-  const listed = all.filter(({ id }) => id !== leavingId);
+  const listed = all.filter((droplet) => droplet.id !== leavingId && !isNamesake(run, droplet));
   const byName = new Map<string, Droplet>();
   for (const droplet of listed.toSorted((a, b) => a.id - b.id)) {
     if (!byName.has(droplet.name)) {
@@ -36,6 +36,24 @@ export async function findDroplets(run: Run): Promise<Map<string, Droplet>> {
   );
   await adoptDroplets(run, byName);
   return byName;
+}
+
+/**
+ * A droplet that somebody else has made under the name of a node. It is no member of etcd, so the node's records must not follow it:
+ * Replace Node needs the old address to remove the member.
+ */
+function isNamesake({ journal }: Run, { id, name }: Droplet): boolean {
+  const { isFormed, nodes, nodeChange, dropletsRequestedAt } = journal.data;
+  if (nodeChange?.leaving?.namesakeIds?.includes(id) === true) return true;
+  const isRequested = nodeChange?.node === name && dropletsRequestedAt !== undefined;
+  const dropletId = nodes.find((node) => node.name === name)?.dropletId ?? id;
+  return isFormed === true && dropletId !== id && !isRequested;
+}
+
+/** The ids of the other droplets with the node's name and the cluster's tag. */
+export async function findNamesakes(run: Run, node: Pick<JournalNode, 'name' | 'dropletId'>): Promise<number[]> {
+  const all = await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal);
+  return all.filter(({ id, name }) => name === node.name && id !== node.dropletId).map(({ id }) => id);
 }
 
 /** Stores the ids and addresses of the droplets in the journal, if they have changed. */

@@ -58,6 +58,7 @@ async function runBundles(tests, { within = [], env = {}, lanes, isLive }) {
     pathToFileURL(path.join(ROOT, 'test', 'loopbackOnly.mjs')).href,
     '--enable-source-maps',
     '--test',
+    '--min-semi-space-size=32', // Tests in simulated time make millions of promises.
     `--test-concurrency=${lanes}`,
     `--test-reporter=${process.env.TEST_REPORTER ?? 'spec'}`,
     `--test-reporter-destination=${isLive ? 'stdout' : report}`,

@@ -18,15 +18,25 @@ import { addUp, describeFailures, FAILED, inLanes, retryFailed } from './results
 const PARTS = ['types', 'lint', 'format', 'unit', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'clients'];
 /** What each of the words runs; test-part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
-  quick: ['unit', 'host', 'lint', 'integration', 'faults', 'types', 'format'],
-  rest: ['lint', 'integration', 'practice', 'host', 'ui', 'base'],
+  quick: ['unit', 'host', 'lint', 'integration', 'types', 'format'],
+  rest: ['lint', 'integration', 'practice', 'faults', 'host', 'ui', 'base'],
   all: PARTS.filter((name) => name !== 'clients'),
 };
 /** They run the bundles in dist/. */
 const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui'];
-/** Each uses one core, and a busy machine only makes it slower. */
-const CHECKS = ['types', 'lint', 'format'];
+/** The parts of a group run side by side, because none fills two cores. `ui` builds dist/ anew, which `base` does not use. */
+const GROUPS = [
+  ['lint', 'types', 'format', 'host'],
+  ['unit'],
+  ['integration'],
+  ['practice'],
+  ['clients'],
+  ['faults'],
+  ['ui', 'base'],
+];
 const LANES = 2;
+/** These tests wait for a third of their time. */
+const FILES_AT_ONCE = { integration: 3, practice: 3 };
 /** A part that takes longer hangs. */
 const MAX_PART_MINUTES = 45;
 
@@ -139,11 +149,11 @@ if (parts.some((name) => NEED_BUILD.includes(name))) {
     parts = parts.filter((name) => !left.includes(name));
   }
 }
-const single = share === 'quick' ? parts : parts.filter((name) => CHECKS.includes(name));
-const sideBySide = single.length > 1 ? single : [];
-await runSideBySide(sideBySide, { share, selection, lanes: 1 });
-for (const name of parts.filter((each) => !sideBySide.includes(each))) {
-  await runAndCount(name, { share, selection, lanes: LANES }, true);
+for (const group of share === 'quick' ? [parts] : GROUPS) {
+  const names = group.filter((name) => parts.includes(name));
+  if (names.length === 1)
+    await runAndCount(names[0], { share, selection, lanes: FILES_AT_ONCE[names[0]] ?? LANES }, true);
+  else await runSideBySide(names, { share, selection, lanes: 1 });
 }
 if (words.includes('--retry')) ({ results, flaky } = await retryFailed(results, runAgain));
 process.exitCode = stopSignal !== undefined || addUp(results).failed > 0 ? 1 : 0;

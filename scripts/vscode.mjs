@@ -105,7 +105,7 @@ const NATIVE_MODULES = [
 const BUILD_TRIED = 'native-build-tried';
 
 /** Compiles the native modules of the VS Code in `root`, once. VS Code also starts without them. */
-export async function buildNativeModules(root, env, step) {
+async function buildNativeModules(root, env, step) {
   if (fs.existsSync(path.join(root, BUILD_TRIED))) return;
   step('building native modules');
   for (const { name, file, use } of NATIVE_MODULES) {

@@ -3,7 +3,7 @@
  * after a restart of the server, and when another checkout runs.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import net from 'node:net';
@@ -18,6 +18,7 @@ import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
 
 const TOKEN = 'dop_v1_of_the_start_test';
+const noCompiler = spawnSync('c++', ['--version']).status !== 0 && "VS Code's native modules need a C++ compiler";
 
 /** Starts a script and waits for the first line of output that matches. */
 async function start(args, pattern) {
@@ -127,6 +128,19 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
     await waitForStoredToken();
     await ui.runCommand(page, 'Deis: Refresh');
     assert.equal(await guide().count(), 0);
+  });
+
+  it('the served VS Code has shell terminals, and output channels with text', { skip: noCompiler }, async () => {
+    await ui.runCommand(page, 'Terminal: Create New Terminal');
+    const screen = page.locator('.terminal-wrapper.active .xterm-rows');
+    await screen.filter({ hasText: /\S/ }).waitFor();
+    await ui.typeInTerminal(page, 'echo shell-$((6 * 7))\n');
+    await screen.filter({ hasText: 'shell-42' }).waitFor();
+    await ui.runCommand(page, 'Terminal: Kill All Terminals');
+
+    await ui.runCommand(page, 'Deis: Show Log');
+    await page.locator('.part.panel .view-line').filter({ hasText: '[info]' }).first().waitFor();
+    await ui.runCommand(page, 'View: Hide Panel');
   });
 
   it('a second npm start prints the address of the running workbench', async () => {

@@ -67,8 +67,10 @@ describe('an app on this computer', { skip: skipWithoutPackage('ssh'), ...SUITE_
     const again = await visible();
 
     for (const { text } of [page, again]) assert.match(text, /<h1>shop<\/h1>.*<dd>cmd\.1<\/dd>.*<dd>alone<\/dd>/s);
-    assert.match(
-      await shell(`curl -s -H 'Authorization: token ${token}' ${API}/apps/shop/containers/`),
+    // The controller starts later than the app.
+    await nodes.until(
+      'alone',
+      `curl -s -H 'Authorization: token ${token}' ${API}/apps/shop/containers/`,
       /"state":"up"/,
     );
   });

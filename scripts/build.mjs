@@ -219,40 +219,44 @@ const TEST_FOLDERS = {
   clients: ['practice/test/clients'],
 };
 
+const testModule = { ...common, format: 'esm', sourcemap: true, packages: 'external' };
+
+const findTests = (kind, isSelected) =>
+  TEST_FOLDERS[kind].flatMap((folder) =>
+    globSync(path.join(ROOT, folder), (name) => name.endsWith('.test.ts') && isSelected(name)),
+  );
+
 /** Bundles the test files that `isSelected` accepts to dist/test as ES modules for node:test, packages left outside. Returns {source, bundle} of each. */
 export async function buildTests(kind, isSelected = () => true) {
-  const folders = TEST_FOLDERS[kind].map((folder) => path.join(ROOT, folder));
-  const files = folders.flatMap((folder) => globSync(folder, (name) => name.endsWith('.test.ts') && isSelected(name)));
+  const files = findTests(kind, isSelected);
   if (files.length === 0) return [];
   const [outbase, outdir] = TEST_FOLDERS[kind][0].startsWith('practice/')
     ? ['practice/test', 'dist/test/practice']
     : ['test', 'dist/test'];
-  await esbuild.build({
-    ...common,
-    entryPoints: files,
-    outbase,
-    outdir,
-    outExtension: { '.js': '.mjs' },
-    format: 'esm',
-    sourcemap: true,
-    packages: 'external',
-  });
+  await esbuild.build({ ...testModule, entryPoints: files, outbase, outdir, outExtension: { '.js': '.mjs' } });
   return files.map((source) => ({
     source,
     bundle: path.join(ROOT, outdir, path.relative(path.join(ROOT, outbase), source).replace(/\.ts$/, '.mjs')),
   }));
 }
 
+/** Bundles test files into `count` modules, which share no test file. Each loads and compiles the product once for all its tests. */
+export async function buildShards(kind, isSelected, count) {
+  const files = findTests(kind, isSelected);
+  const shards = Array.from({ length: Math.min(count, files.length) }, async (_, shard) => {
+    const contents = files
+      .flatMap((file, i) => (i % count === shard ? `import ${JSON.stringify(file)};` : []))
+      .join('\n');
+    const bundle = path.join(ROOT, 'dist', 'test', `${kind}-${shard + 1}.mjs`);
+    await esbuild.build({ ...testModule, stdin: { contents, resolveDir: ROOT }, outfile: bundle });
+    return { bundle };
+  });
+  return await Promise.all(shards);
+}
+
 /** Bundles one file of the tests as an ES module, packages left outside. */
 export function buildModule(entry, outfile) {
-  return esbuild.build({
-    ...common,
-    entryPoints: [entry],
-    outfile,
-    format: 'esm',
-    sourcemap: true,
-    packages: 'external',
-  });
+  return esbuild.build({ ...testModule, entryPoints: [entry], outfile });
 }
 
 /** Bundles the suite for the extension host, which runs every test file in its folder; returns the module that VS Code is to run. */

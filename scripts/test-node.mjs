@@ -4,7 +4,7 @@
  * Integration tests run the shipped bundles in child processes; UI tests drive a real VS Code window in Chromium.
  */
 import './dependencies.mjs';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,7 +13,10 @@ import { globSync } from './files.mjs';
 import { addUp, FAILED, inLanes } from './results.mjs';
 
 // Only now are its packages installed.
-const { ROOT, buildExtension, buildTests, relativePath } = await import('./build.mjs');
+const { ROOT, buildExtension, buildShards, buildTests, relativePath } = await import('./build.mjs');
+
+/** Unit tests also wait for the disk, so three processes fill two cores. */
+const UNIT_SHARDS = 3;
 
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
@@ -22,29 +25,33 @@ const { ROOT, buildExtension, buildTests, relativePath } = await import('./build
 export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
   if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
   const isSelected = (name) => relativePath(name).includes(part) && isWanted(name);
-  const tests =
-    kind === 'ui'
-      ? globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name)).map(
-          (source) => ({ source, bundle: source }),
-        )
-      : await buildTests(kind, isSelected);
+  const tests = await findBundles(kind, isSelected);
   if (tests.length === 0) {
     console.error(`No test file of ${kind} has "${part}" in its path.`);
     return [FAILED];
   }
+  if (kind === 'unit') return [await runBundles(tests, { ...options, lanes: UNIT_SHARDS, isLive: true })];
+
   // A window needs both cores, and the tests of `npm start` build dist/ anew.
   const lanes = kind === 'ui' ? 1 : (options.lanes ?? 2);
-  if (kind === 'unit') return [await runBundles(tests, { ...options, lanes, isLive: true })];
-
   // Each file has a runner of its own, so that a failure outside any test has a file too.
   const results = [];
-  await inLanes(tests, lanes, async (test) => {
+  // Large files tend to take long. Started last, one of them would run alone at the end.
+  const bySize = tests.toSorted((a, b) => statSync(b.source).size - statSync(a.source).size);
+  await inLanes(lanes === 1 ? tests : bySize, lanes, async (test) => {
     const [file, started] = [relativePath(test.source), performance.now()];
     const counts = await runBundles([test], { ...options, lanes: 1, isLive: lanes === 1 || tests.length === 1 });
     console.log(`-- ${file}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
     results.push({ ...counts, files: [file] });
   });
   return results;
+}
+
+async function findBundles(kind, isSelected) {
+  if (kind === 'unit') return await buildShards(kind, isSelected, UNIT_SHARDS);
+  if (kind !== 'ui') return await buildTests(kind, isSelected);
+  const files = globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name));
+  return files.map((source) => ({ source, bundle: source }));
 }
 
 /** Without `isLive` the output comes when the runner has ended. */

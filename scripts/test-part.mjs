@@ -34,9 +34,6 @@ async function check(program, ...args) {
   return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : FAILED;
 }
 
-/** ESLint reads types, which costs most of its time: `npm test` lints the extension only. */
-const LINTED = { all: ['.'], quick: ['src'], rest: ['.', '--ignore-pattern', 'src/**'] };
-
 async function runNode(kind) {
   const { runNodeTests } = await import('./test-node.mjs');
   return await runNodeTests(kind, selection, { isWanted, lanes, isBuilt: true });
@@ -62,7 +59,7 @@ const PARTS = {
     const page = await check('typescript/bin/tsc', ...options, '-p', 'src/pages');
     return [all, page];
   },
-  lint: () => check('eslint/bin/eslint.js', ...LINTED[share], '--max-warnings', '0', '--concurrency', String(lanes)),
+  lint: () => check('eslint/bin/eslint.js', '.', '--max-warnings', '0'),
   format: () => check('prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '.'),
   unit: () => runNode('unit'),
   integration: () => runNode('integration'),

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
  * Runs the tests and ends with the line `N passed, N failed`, whatever happens.
- *   npm test                    the extension and one whole create on the practice cloud: a few minutes
- *   npm run test:rest           everything else
+ *   npm test                    the extension and one whole create on the practice cloud
+ *   npm run test:rest           everything else, with types, lint and format
  *   npm run test:all            both; only `npm run test:clients` is apart, for it needs programs that Debian does not package
  *   npm run test:unit -- parse  one part; a last word selects files (tests by name in `host`)
  *   npm test -- --retry         a failed file of the slow suites runs once more, alone
@@ -18,21 +18,21 @@ import { addUp, describeFailures, FAILED, inLanes, retryFailed } from './results
 const PARTS = ['types', 'lint', 'format', 'unit', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'clients'];
 /** What each of the words runs; test-part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
-  quick: ['unit', 'host', 'lint', 'integration', 'types', 'format'],
-  rest: ['lint', 'integration', 'practice', 'faults', 'host', 'ui', 'base'],
+  quick: ['unit', 'host', 'integration'],
+  rest: ['lint', 'types', 'format', 'integration', 'practice', 'faults', 'host', 'ui', 'base'],
   all: PARTS.filter((name) => name !== 'clients'),
 };
 /** They run the bundles in dist/. */
 const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui'];
 /** The parts of a group run side by side, because none fills two cores. `ui` builds dist/ anew, which `base` does not use. */
 const GROUPS = [
+  ['ui', 'base'],
   ['lint', 'types', 'format', 'host'],
   ['unit'],
   ['integration'],
   ['practice'],
   ['clients'],
   ['faults'],
-  ['ui', 'base'],
 ];
 const LANES = 2;
 /** These tests wait for a third of their time. */
@@ -116,8 +116,8 @@ async function runAgain(result) {
 
 async function runSideBySide(names, options) {
   if (names.length === 0) return;
-  console.log(`\n${names.join(', ')}: ${LANES} at a time; the output of each comes when it ends.`);
-  await inLanes(names, LANES, (name) => runAndCount(name, options, false));
+  console.log(`\n${names.join(', ')}: ${LANES} at a time; the output of all but the first comes when they end.`);
+  await inLanes(names, LANES, (name) => runAndCount(name, options, name === names[0]));
 }
 
 /** The parts, which of their files, and the word that selects among these. */

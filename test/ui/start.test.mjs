@@ -122,14 +122,6 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
     await waitForStoredToken();
   });
 
-  it('after reloading the page, the token is still stored and the guide still closed', async () => {
-    await ui.reloadWindow(page);
-    await openDeis();
-    await waitForStoredToken();
-    await ui.runCommand(page, 'Deis: Refresh');
-    assert.equal(await guide().count(), 0);
-  });
-
   it('the served VS Code has shell terminals, and output channels with text', { skip: noCompiler }, async () => {
     await ui.runCommand(page, 'Terminal: Create New Terminal');
     const screen = page.locator('.terminal-wrapper.active .xterm-rows');
@@ -139,8 +131,20 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
     await ui.runCommand(page, 'Terminal: Kill All Terminals');
 
     await ui.runCommand(page, 'Deis: Show Log');
-    await page.locator('.part.panel .view-line').filter({ hasText: '[info]' }).first().waitFor();
+    await page
+      .locator('.part.panel .view-line')
+      .filter({ hasText: /token\sstored/ })
+      .first()
+      .waitFor();
     await ui.runCommand(page, 'View: Hide Panel');
+  });
+
+  it('after reloading the page, the token is still stored and the guide still closed', async () => {
+    await ui.reloadWindow(page);
+    await openDeis();
+    await waitForStoredToken();
+    await ui.runCommand(page, 'Deis: Refresh');
+    assert.equal(await guide().count(), 0);
   });
 
   it('a second npm start prints the address of the running workbench', async () => {

@@ -15,8 +15,8 @@ import { addUp, FAILED, inLanes } from './results.mjs';
 // Only now are its packages installed.
 const { ROOT, buildExtension, buildShards, buildTests, relativePath } = await import('./build.mjs');
 
-/** Unit tests also wait for the disk, so three processes fill two cores. */
-const UNIT_SHARDS = 3;
+/** Unit tests also wait for the disk, and the processes end at different times. */
+const UNIT_SHARDS = 4;
 
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,

@@ -65,6 +65,21 @@ export function context(controller = new AbortController()): OperationContext & 
   return { signal: controller.signal, report: (message) => void reports.push(message), reports };
 }
 
+/** What a command prints on a node. */
+export async function output(
+  operator: Operator,
+  id: string,
+  node: string,
+  command: readonly string[],
+): Promise<string> {
+  const connection = await operator.connect(id, node);
+  try {
+    return (await connection.exec(command)).stdout;
+  } finally {
+    connection.dispose();
+  }
+}
+
 /** For each line of progress: slows the practice cloud down before the platform starts, so that a test can act meanwhile. */
 export function slowDownBeforeStart(operator: Operator, message: string): void {
   if (!message.startsWith('Install the platform')) return;

@@ -66,8 +66,6 @@ export function nodeCode(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : 'UNKNOWN';
 }
 
-export { isRefused };
-
 /**
  * The first packet to a booting machine is lost, and the system repeats it only after 1, 2, 4 and 8 seconds. So a new attempt
  * starts every second and replaces the previous one. The first attempt continues, for slow networks.

@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import * as v from 'valibot';
 import { NodesReply } from '../../../practice/src/protocol';
 import { ClusterError } from '../../core/errors';
+import { isRefused } from '../../core/isRefused';
 import type { Clock, Dialer } from '../../core/ports';
 import { SSH_PORT } from '../../core/model/portNumbers';
-import { dial, isRefused, nodeCode, unreachable } from '../net/dialer';
+import { dial, nodeCode, unreachable } from '../net/dialer';
 import { call, unexpected, type PracticeAddress } from './get';
 
 interface Deps {

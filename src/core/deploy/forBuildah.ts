@@ -54,7 +54,7 @@ function rewriteRun(instruction: Instruction): Words {
   const { hereDocuments } = instruction;
   const flags = instruction.flags.flatMap(rewriteRunFlag);
   // buildah's cache misses a change in a mounted stage, and one in a here-document after an ARG. It does see the flags, and a
-  // secret that nobody has given mounts nothing.
+  // secret that is not given mounts nothing.
   if (flags.map(mountOf).some((mount) => mount?.get('type') === 'bind' && mount.has('from'))) {
     flags.push(`--mount=type=secret,id=${randomBytes(8).toString('hex')}`);
   } else if (hereDocuments.length > 0) {

@@ -62,7 +62,7 @@ describe('The cost so far', () => {
     assert.match(await costInNewWindow(), /^about /);
   });
 
-  it('is an estimate after a resize there and back, whose size nobody saw', async () => {
+  it('is an estimate after a resize there and back, whose size was never seen', async () => {
     await costInNewWindow();
     await wait(4);
     resize(LARGE);

@@ -13,7 +13,7 @@ const WINDOW = ['**/ui/**', '**/pages/**', '**/services', '**/extension'];
 const CLIENTS = ['ssh2', 'digitalocean-js', 'axios'];
 
 export default tseslint.config(
-  { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**'] },
+  { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**', '.cache/**'] },
   {
     files: ['src/**/*.ts', 'practice/src/**/*.ts', 'test/**/*.ts', 'practice/test/**/*.ts'],
     extends: [js.configs.recommended, tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],

@@ -91,5 +91,3 @@ export const isKnownAsGlobal = (name: string): boolean => GLOBAL_UNITS.has(name)
  * not work, but images can still be released.
  */
 export const BUILDER = 'deis-builder.service';
-
-export const MONITOR = 'deis-store-monitor.service';

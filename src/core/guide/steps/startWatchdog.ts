@@ -1,7 +1,7 @@
 import { ClusterError } from '../../errors';
 import type { Run } from '../../plan/step';
 import { Stopwatch } from '../../plan/stopwatch';
-import { BUILDER, isDeisUnit, MONITOR } from '../../model/platformUnits';
+import { BUILDER, isDeisUnit } from '../../model/platformUnits';
 import { hasFailed, isRestarting, isRunning } from '../../model/unitHealth';
 import type { UnitInstance } from '../../model/units';
 import type { Clock } from '../../ports';
@@ -122,11 +122,8 @@ export class StartWatchdog {
     const elapsedMs = this.#sinceProgress.elapsedMs;
     const waiting = this.#waitingFor(state);
     const crashing = waiting.filter((missing) => this.#isStuck(missing));
-    if (crashing.length > 0 && elapsedMs > CRASH_STALL_MS) {
-      // Other units may crash only until a slow one is up. Ceph's monitors need no other unit, and most others wait for them.
-      const monitors = crashing.filter(({ unit }) => unit === MONITOR);
-      if (monitors.length === state.machines.length) return monitors[0];
-      if (crashing.length === waiting.length) return crashing[0];
+    if (crashing.length > 0 && crashing.length === waiting.length && elapsedMs > CRASH_STALL_MS) {
+      return crashing[0];
     }
     const ids = state.machines.map(({ id }) => id);
     return elapsedMs > STALL_MS ? (crashing[0] ?? waiting[0] ?? notRunning(state, ids)[0]) : undefined;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { alone } from '../lock.mjs';
+import { alone } from '../shared/lock.mjs';
 import { archivePrograms, ARCHIVED_PACKAGES } from './archives.mjs';
 import { contained } from './contained.mjs';
 import { inTree } from './inTree.mjs';

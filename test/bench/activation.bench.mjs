@@ -7,9 +7,10 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { ROOT, buildExtension } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { buildExtension } from '../../scripts/build/build.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
 import { notification } from '../ui/recipes.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 
 const WINDOWS = 10;
 

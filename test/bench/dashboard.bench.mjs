@@ -5,10 +5,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { ROOT, buildExtension } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { buildExtension } from '../../scripts/build/build.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
 import { runCommand } from '../ui/recipes.mjs';
 import { writeSavedCluster } from '../ui/savedCluster.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 
 const OPENINGS = 10;
 const ID = 'deis-bench';

@@ -1,7 +1,8 @@
 /** Durations of single parts: a busy machine misses these limits, so that no test asserts them. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT, buildModule, buildPractice } from '../../scripts/build.mjs';
+import { buildModule, buildPractice } from '../../scripts/build/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 
 export async function measure() {
   await buildPractice();

@@ -7,7 +7,8 @@ import { createRequire } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT, buildExtension } from '../../scripts/build.mjs';
+import { buildExtension } from '../../scripts/build/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 
 const PRACTICE_MAIN = path.join(ROOT, 'dist', 'practice', 'main.mjs');
 

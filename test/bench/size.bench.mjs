@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { makeVsix } from '../../scripts/package.mjs';
-import { ROOT } from '../../scripts/build.mjs';
+import { makeVsix } from '../../scripts/build/package.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 
 const kib = (bytes) => bytes / 1024;
 

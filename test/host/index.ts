@@ -7,7 +7,7 @@ import Mocha from 'mocha';
 import { install } from 'source-map-support';
 import '../loopbackOnly.mjs';
 
-/** Of one file; see scripts/results.mjs. */
+/** Of one file; see scripts/test/results.mjs. */
 interface Result {
   passed: number;
   failed: number;

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 import { storySteps } from './storySteps.mjs';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ROOT } from '../../scripts/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import { command } from './lessonKeys.mjs';
 import * as ui from './recipes.mjs';
 

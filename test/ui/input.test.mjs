@@ -4,8 +4,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import { startLocalAccount, TOKEN } from './localAccount.mjs';
 import * as ui from './recipes.mjs';
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import {
   DENSITY,
   keepsPictures,

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT } from '../../scripts/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import { removeFolder } from './removeFolder.mjs';
 
 export const TOKEN = 'dop_v1_of_the_test';

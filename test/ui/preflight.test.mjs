@@ -1,8 +1,8 @@
 /** Plan, price and problems before a create with a DigitalOcean account, which a practice cloud simulates. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import { startLocalAccount, TOKEN } from './localAccount.mjs';
 import * as ui from './recipes.mjs';
 

@@ -3,7 +3,7 @@
  * They use ARIA roles and class names that rarely change.
  */
 import AxeBuilder from '@axe-core/playwright';
-import { MAX_WAIT_MS } from '../../scripts/window.mjs';
+import { MAX_WAIT_MS } from '../../scripts/serve/window.mjs';
 
 const quickInput = (page) => page.locator('.quick-input-widget');
 const toasts = (page) => page.locator('.notifications-toasts .notification-list-item');

@@ -2,10 +2,11 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT, buildModule } from '../../scripts/build.mjs';
-import { temporaryFolder } from '../../scripts/vscode.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { buildModule } from '../../scripts/build/build.mjs';
+import { temporaryFolder } from '../../scripts/serve/vscode.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
 import { SPEC } from '../bench/laboratory.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
 
 const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';

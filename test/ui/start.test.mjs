@@ -12,8 +12,8 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { chromium } from 'playwright-core';
-import { requireBrowser } from '../../scripts/browser.mjs';
-import { ROOT } from '../../scripts/build.mjs';
+import { requireBrowser } from '../../scripts/serve/browser.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
 
@@ -74,7 +74,10 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
   let page;
 
   const startWorkbench = (pattern = /is ready: open /, checkout = ROOT) =>
-    start([path.join(checkout, 'scripts', 'start.mjs'), '--web', '--port', String(port), '--data', folder], pattern);
+    start(
+      [path.join(checkout, 'scripts', 'serve', 'start.mjs'), '--web', '--port', String(port), '--data', folder],
+      pattern,
+    );
   const addressIn = (line) => /http:\/\/\S+/.exec(line)[0];
   const openDeis = async () => {
     await page.locator('.activitybar').getByRole('tab', { name: 'Deis' }).waitFor();

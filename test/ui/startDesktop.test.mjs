@@ -32,7 +32,7 @@ describe(
     async function start(environment, ...args) {
       const called = path.join(folder, 'called.json');
       rmSync(called, { force: true });
-      const child = spawn(process.execPath, ['scripts/start.mjs', '--data', path.join(folder, 'data'), ...args], {
+      const child = spawn(process.execPath, ['scripts/serve/start.mjs', '--data', path.join(folder, 'data'), ...args], {
         env: { ...process.env, VSCODE_IPC_HOOK_CLI: undefined, CALLED: called, ...environment },
         stdio: 'ignore',
       });

@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { makeVsix } from '../../scripts/package.mjs';
-import { OPEN_GUIDE } from '../../scripts/vscode.mjs';
-import { launch } from '../../scripts/window.mjs';
+import { makeVsix } from '../../scripts/build/package.mjs';
+import { OPEN_GUIDE } from '../../scripts/serve/vscode.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
 import * as ui from './recipes.mjs';
 
 const STAGES = ['create', 'look', 'terminal', 'deploy', 'powerOff', 'thirdOff', 'repair', 'split', 'drill', 'destroy'];

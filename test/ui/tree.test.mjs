@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/build.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 

@@ -45,7 +45,7 @@ describe('the practice cloud’s bundle', () => {
   });
 
   it('the practice cloud’s bundle has each command that the shell takes from its library', async () => {
-    // Each is loaded when first used; what the build leaves out says so (scripts/build.mjs).
+    // Each is loaded when first used; what the build leaves out says so (scripts/build/build.mjs).
     const script = LIBRARY_TOOLS.map((tool) => `echo x | timeout 5 ${tool} x 2>&1 | sed s,^,${tool}:,`);
     const { stdout } = await nodes.run('tools', `mkdir /tmp/t; cd /tmp/t; ${script.join('; ')}; echo end`);
 

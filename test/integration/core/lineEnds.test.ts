@@ -44,7 +44,8 @@ describe('the sources on Windows', () => {
       writeFileSync(file, readFileSync(file, 'utf8').replaceAll('\n', '\r\n'));
     }
 
-    const build = "await (await import('./scripts/build.mjs')).buildExtension({ minify: false, sourcemap: false })";
+    const build =
+      "await (await import('./scripts/build/build.mjs')).buildExtension({ minify: false, sourcemap: false })";
     run(process.execPath, '--input-type=module', '--eval', build);
 
     assert.deepEqual([...withCr(path.join(root, 'dist')), ...withCr(path.join(root, 'media'))], []);

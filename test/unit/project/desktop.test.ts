@@ -12,7 +12,7 @@ interface Desktop {
 describe('npm start with a desktop VS Code', () => {
   let desktop: Desktop;
   before(async () => {
-    desktop = (await import(pathToFileURL(path.resolve('scripts/desktop.mjs')).href)) as Desktop;
+    desktop = (await import(pathToFileURL(path.resolve('scripts/serve/desktop.mjs')).href)) as Desktop;
   });
 
   it('npm start opens the extension on Windows if the path of the checkout has a space', () => {

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-const LOCK = pathToFileURL(path.resolve('scripts/lock.mjs')).href;
+const LOCK = pathToFileURL(path.resolve('scripts/shared/lock.mjs')).href;
 
 /** Comes in, does a little, goes out: two that overlap write "in in out out". */
 const SCRIPT = `

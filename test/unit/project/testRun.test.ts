@@ -15,8 +15,8 @@ type Retry = (
 ) => Promise<{ results: Result[]; flaky: Result[] }>;
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
-const { retryFailed } = (await script('results.mjs')) as { retryFailed: Retry };
-const { isMet } = (await script('benchVerdict.mjs')) as { isMet: (row: object) => boolean };
+const { retryFailed } = (await script('test/results.mjs')) as { retryFailed: Retry };
+const { isMet } = (await script('bench/verdict.mjs')) as { isMet: (row: object) => boolean };
 
 const result = (file: string, failed: number): Result => ({ passed: 3 - failed, failed, skipped: 0, files: [file] });
 

@@ -14,7 +14,7 @@ describe("the texts of the extension's page in VS Code", () => {
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
   before(async () => {
     folder = mkdtempSync(path.join(os.tmpdir(), 'deis-texts-'));
-    const { writeTexts } = (await import(pathToFileURL(path.resolve('scripts/texts.mjs')).href)) as Texts;
+    const { writeTexts } = (await import(pathToFileURL(path.resolve('scripts/build/texts.mjs')).href)) as Texts;
     writeTexts(path.resolve('.'), folder);
   });
   after(() => rmSync(folder, { recursive: true }));

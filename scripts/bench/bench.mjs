@@ -4,14 +4,14 @@
  * not a positive number.
  * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, note?}.
  */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { isMet, verdictOf } from './benchVerdict.mjs';
-import { globSync } from './files.mjs';
+import { isMet, verdictOf } from './verdict.mjs';
+import { globSync } from '../shared/files.mjs';
+import { ROOT } from '../shared/root.mjs';
 
-const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { json: { type: 'boolean' } } });
 const files = globSync(path.join(ROOT, 'test', 'bench'), (name) => name.endsWith('.bench.mjs')).filter(
   (file) => positionals.length === 0 || positionals.some((name) => path.basename(file).includes(name)),

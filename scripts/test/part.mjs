@@ -1,13 +1,12 @@
 #!/usr/bin/env node
-/** One part of `npm test` in a process of its own: `test-part.mjs NAME OPTIONS`, started by test.mjs, which it sends the results. */
-import './dependencies.mjs';
+/** One part of `npm test` in a process of its own: `part.mjs NAME OPTIONS`, started by test.mjs, which it sends the results. */
+import '../shared/dependencies.mjs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { findBrowser, NO_BROWSER } from './browser.mjs';
-import { runToEnd } from './child.mjs';
+import { findBrowser, NO_BROWSER } from '../serve/browser.mjs';
+import { runToEnd } from '../shared/child.mjs';
 import { addUp, FAILED } from './results.mjs';
+import { ROOT } from '../shared/root.mjs';
 
-const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
 /** Files that `npm test` runs: the unit tests, one whole create, and what the window shows. */
 const QUICK_FILES = {
@@ -35,7 +34,7 @@ async function check(program, ...args) {
 }
 
 async function runNode(kind) {
-  const { runNodeTests } = await import('./test-node.mjs');
+  const { runNodeTests } = await import('./node.mjs');
   return await runNodeTests(kind, selection, { isWanted, lanes, isBuilt: true });
 }
 
@@ -48,7 +47,7 @@ async function inWindow(run) {
 
 const PARTS = {
   build: async () => {
-    const { buildExtension } = await import('./build.mjs');
+    const { buildExtension } = await import('../build/build.mjs');
     await buildExtension();
     return [];
   },
@@ -67,9 +66,9 @@ const PARTS = {
   clients: () => runNode('clients'),
   faults: async () => (await import('./faults.mjs')).runFaults({ short: true, isBuilt: true }),
   host: () =>
-    inWindow(async () => (await import('./test-host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
+    inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
   ui: () => inWindow(() => runNode('ui')),
-  base: async () => (await import('./test-base.mjs')).runBaseTests(files?.[0] ?? selection),
+  base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
 };
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1)); // runs the exit handlers

@@ -1,9 +1,10 @@
 #!/usr/bin/env node
 /** `npm run package`: builds afresh and writes deis-cheap-cluster.vsix. `makeVsix` also tells what is in it. */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { ROOT } from '../shared/root.mjs';
 
 /** Compressed sizes by file, from the archive's own directory (PKWARE's APPNOTE, "Central directory structure"). */
 export function listArchive(file) {
@@ -20,7 +21,7 @@ export function listArchive(file) {
 }
 
 export async function makeVsix(packagePath) {
-  const { ROOT, buildExtension } = await import('./build.mjs');
+  const { buildExtension } = await import('./build.mjs');
   const { createVSIX } = await import('@vscode/vsce');
   const { writeTexts } = await import('./texts.mjs');
   await buildExtension({ sourcemap: false, clean: true });

@@ -6,7 +6,7 @@
  *   npm run test:all            both; only `npm run test:clients` is apart, for it needs programs that Debian does not package
  *   npm run test:unit -- parse  one part; a last word selects files (tests by name in `host`)
  *   npm test -- --retry         a failed file of the slow suites runs once more, alone
- * Each part is a process of its own (test-part.mjs), so that none can end the others.
+ * Each part is a process of its own (part.mjs), so that none can end the others.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { addUp, describeFailures, FAILED, inLanes, retryFailed } from './results.mjs';
 
 const PARTS = ['types', 'lint', 'format', 'unit', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'clients'];
-/** What each of the words runs; test-part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
+/** What each of the words runs; part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
   quick: ['unit', 'host', 'integration'],
   rest: ['lint', 'types', 'format', 'integration', 'practice', 'faults', 'host', 'ui', 'base'],
@@ -74,7 +74,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 async function runPart(name, options, isLive) {
   const started = performance.now();
   if (isLive) console.log(`\n== ${name}`);
-  const child = spawn(process.execPath, [path.join(folder, 'test-part.mjs'), name, JSON.stringify(options)], {
+  const child = spawn(process.execPath, [path.join(folder, 'part.mjs'), name, JSON.stringify(options)], {
     stdio: ['ignore', ...(isLive ? ['inherit', 'inherit'] : ['pipe', 'pipe']), 'ipc'],
   });
   running.add(child);
@@ -137,7 +137,7 @@ function readCommandLine(words) {
 const words = process.argv.slice(2);
 const command = readCommandLine(words.filter((word) => word !== '--retry'));
 if (command === undefined) process.exit(2);
-await import('./dependencies.mjs');
+await import('../shared/dependencies.mjs');
 
 let { parts } = command;
 const { share, selection } = command;

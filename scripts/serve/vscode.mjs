@@ -1,14 +1,8 @@
-#!/usr/bin/env node
 /**
  * Runs a VS Code extension inside a real VS Code without downloading VS Code.
  *
  * It is the server and web workbench in the npm package `code-server`, without that package's own wrapper (login, proxy).
- *
- *   vscode-under-test.mjs install                          put VS Code into the cache
- *   vscode-under-test.mjs tests --extension DIR --tests JS run the suite whose module exports run()
- *   vscode-under-test.mjs ui    --extension DIR            keep a window open and print its address
- *   options: --folder DIR | --vsix FILE | --node MAJOR | --desktop PATH_OR_VERSION | --time-limit SECONDS | --verbose
- * Modules use `launch()` (a Playwright page to drive) and `runTests()` of window.mjs.
+ * Tests use `launch()` (a Playwright page to drive) and `runTests()` of window.mjs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,7 +10,6 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { parseArgs } from 'node:util';
 import { pathToFileURL } from 'node:url';
 import { toSpawn } from './desktop.mjs';
 
@@ -290,48 +283,4 @@ export async function serve({
     process.off('exit', onExit);
   };
   return { port, authority: `127.0.0.1:${port}`, home, pid: server.pid, version, stop };
-}
-
-async function main() {
-  const { launch, runTests } = await import('./window.mjs');
-  const text = { type: 'string' };
-  const {
-    values,
-    positionals: [mode = 'install'],
-  } = parseArgs({
-    allowPositionals: true,
-    options: {
-      extension: text,
-      tests: text,
-      folder: text,
-      vsix: text,
-      node: text,
-      desktop: text,
-      'time-limit': text,
-      verbose: { type: 'boolean' },
-      headed: { type: 'boolean' },
-    },
-  });
-  for (const signal of ['SIGINT', 'SIGTERM']) {
-    process.once(signal, () => process.exit(130));
-  }
-  const options = { ...values, headless: !values.headed };
-  if (mode === 'install') {
-    console.log((await install(options)).root);
-    return;
-  }
-  if (mode === 'tests') {
-    process.exitCode = await runTests({ ...options, timeLimit: Number(values['time-limit'] ?? 120) });
-    return;
-  }
-  const vscode = await launch(options);
-  console.log(vscode.page.url());
-  await once(vscode.context, 'close');
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  main().catch((error) => {
-    console.error(error);
-    process.exit(1);
-  });
 }

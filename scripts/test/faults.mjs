@@ -8,13 +8,13 @@
  *   --lanes N     how many run at once (default: one more than there are cores)
  *   --table FILE  write the result there, as Markdown
  */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import os from 'node:os';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { ROOT } from '../shared/root.mjs';
 
-const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 
 /** Resolves with {passed, failed, skipped, failures}. */
 export async function runFaults({
@@ -25,7 +25,7 @@ export async function runFaults({
   table,
   isBuilt = false,
 } = {}) {
-  const { buildExtension, buildModule } = await import('./build.mjs');
+  const { buildExtension, buildModule } = await import('../build/build.mjs');
   if (!isBuilt) await buildExtension();
   await buildModule('test/faults/malformed.ts', 'dist/test/faults/malformed.mjs');
   const { run } = await import(pathToFileURL(path.join(ROOT, 'test', 'faults', 'run.mjs')).href);

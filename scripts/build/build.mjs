@@ -1,18 +1,17 @@
 #!/usr/bin/env node
 /**
  * Bundles everything that runs.
- *   node scripts/build.mjs               the extension: dist/extension.js, commands.js, engine.js, the pages of webviews and practice/main.mjs
- *   import { buildTests }                test files, one bundle each, packages left outside
+ *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, engine.js, the pages of webviews and practice/main.mjs
+ *   import { buildTests }          test files, one bundle each, packages left outside
  */
 import { rmSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { globSync } from './files.mjs';
+import { globSync } from '../shared/files.mjs';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
+import { ROOT } from '../shared/root.mjs';
 
-export const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
-export const relativePath = (file) => path.relative(ROOT, file).replaceAll(path.sep, '/');
 
 /** ssh2 asks for native parts inside try/catch; we give it a module that throws, so it never finds a stranger's. */
 const noNative = {
@@ -44,7 +43,7 @@ const sessionByField = {
     build.onLoad({ filter: /ssh2[\\/]lib[\\/]utils\.js$/ }, async ({ path: file }) => {
       const text = await readFile(file, 'utf8');
       const contents = text.replace("channel.constructor.name === 'Session'", "'_chanInfo' in channel");
-      if (contents === text) throw new Error('ssh2 has changed: see sessionByField in scripts/build.mjs');
+      if (contents === text) throw new Error('ssh2 has changed: see sessionByField in scripts/build/build.mjs');
       return { contents };
     });
   },

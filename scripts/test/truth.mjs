@@ -3,13 +3,14 @@
  * Holds the practice cloud against the recorded answers of the real programs: `npm run truth [-- --json] [-- --verbose] [-- FOLDER[/ROW]…]`.
  * Prints a line for each recorded command, the share of those that are the same last, and exits 1 below 95 %.
  */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
+import { ROOT } from '../shared/root.mjs';
 
-const { ROOT, buildPractice } = await import('./build.mjs');
-const { globSync } = await import('./files.mjs');
+const { buildPractice } = await import('../build/build.mjs');
+const { globSync } = await import('../shared/files.mjs');
 
 const SOURCE = path.join(ROOT, 'practice', 'test', 'truth');
 const OUTPUT = path.join(ROOT, 'dist', 'test', 'truth');

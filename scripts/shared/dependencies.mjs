@@ -2,10 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { alone } from './lock.mjs';
+import { ROOT } from './root.mjs';
 
-const ROOT = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const [major = 0] = process.versions.node.split('.').map(Number);
 if (major < 20) {
   console.error(`Node 20 or later is needed; this is ${process.version}.`);

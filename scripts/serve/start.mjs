@@ -5,7 +5,7 @@
  *   else, and in the terminal of a remote window, VS Code in the browser, served on this machine; its address is printed.
  *   npm start -- [--web] [--port N] [--data DIR] [--folder DIR]
  */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -13,6 +13,7 @@ import path from 'node:path';
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { ROOT } from '../shared/root.mjs';
 
 const text = { type: 'string' };
 const { values } = parseArgs({ options: { web: { type: 'boolean' }, port: text, data: text, folder: text } });
@@ -20,8 +21,8 @@ if (values.port !== undefined && !(/^\d{1,5}$/.test(values.port) && values.port 
   console.error(`--port must be a number from 1 to 65535, not "${values.port}".`);
   process.exit(2);
 }
-const { ROOT, buildExtension } = await import('./build.mjs');
-const { globSync } = await import('./files.mjs');
+const { buildExtension } = await import('../build/build.mjs');
+const { globSync } = await import('../shared/files.mjs');
 const { findInstalled, isRemoteTerminal, toSpawn } = await import('./desktop.mjs');
 
 /** The desktop VS Code to use, or undefined when there is none to be had or no screen to show it on. */

@@ -1,17 +1,18 @@
 /** Runs test/host inside the extension host of a real VS Code. */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { FAILED } from './results.mjs';
+import { ROOT } from '../shared/root.mjs';
 
 /**
  * Resolves with the results (results.mjs). `part` selects tests by name (mocha's grep), `isWanted` files by path; with `isBuilt` the
  * bundles in dist/ are up to date.
  */
 export async function runHostTests(part = '', { isWanted, isBuilt = false } = {}) {
-  const { ROOT, buildExtension, buildHostTests } = await import('./build.mjs');
-  const { runTests } = await import('./window.mjs');
+  const { buildExtension, buildHostTests } = await import('../build/build.mjs');
+  const { runTests } = await import('../serve/window.mjs');
   if (!isBuilt) await buildExtension();
   const suite = await buildHostTests(isWanted);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-host-'));

@@ -1,19 +1,20 @@
 #!/usr/bin/env node
 /**
- * Runs tests with Node's own runner: `node scripts/test-node.mjs unit|integration|practice|clients|ui [part of a path]`.
+ * Runs tests with Node's own runner: `node scripts/test/node.mjs unit|integration|practice|clients|ui [part of a path]`.
  * Integration tests run the shipped bundles in child processes; UI tests drive a real VS Code window in Chromium.
  */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { runToEnd } from './child.mjs';
-import { globSync } from './files.mjs';
+import { runToEnd } from '../shared/child.mjs';
+import { globSync } from '../shared/files.mjs';
 import { addUp, FAILED, inLanes } from './results.mjs';
+import { ROOT, relativePath } from '../shared/root.mjs';
 
 // Only now are its packages installed.
-const { ROOT, buildExtension, buildShards, buildTests, relativePath } = await import('./build.mjs');
+const { buildExtension, buildShards, buildTests } = await import('../build/build.mjs');
 
 /** Unit tests also wait for the disk, and the processes end at different times. */
 const UNIT_SHARDS = 4;
@@ -69,7 +70,7 @@ async function runBundles(tests, { within = [], env = {}, lanes, isLive }) {
     `--test-concurrency=${lanes}`,
     `--test-reporter=${process.env.TEST_REPORTER ?? 'spec'}`,
     `--test-reporter-destination=${isLive ? 'stdout' : report}`,
-    `--test-reporter=${pathToFileURL(path.join(ROOT, 'scripts', 'count.mjs')).href}`,
+    `--test-reporter=${pathToFileURL(path.join(ROOT, 'scripts', 'test', 'count.mjs')).href}`,
     `--test-reporter-destination=${result}`,
     ...tests.map(({ bundle }) => bundle),
   ];

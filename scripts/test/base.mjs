@@ -1,9 +1,10 @@
 /** Runs test/base: three Debian 13 machines in containers, which boot from our user data. */
-import './dependencies.mjs';
+import '../shared/dependencies.mjs';
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { contained } from './base/contained.mjs';
-import { makeGroups, removeLeftovers, runName } from './base/leftovers.mjs';
+import { contained } from '../base/contained.mjs';
+import { makeGroups, removeLeftovers, runName } from '../base/leftovers.mjs';
+import { ROOT } from '../shared/root.mjs';
 
 const NEEDED = { 'systemd-nspawn': 'systemd-container', debootstrap: 'debootstrap', ip: 'iproute2' };
 
@@ -29,9 +30,8 @@ export async function runBaseTests(part = '') {
     console.log(`Skipped: ${reason}.`);
     return { passed: 0, failed: 0, skipped: 1 };
   }
-  const { ROOT } = await import('./build.mjs');
-  const { runNodeTests } = await import('./test-node.mjs');
-  const { prepareTree } = await import('./base/tree.mjs');
+  const { runNodeTests } = await import('./node.mjs');
+  const { prepareTree } = await import('../base/tree.mjs');
   const cache = path.join(ROOT, '.cache', 'base');
   await removeLeftovers(cache);
   try {

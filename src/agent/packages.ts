@@ -1,0 +1,16 @@
+/**
+ * The Debian 13 packages that a node needs before the agent is installed. Install them with `--no-install-recommends`.
+ * systemd, sudo and an SSH server are the machine's part.
+ */
+export const NODE_PACKAGES: readonly string[] = [
+  // Mounted into every container for its health check, so that an image needs no tool of its own.
+  'busybox-static',
+  'ca-certificates',
+  'docker-buildx',
+  'docker-cli',
+  'docker-registry',
+  'docker.io',
+  'haproxy',
+  'iptables',
+  'nodejs',
+];

@@ -1,0 +1,320 @@
+/**
+ * The contract between the extension and the agent on a Swarm node. Limits and rules for names are in `rules.ts`.
+ * Any node serves any request. There are four ways in:
+ *
+ * - **Install or update:** run `UPLOAD_COMMAND` with dist/agent.cjs on stdin, then `installCommand`. It prints one `JobEvent`, `done`
+ *   or `error`. It can be repeated, restarts only what changed, starts what is stopped, and ends when the agent answers.
+ * - **Calls** (`CALLS`): POST `encodeRequest(…)` to `CALL_PATH` on `SOCKET_PATH`. The body of the reply is a `done` or `error` event.
+ * - **Jobs** (`JOBS`): run `JOB_COMMAND` with `encodeRequest(…)` on stdin, for `deployArchive` followed by the archive. Each line of
+ *   stdout is a `JobEvent`; the last is `done` or `error`. Closing the channel cancels the job, and the old release stays.
+ * - **A command in a terminal:** run `terminalCommand` with a pty. It exits with the command's code.
+ */
+import * as v from 'valibot';
+import {
+  appNameProblem,
+  commandProblem,
+  configKeyProblem,
+  configValueProblem,
+  domainProblem,
+  imageNameProblem,
+  LIMITS,
+  processTypeProblem,
+} from './rules';
+
+/** Raise it with every released change of the agent. */
+export const VERSION = 1;
+/** The oldest extension that the agent serves. `status` is served to all. */
+export const OLDEST_CLIENT = 1;
+/** The oldest agent that the extension works with. */
+export const OLDEST_AGENT = 1;
+
+export const AGENT_PATH = '/usr/local/lib/deis/agent.cjs';
+/** Open to root and the login user. */
+export const SOCKET_PATH = '/run/deis/agent.sock';
+export const CALL_PATH = '/call';
+export const JOB_PATH = '/job';
+/** Every router answers it with 200, for any host that is not an app's. */
+export const HEALTH_PATH = '/health-check';
+
+/** Only `router` is public. `registry` is on the loopback, the others are on the private address. */
+export const PORTS = { router: 80, swarm: 2377, gossip: 7946, registry: 5000, images: 5002, peers: 5003 } as const;
+/** Where Docker publishes the processes of apps, on the private address. */
+export const TASK_PORTS = { first: 32_768, last: 60_999 } as const;
+
+/** The systemd unit of each part of a node. */
+export const UNITS = {
+  docker: 'docker.service',
+  router: 'haproxy.service',
+  registry: 'docker-registry.service',
+  agent: 'deis-agent.service',
+} as const;
+export type Part = keyof typeof UNITS;
+
+const UPLOAD_PATH = '/usr/local/lib/deis/upload.cjs';
+export const UPLOAD_COMMAND: readonly string[] = ['sudo', 'install', '-D', '-m', '644', '/dev/stdin', UPLOAD_PATH];
+/** Settings in /etc/docker/daemon.json that the agent does not set are kept. */
+export const installCommand = (privateAddress: string, user = 'core'): string[] => [
+  ...['sudo', 'node', UPLOAD_PATH],
+  ...['install', privateAddress, user],
+];
+export const JOB_COMMAND: readonly string[] = ['node', AGENT_PATH, 'job'];
+/** A shell reads `command`, in a new container of the current release. */
+export const terminalCommand = (app: string, command: string): string[] => [
+  ...['sudo', 'node', AGENT_PATH],
+  ...['terminal', app, command],
+];
+
+export const ERROR_CODES = [
+  'invalidInput',
+  /** No such app, release, process type or domain; or the app has no image yet. */
+  'notFound',
+  /** The name or the domain is in use, or the node is in another swarm. */
+  'taken',
+  /** Another change of the app is under way. */
+  'busy',
+  /** This node reaches no leader. Another node may. */
+  'noQuorum',
+  'notMember',
+  'diskFull',
+  'buildFailed',
+  'pullFailed',
+  /** The registry of an image wants a login, or refuses the one given. */
+  'loginRejected',
+  'releaseCommandFailed',
+  /** The new processes did not start. The old release runs. */
+  'unhealthy',
+  /** Cancelled or cut off. The old release runs. */
+  'interrupted',
+  /** The agent does not run on this node. */
+  'agentDown',
+  /** The message says which side to update. */
+  'incompatible',
+  'failed',
+] as const;
+export type ErrorCode = (typeof ERROR_CODES)[number];
+
+const ruled = (findProblem: (text: string) => string | undefined) =>
+  v.pipe(
+    v.string(),
+    v.check(
+      (text) => findProblem(text) === undefined,
+      ({ input }) => findProblem(input) ?? '',
+    ),
+  );
+const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+const text = (most: number) => v.pipe(v.string(), v.maxLength(most));
+
+export const AppName = ruled(appNameProblem);
+export const Domain = ruled(domainProblem);
+export const Address = v.pipe(v.string(), v.ipv4());
+export const Command = ruled(commandProblem);
+const ProcessType = ruled(processTypeProblem);
+const Nothing = v.object({});
+const OfApp = v.object({ app: AppName });
+
+const ConfigChanges = v.pipe(
+  v.record(ruled(configKeyProblem), v.nullable(v.string())),
+  v.rawCheck(({ dataset, addIssue }) => {
+    for (const [key, value] of dataset.typed ? Object.entries(dataset.value) : []) {
+      const message = configValueProblem(value ?? '1', key);
+      if (message !== undefined) addIssue({ message });
+    }
+  }),
+);
+
+/** A running container of an app, as its own node sees it. */
+export const Container = v.object({
+  id: v.string(),
+  app: AppName,
+  type: v.string(),
+  /** Swarm's slot. Numbers may have gaps. */
+  number: v.number(),
+  version: v.number(),
+  /** `up`: a web process listens; any other has run for some seconds. */
+  state: v.picklist(['starting', 'up', 'stopping']),
+  /** On the node's private address, while routers may use it. */
+  port: v.optional(whole(1, 65_535)),
+});
+export type Container = v.InferOutput<typeof Container>;
+
+export const Member = v.object({
+  id: v.string(),
+  hostname: v.string(),
+  /** Private. Empty while the node joins. */
+  address: v.string(),
+  isManager: v.boolean(),
+  isLeader: v.boolean(),
+  /** What the leader says of this manager. It lags some seconds behind a fault. */
+  isReachable: v.boolean(),
+  /** Swarm's word: `ready`, `down`, `unknown` or `disconnected`. It lags up to 30 s. */
+  state: v.string(),
+  /** Its agent has answered this node in the last seconds. */
+  answers: v.boolean(),
+});
+export type Member = v.InferOutput<typeof Member>;
+
+export const NodeStatus = v.object({
+  /** `sha256` is that of the running agent.cjs, in hex. */
+  agent: v.object({ version: v.number(), oldestClient: v.number(), sha256: v.string() }),
+  address: v.string(),
+  /** Absent: the node is in no swarm. */
+  nodeId: v.optional(v.string()),
+  /** A leader has just answered this node, and reaches most managers. */
+  hasQuorum: v.boolean(),
+  /** Without quorum these are the last known members: none is leader or reachable, and only `answers` is current. */
+  members: v.array(Member),
+  /** Apps answer at APP.domain. */
+  domain: v.optional(v.string()),
+  /** Whether each part answers now. */
+  parts: v.object({ docker: v.boolean(), router: v.boolean(), registry: v.boolean(), agent: v.boolean() }),
+  containers: v.array(Container),
+  /** Images of kept releases that this node has yet to copy. */
+  missingImages: v.number(),
+  disk: v.object({ freeBytes: v.number(), totalBytes: v.number() }),
+});
+export type NodeStatus = v.InferOutput<typeof NodeStatus>;
+
+export const Release = v.object({
+  version: v.number(),
+  /** `Deploy 4e3d2f1`, `Set A, B`, `Roll back to v3`. */
+  summary: v.string(),
+  /** Milliseconds since the epoch. */
+  createdAt: v.number(),
+  /** False: it was made before the first deploy, or its image has been removed. */
+  canRollBack: v.boolean(),
+});
+export type Release = v.InferOutput<typeof Release>;
+
+export const Process = v.object({
+  type: v.string(),
+  number: v.number(),
+  version: v.number(),
+  /** `down`: wanted, but on no node that answers. */
+  state: v.picklist(['starting', 'up', 'stopping', 'down']),
+  /** The private address of its node. */
+  node: v.optional(v.string()),
+});
+export type Process = v.InferOutput<typeof Process>;
+
+export const App = v.object({
+  name: v.string(),
+  /** The wanted number for every type of the current release. Empty before the first deploy. */
+  scale: v.record(v.string(), v.number()),
+  processes: v.array(Process),
+  /** Its own, without APP.domain. */
+  domains: v.array(v.string()),
+  /** Newest first. The first is the current one. */
+  releases: v.array(Release),
+  configNames: v.array(v.string()),
+  /** The job that is changing it. */
+  busyWith: v.optional(v.string()),
+});
+export type App = v.InferOutput<typeof App>;
+
+const Invitation = v.object({ swarmId: text(100), token: text(200), address: Address });
+
+/** All can be repeated, except that `createApp` then says `taken`. They end within 30 s; those of membership within 120 s. */
+export const CALLS = {
+  /** From the agent's memory, at most about 4 s old. Never waits for Swarm. */
+  status: { input: Nothing, result: NodeStatus },
+  /** One call to Swarm. Without quorum `isCurrent` is false: the apps are the last known, their processes are current. */
+  apps: { input: Nothing, result: v.object({ apps: v.array(App), isCurrent: v.boolean() }) },
+  createApp: { input: OfApp, result: Nothing },
+  destroyApp: { input: OfApp, result: Nothing },
+  config: { input: OfApp, result: v.object({ values: v.record(v.string(), v.string()) }) },
+  /** These three end when the living routers have the change. */
+  addDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
+  removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
+  setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
+
+  /** Makes this node the first manager. */
+  init: { input: Nothing, result: Nothing },
+  /** The token is a secret. */
+  invite: { input: Nothing, result: Invitation },
+  /** Joins as a manager. Join one node at a time. */
+  join: { input: Invitation, result: Nothing },
+  /** Demotes and removes another node, dead or alive. Needs quorum. */
+  removeMember: { input: v.object({ nodeId: v.pipe(v.string(), v.regex(/^[a-z0-9]{1,64}$/)) }), result: Nothing },
+  /** Forgets the swarm and stops this node's processes, without telling the others. Then the node can join again. */
+  leave: { input: Nothing, result: Nothing },
+  /** After a lost quorum: makes this node the only manager, keeps the apps, and removes all other members. They leave, then join. */
+  recover: { input: Nothing, result: Nothing },
+} as const;
+
+const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
+/** `source` names what is deployed in the release's summary, such as a commit or a folder. */
+const deploy = { ...change, source: v.optional(text(100)) };
+/** The current release after the job. */
+const Released = v.object({ version: v.number() });
+
+/** Changes end when the living routers serve them. The app must exist. */
+export const JOBS = {
+  /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
+  deployArchive: { input: v.object(deploy), result: Released },
+  deployImage: {
+    input: v.object({
+      ...deploy,
+      image: ruled(imageNameProblem),
+      /** Used for this one pull, and not stored. */
+      login: v.optional(v.object({ username: text(1_000), password: text(16_384) })),
+      procfile: v.optional(text(LIMITS.textFileBytes)),
+    }),
+    result: Released,
+  },
+  /** A null removes the value. If nothing changes, no release is made. */
+  setConfig: { input: v.object({ ...change, values: ConfigChanges }), result: Released },
+  /** Makes a new release with the image and the config of an old one. */
+  rollBack: { input: v.object({ ...change, version: whole(1, 1e9) }), result: Released },
+  /** Types that are not named keep their number. */
+  scale: { input: v.object({ ...change, counts: v.record(ProcessType, whole(0, LIMITS.processes)) }), result: Nothing },
+  /** Replaces the processes one by one, without a new release. */
+  restart: { input: v.object({ ...change, type: v.optional(ProcessType) }), result: Nothing },
+  /** Sends `log` events: the last lines of all processes by time, then new ones if `follow` is set. Needs no quorum. */
+  logs: { input: v.object({ app: AppName, lines: whole(0, LIMITS.logLines), follow: v.boolean() }), result: Nothing },
+  /** Runs a command without a terminal, and sends `output` events. */
+  run: { input: v.object({ app: AppName, command: Command }), result: v.object({ exitCode: v.number() }) },
+} as const;
+
+type Requests = typeof CALLS & typeof JOBS;
+export type CallName = keyof typeof CALLS;
+export type JobName = keyof typeof JOBS;
+export type Input<Name extends keyof Requests> = v.InferOutput<Requests[Name]['input']>;
+export type Result<Name extends keyof Requests> = v.InferOutput<Requests[Name]['result']>;
+
+/** One line. */
+export const encodeRequest = <Name extends keyof Requests>(name: Name, input: Input<Name>): string =>
+  `${JSON.stringify({ version: VERSION, oldestAgent: OLDEST_AGENT, name, input })}\n`;
+
+export const LogLine = v.object({
+  /** RFC 3339 in UTC with nine decimals, so that the text sorts by time. */
+  time: v.string(),
+  /** `web.2`. */
+  process: v.string(),
+  version: v.number(),
+  text: v.string(),
+});
+export type LogLine = v.InferOutput<typeof LogLine>;
+
+export const STEPS = ['upload', 'build', 'pull', 'copy', 'releaseCommand', 'start', 'route', 'undo'] as const;
+export type Step = (typeof STEPS)[number];
+
+export const JobEvent = v.variant('event', [
+  /** A step may be sent again with a new text: "Starting processes: 2 of 3". */
+  v.object({ event: v.literal('step'), step: v.picklist(STEPS), text: v.string() }),
+  /** One line of a build or a command, without its line break. */
+  v.object({ event: v.literal('output'), text: v.string() }),
+  v.object({ event: v.literal('warning'), text: v.string() }),
+  v.object({ event: v.literal('log'), ...LogLine.entries }),
+  /** Sent every second: only a write shows that the channel is closed. */
+  v.object({ event: v.literal('alive') }),
+  /** Parse `result` with the request's schema. */
+  v.object({ event: v.literal('done'), result: v.unknown() }),
+  /** `message` is for the user. `lines` are the last of the build, the command or the processes that failed. */
+  v.object({
+    event: v.literal('error'),
+    code: v.picklist(ERROR_CODES),
+    message: v.string(),
+    lines: v.optional(v.array(v.string())),
+  }),
+]);
+export type JobEvent = v.InferOutput<typeof JobEvent>;

@@ -1,0 +1,106 @@
+/** Limits, and the rules for names and values. The extension checks them before a call, the agent again. Each returns the problem. */
+
+export const LIMITS = {
+  /** App and type together name a Swarm service, which has 63 characters at most. */
+  appName: 40,
+  typeName: 20,
+  types: 10,
+  processes: 100,
+  domain: 253,
+  domainsOfApp: 100,
+  configKey: 200,
+  configValue: 32_768,
+  /** Names and values of one app together. */
+  configBytes: 200_000,
+  command: 8_192,
+  imageName: 512,
+  /** A Dockerfile or a Procfile. */
+  textFileBytes: 256_000,
+  archiveBytes: 2 ** 30,
+  requestBytes: 2 ** 21,
+  logLines: 10_000,
+  /** Longer lines of a log or a build are split. */
+  lineLength: 16_384,
+  keptReleases: 20,
+  /** Releases with an older image can't be rolled back to. */
+  keptImages: 3,
+  /** How long a new process may take to listen. */
+  startSeconds: { default: 60, most: 120 },
+  buildMinutes: 60,
+  releaseCommandMinutes: 30,
+  /** A deploy must leave this much free on every node. */
+  diskReserveBytes: 500 * 2 ** 20,
+} as const;
+
+/** So that any two nodes may die. */
+export const FIRST_WEB_PROCESSES = 3;
+/** For an image without EXPOSE and PORT. */
+export const DEFAULT_PORT = 80;
+
+const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
+
+const lengthProblem = (what: string, text: string, most: number): string | undefined =>
+  text.length > most ? `${what} has ${text.length} characters, at most ${most} allowed.` : undefined;
+
+export function appNameProblem(name: string): string | undefined {
+  if (name === '') return 'The app needs a name, such as my-app.';
+  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${shorten(name.toLowerCase())}.`;
+  const wrong = /[^a-z0-9-]/u.exec(name)?.[0];
+  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
+  if (/^-|-$/.test(name)) return 'The name must begin and end with a letter or a digit.';
+  return lengthProblem('The name', name, LIMITS.appName);
+}
+
+export function processTypeProblem(type: string): string | undefined {
+  if (!/^[a-z0-9_-]+$/.test(type) || /^[_-]|[_-]$/.test(type))
+    return `${shorten(type)} is not a process type. Use lowercase letters and digits, with dashes or underscores between them, such as web or send-mail.`;
+  return lengthProblem('The type', type, LIMITS.typeName);
+}
+
+/** Expects lowercase. A name without a dot, such as localhost, is valid. */
+export function domainProblem(domain: string): string | undefined {
+  if (domain === '') return 'Enter a domain, such as www.example.com.';
+  if (domain.startsWith('*')) return 'Wildcards are not supported. Add each domain by its full name.';
+  const wrong = /[^a-z0-9.-]/u.exec(domain)?.[0];
+  if (wrong !== undefined)
+    return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits, dashes and dots.`;
+  if (/^[\d.]+$/.test(domain)) return 'Enter a domain, not an address. For an address, write 1-2-3-4.sslip.io.';
+  for (const label of domain.split('.')) {
+    if (label === '') return 'The domain has a dot too many. Remove it.';
+    if (/^-|-$/.test(label)) return `${shorten(label)} begins or ends with a dash, which is not allowed.`;
+    if (label.length > 63) return lengthProblem(shorten(label), label, 63);
+  }
+  return lengthProblem('The domain', domain, LIMITS.domain);
+}
+
+export function configKeyProblem(key: string): string | undefined {
+  if (key === '') return 'Enter a name, such as DATABASE_URL.';
+  if (/^\d/.test(key)) return `${shorten(key)} begins with a digit. Begin with a letter or an underscore.`;
+  const wrong = /\W/u.exec(key)?.[0];
+  if (wrong !== undefined)
+    return `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
+  // JavaScript's objects lose these names.
+  if (['__proto__', 'constructor', 'prototype'].includes(key)) return `${key} is reserved. Choose another name.`;
+  return lengthProblem('The name', key, LIMITS.configKey);
+}
+
+/** Never shows the value, which may be a secret. */
+export function configValueProblem(value: string, key = 'The value'): string | undefined {
+  if (/[\0\p{Surrogate}]/u.test(value))
+    return `${key} is not text: it has a zero byte or half a character. Encode it with base64.`;
+  if (key === 'PORT' && !(/^[1-9]\d{0,4}$/.test(value) && Number(value) <= 65_535))
+    return 'PORT must be a number from 1 to 65535.';
+  return lengthProblem(key, value, LIMITS.configValue);
+}
+
+export function commandProblem(command: string): string | undefined {
+  if (command.trim() === '') return 'Enter a command, such as env.';
+  if (command.includes('\0')) return 'The command has a zero byte. Remove it.';
+  return lengthProblem('The command', command, LIMITS.command);
+}
+
+export function imageNameProblem(image: string): string | undefined {
+  if (!/^[a-z0-9][\w.:/@-]*$/i.test(image) || image.includes('..'))
+    return `${shorten(image)} is not the name of an image. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
+  return lengthProblem('The name', image, LIMITS.imageName);
+}

@@ -2,12 +2,13 @@ import path from 'node:path';
 import { folderReader } from './adapters/folder/folderReader';
 import { findGit } from './adapters/git/findGit';
 import { createGitClient } from './adapters/git/gitClient';
-import { createProviders } from './adapters/providers';
+import { createProviders } from './providers/providers';
 import { readOpenSshKey } from './adapters/ssh/openSshKey';
 import { createOperator } from './core/createOperator';
-import type { EngineOptions } from './core/engine';
+import type { EngineOptions } from './core/ports/engine';
 import type { Operator } from './core/operator';
 import { createObserver } from './core/watch/observer';
+import { createDeisPlatform } from './platforms/deis/platform';
 
 /**
  * Combines adapters and core into a bundle without vscode, loaded when first needed. Resolves when the journals are
@@ -16,6 +17,7 @@ import { createObserver } from './core/watch/observer';
 export async function createEngine(options: EngineOptions): Promise<Operator> {
   const { log, secrets, storagePath } = options;
   const providers = createProviders(options);
+  const deis = createDeisPlatform();
   const observer = createObserver({
     providers: async (name) => await providers.open(name),
     log,
@@ -23,6 +25,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
   });
   return await createOperator({
     openProvider: async (name) => await providers.open(name),
+    platformOf: () => deis,
     speedOf: (name) => providers.speedOf(name),
     accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
     readOpenSshKey,

@@ -1,9 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { Log, SecretStore } from './core/ports';
-import { Redactor } from './core/redact';
-import { tokenSecret } from './core/secretKeys';
+import type { Log } from './core/ports/log';
+import type { SecretStore } from './core/ports/secrets';
+import { Redactor } from './core/model/redact';
+import { tokenSecret } from './core/model/secretKeys';
 import { LazyOperator } from './ui/lazyOperator';
 import { createLog } from './ui/log';
 import { createSecretStore } from './ui/secrets';

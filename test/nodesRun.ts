@@ -1,14 +1,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { createEtcdApi } from '../src/adapters/etcd/etcdApi';
-import { ClusterError } from '../src/core/errors';
+import { ClusterError } from '../src/core/model/errors';
 import type { Account } from '../src/core/model/cloud';
-import { newJournal } from '../src/core/plan/journal';
+import { newJournal } from '../src/core/model/journal';
 import { JournalFile } from '../src/core/plan/journalFile';
-import type { Run } from '../src/core/plan/step';
-import type { Clock, CloudApi, ExecResult, FleetApi, HttpReply, HttpRequest, Provider } from '../src/core/ports';
+import type { Run } from '../src/core/ports/step';
+import type { Clock } from '../src/core/ports/clock';
+import type { CloudApi } from '../src/core/ports/cloud';
+import type { ExecResult, HttpReply, HttpRequest } from '../src/core/ports/nodeConnection';
+import type { Provider } from '../src/core/ports/provider';
+import type { FleetApi } from '../src/platforms/deis/clients/fleetApi';
 import { SETTINGS, SPEC } from './samples';
+import { createDeisPlatform } from '../src/platforms/deis/platform';
+import { createClients } from '../src/platforms/deis/clients/clients';
 
 const HOST_KEY = 'ssh-ed25519 AAAA';
 
@@ -106,12 +111,11 @@ export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surro
       forget: () => undefined,
       dispose: () => undefined,
     },
-    etcd: createEtcdApi(),
-    fleet: fleet as FleetApi,
   };
   const run: Run = {
     clusterId: journal.id,
     provider: provider as Provider,
+    platform: createDeisPlatform({ ...createClients(), fleet: fleet as FleetApi }),
     journal: new JournalFile(path.join(makeFolder(), 'journal.json'), journal),
     secrets: { get: () => Promise.resolve('key'), store: () => Promise.resolve(), delete: () => Promise.resolve() },
     settings: SETTINGS,

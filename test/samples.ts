@@ -1,4 +1,4 @@
-import type { EngineSettings } from '../src/core/engine';
+import type { EngineSettings } from '../src/core/ports/engine';
 import type { ClusterSpec } from '../src/core/model/cluster';
 import type { ClusterSnapshot } from '../src/core/model/snapshot';
 

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { ClusterError } from '../core/errors';
+import { ClusterError } from '../core/model/errors';
 
 const invalid = (message: string): ClusterError =>
   new ClusterError(message, { code: 'invalidInput', remedy: 'showLog' });

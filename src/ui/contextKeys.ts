@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { tokenSecret } from '../core/secretKeys';
+import { tokenSecret } from '../core/model/secretKeys';
 import type { Services } from '../services';
 
 /** Keeps `deis.hasToken` up to date for menus, welcome views and the walkthrough. Another window may change the token. */

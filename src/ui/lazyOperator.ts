@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../core/model/snapshot';
 import type { Operator } from '../core/operator';
-import type { SimulatedFailure, UnknownCluster } from '../core/requests';
+import type { SimulatedFailure, UnknownCluster } from '../core/model/requests';
 
 /**
  * Loads the operator on first use: ssh2, the API client and the schemas would exceed the limit for activation time.
@@ -75,7 +75,7 @@ export class LazyOperator implements vscode.Disposable {
 
   /** Asks the account for clusters of other computers, if a token is stored. Offline, they stay unknown without an error. */
   async askAccount(): Promise<void> {
-    if (await this.hasToken()) await (await this.get()).findUnknownClusters();
+    if (await this.hasToken()) await (await this.get()).account.findUnknownClusters();
   }
 
   /** Undefined until the operator is loaded. */
@@ -88,11 +88,11 @@ export class LazyOperator implements vscode.Disposable {
   }
 
   unknownClusters(): readonly UnknownCluster[] {
-    return this.#operator?.unknownClusters() ?? [];
+    return this.#operator?.account.unknownClusters() ?? [];
   }
 
   faults(): readonly SimulatedFailure[] {
-    return this.#operator?.faults() ?? [];
+    return this.#operator?.faults.active() ?? [];
   }
 
   find(clusterId: string): ClusterSnapshot | undefined {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { OperationContext } from '../core/requests';
+import type { OperationContext } from '../core/model/requests';
 
 /**
  * A quicker task shows no progress. VS Code does not pop up more than three notifications within 0.8 s, so the progress of quick

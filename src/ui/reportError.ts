@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { ClusterError, isCancelled, type Remedy } from '../core/errors';
-import type { Log } from '../core/ports';
+import { ClusterError, isCancelled, type Remedy } from '../core/model/errors';
+import type { Log } from '../core/ports/log';
 import type { Target } from './target';
 
 /** Further actions stay reachable in the tree and the palette: a notification with more buttons is hard to read. */

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../core/errors';
+import { ClusterError } from '../core/model/errors';
 
 /** Writes a file that the user has chosen. @throws ClusterError invalidInput */
 export async function saveText(file: vscode.Uri, text: string): Promise<void> {

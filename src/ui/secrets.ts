@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
-import type { SecretStore } from '../core/ports';
-import { rememberSecret, type Redactor } from '../core/redact';
+import type { SecretStore } from '../core/ports/secrets';
+import { rememberSecret, type Redactor } from '../core/model/redact';
 
 /** Wraps VS Code's secret storage. The redactor learns every secret, so that no secret is logged. */
 export function createSecretStore(storage: vscode.SecretStorage, redactor: Redactor): SecretStore {

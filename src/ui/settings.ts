@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { EngineSettings } from '../core/engine';
+import type { EngineSettings } from '../core/ports/engine';
 import type { Bootstrap } from '../core/model/cluster';
 import type { ImageRef } from '../core/model/cloud';
 

@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { ClusterError } from '../core/errors';
+import { ClusterError } from '../core/model/errors';
 import { SSH_PORT } from '../core/model/portNumbers';
-import type { NodeAccess } from '../core/nodeAccess';
+import type { NodeAccess } from '../core/cluster/nodeAccess';
 
 const PLAIN = /^[\w./:@%+=-]+$/;
 

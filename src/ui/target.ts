@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { choose } from './choose';
-import { ClusterError } from '../core/errors';
+import { ClusterError } from '../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import type { LazyOperator } from './lazyOperator';

@@ -1,15 +1,15 @@
 import path from 'node:path';
-import { createProviders } from '../../src/adapters/providers';
-import { baseOf } from '../../src/core/bases/base';
-import { runCommand } from '../../src/core/guide/nodes/command';
-import { generateHostKey } from '../../src/core/guide/userData/hostKey';
-import { onAllNodes } from '../../src/core/guide/nodes/nodes';
-import { describeKey, generatePrivateKey } from '../../src/core/guide/keys/privateKey';
-import { newJournal } from '../../src/core/plan/journal';
+import { createProviders } from '../../src/providers/providers';
+import { baseOf } from '../../src/platforms/deis/bases/base';
+import { runCommand } from '../../src/core/nodes/command';
+import { generateHostKey } from '../../src/core/keys/hostKey';
+import { onAllNodes } from '../../src/core/nodes/nodes';
+import { describeKey, generatePrivateKey } from '../../src/core/keys/privateKey';
+import { newJournal } from '../../src/core/model/journal';
 import { JournalFile } from '../../src/core/plan/journalFile';
 import { runPlan } from '../../src/core/plan/runPlan';
-import type { Run, Step } from '../../src/core/plan/step';
-import { privateKeySecret } from '../../src/core/secretKeys';
+import type { Run, Step } from '../../src/core/ports/step';
+import { privateKeySecret } from '../../src/core/model/secretKeys';
 import { memorySecrets, windowOptions } from '../integration/adapters/window';
 import { SETTINGS, SPEC } from '../samples';
 import { MIRROR, serveInternet } from './internet';
@@ -17,6 +17,7 @@ import { Machine } from './machine';
 import { addressesOf, networkConfig, startNetwork } from './network';
 import { openSsh } from './openssh';
 import { stage } from './stage';
+import { createDeisPlatform } from '../../src/platforms/deis/platform';
 
 const spec = {
   ...SPEC,
@@ -67,6 +68,7 @@ export class Cluster {
     const run: Run = {
       clusterId: id,
       provider: { ...(await createProviders(options).open('digitalocean')), nodes: openSsh },
+      platform: createDeisPlatform(),
       journal: new JournalFile(path.join(stage.folder, 'journal.json'), journal),
       secrets,
       settings,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
-import { baseStep } from '../../src/core/guide/steps/baseStep';
-import { configureStep } from '../../src/core/guide/steps/configureStep';
-import { deisctlStep } from '../../src/core/guide/steps/deisctlStep';
-import { etcdStep } from '../../src/core/guide/steps/etcdStep';
-import { fleetStep } from '../../src/core/guide/steps/fleetStep';
-import { hostKeyStep } from '../../src/core/guide/steps/hostKeyStep';
+import { baseStep } from '../../src/platforms/deis/setup/baseStep';
+import { configureStep } from '../../src/platforms/deis/setup/configureStep';
+import { deisctlStep } from '../../src/platforms/deis/setup/deisctlStep';
+import { etcdStep } from '../../src/platforms/deis/setup/etcdStep';
+import { fleetStep } from '../../src/platforms/deis/setup/fleetStep';
+import { hostKeyStep } from '../../src/core/machines/hostKeyStep';
 import { Cluster } from './cluster';
 import { deployTests } from './deploys';
 

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, utimesSync, writeFileSync } from 
 import path from 'node:path';
 import { before, it } from 'node:test';
 import { folderReader } from '../../src/adapters/folder/folderReader';
-import { buildImage } from '../../src/core/deploy/buildImage';
-import { folderRecipe, imageRecipe, type Recipe } from '../../src/core/deploy/chooseBuilder';
-import { runCommand } from '../../src/core/guide/nodes/command';
-import { withNode } from '../../src/core/guide/nodes/nodes';
+import { buildImage } from '../../src/platforms/deis/deploy/buildImage';
+import { folderRecipe, imageRecipe, type Recipe } from '../../src/platforms/deis/deploy/chooseBuilder';
+import { runCommand } from '../../src/core/nodes/command';
+import { withNode } from '../../src/core/nodes/nodes';
 import { APPS, BASE_IMAGES, type App } from './apps';
 import type { Cluster } from './cluster';
 import { PLATFORM_REGISTRY, publish, REGISTRIES_CONF, startRegistries } from './registry';

@@ -4,15 +4,15 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { commandLine } from '../../src/adapters/ssh/quote';
-import { ClusterError } from '../../src/core/errors';
+import { ClusterError } from '../../src/core/model/errors';
 import type {
   ExecOptions,
   ExecResult,
   HttpReply,
   NodeConnection,
   NodeEndpoint,
-  NodeGateway,
-} from '../../src/core/ports';
+} from '../../src/core/ports/nodeConnection';
+import type { NodeGateway } from '../../src/core/ports/nodeGateway';
 import { stage } from './stage';
 
 /** ssh's own exit code for everything that is not the command's. */

@@ -26,11 +26,11 @@ export function longestChain(delays) {
 export async function measure() {
   return await inLaboratory({ speed: 1, options: ['--profile', 'lab'] }, async ({ call, operator }) => {
     const started = performance.now();
-    const cluster = await operator.create(SPEC, context);
+    const cluster = await operator.clusters.create(SPEC, context);
     const wall = (performance.now() - started) / 1000;
     const chain = longestChain((await call('GET', '/practice/ledger')).delays) / 1000;
     const running = cluster.units.filter((unit) => unit.active === 'active').length;
-    await operator.destroy(cluster.id, context);
+    await operator.clusters.destroy(cluster.id, context);
     return [
       { name: 'create, lab profile: wall time', value: wall, unit: 's', limit: MAX_S, note: `${running} rows active` },
       { name: 'create, lab profile: longest chain of delays', value: chain, unit: 's' },

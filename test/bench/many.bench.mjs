@@ -128,7 +128,7 @@ export async function measure() {
 async function measureBare() {
   return await inLaboratory({ speed: 60 }, async ({ child, call, operator, token }) => {
     await call('PUT', '/practice/accounts', [{ name: 'Practice', dropletLimit: DROPLETS, tokens: [{ token }] }]);
-    const cluster = await operator.create(SPEC, context);
+    const cluster = await operator.clusters.create(SPEC, context);
     await createBare(call);
     await untilActive(call);
     return await measureRows({ child, call }, cluster);

@@ -4,11 +4,12 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { createCloudApi } from '../../src/adapters/digitalocean/cloudApi';
-import { createEtcdApi } from '../../src/adapters/etcd/etcdApi';
-import { createFleetApi } from '../../src/adapters/fleet/fleetApi';
-import { ClusterError } from '../../src/core/errors';
-import type { CloudApi, NodeConnection } from '../../src/core/ports';
+import { createCloudApi } from '../../src/providers/digitalocean/cloudApi';
+import { createEtcdApi } from '../../src/platforms/deis/clients/etcdClient';
+import { createFleetApi } from '../../src/platforms/deis/clients/fleetClient';
+import { ClusterError } from '../../src/core/model/errors';
+import type { CloudApi } from '../../src/core/ports/cloud';
+import type { NodeConnection } from '../../src/core/ports/nodeConnection';
 import { readVitals } from '../../src/core/watch/probeNode';
 import { fakeClock } from '../unit/adapters/fakeClock';
 import { startLab } from '../unit/adapters/labServer';

@@ -62,9 +62,9 @@ const nodes = watchNodes({ plan, apiPorts, tell, cancel: () => controller.abort(
 /** A message is the title of a step, or that and a detail. */
 const context = { signal: controller.signal, report: (message) => nodes.enter(message.split(':')[0]) };
 const ACTIONS = {
-  create: () => operator.create(spec, context),
-  resume: () => operator.resume(id, context),
-  destroy: () => operator.destroy(id, context),
+  create: () => operator.clusters.create(spec, context),
+  resume: () => operator.clusters.resume(id, context),
+  destroy: () => operator.clusters.destroy(id, context),
   replace: () => operator.members.replace(id, node, context),
   list: async () => undefined,
 };

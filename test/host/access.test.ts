@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../src/core/errors';
+import { ClusterError } from '../../src/core/model/errors';
 import { askPassphrase } from '../../src/ui/commands/askPassphrase';
 import { call, rejection } from './deis';
 

@@ -4,7 +4,7 @@ import { connect, type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import * as vscode from 'vscode';
 import type { AppOperations } from '../../src/core/apps/appOperations';
-import { isCancelled } from '../../src/core/errors';
+import { isCancelled } from '../../src/core/model/errors';
 import type { AppDetails, ClusterApps } from '../../src/core/model/apps';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { ClusterError, DESTROYING } from '../../src/core/errors';
+import { ClusterError, DESTROYING } from '../../src/core/model/errors';
 import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { OperationContext } from '../../src/core/requests';
+import type { OperationContext } from '../../src/core/model/requests';
 import type { Services } from '../../src/services';
 import { readArguments } from '../../src/ui/arguments';
 import { copyDropletId } from '../../src/ui/commands/copy';
@@ -16,6 +16,7 @@ import { createSplit } from '../../src/ui/faults/askForFault';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { nodeTarget, Target, type Call } from '../../src/ui/target';
 import { answerBoxes } from './window';
+import { partOf } from './partOf';
 
 const createCluster = (id: string, ...states: NodeState[]): ClusterSnapshot => ({
   id,
@@ -46,9 +47,11 @@ class FakeWindow {
         this.clusters = this.found ?? this.clusters;
         return this.#note(`refresh ${id ?? 'everything'}`);
       },
-      resume: (id) =>
-        this.#note(`resume ${id}`).then(() => Promise.reject(new DOMException('Cancelled.', 'AbortError'))),
-      power: (id, node, verb) => this.#note(`${verb} ${node} of ${id}`),
+      clusters: partOf<Operator['clusters']>({
+        resume: (id) =>
+          this.#note(`resume ${id}`).then(() => Promise.reject(new DOMException('Cancelled.', 'AbortError'))),
+      }),
+      nodes: partOf<Operator['nodes']>({ power: (id, node, verb) => this.#note(`${verb} ${node} of ${id}`) }),
     };
     const services = {
       operator: new LazyOperator(

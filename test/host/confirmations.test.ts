@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../src/core/errors';
+import { ClusterError } from '../../src/core/model/errors';
 import type { RecoveryForecast } from '../../src/core/members/recoverQuorum';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/requests';
+import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';
 import type { Services } from '../../src/services';
 import { readArguments } from '../../src/ui/arguments';
 import { clearToken } from '../../src/ui/commands/clearToken';
@@ -15,6 +15,7 @@ import { powerCommand } from '../../src/ui/commands/power';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { answerBoxes } from './window';
+import { partOf } from './partOf';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -67,21 +68,25 @@ class FakeCore {
   get services(): Services {
     const operator: Partial<Operator> = {
       snapshots: () => this.clusters,
-      unknownClusters: () => this.unknown,
       refresh: () => {
         this.unknown = this.unknownNow ?? this.unknown;
         return Promise.resolve();
       },
       onDidChange: () => ({ dispose: () => undefined }),
-      forecastPowerOff: () => Promise.resolve(this.forecast),
-      listBilled: () => (this.billed instanceof Error ? Promise.reject(this.billed) : Promise.resolve(this.billed)),
-      power: (_id, node, verb, _context, decision) => {
-        const mayBreak = decision?.breakQuorum === true;
-        return this.refusal === undefined || mayBreak
-          ? this.#note(`${verb} ${node}${mayBreak ? ' without quorum' : ''}`)
-          : Promise.reject(this.refusal);
-      },
-      destroy: (id) => this.#note(`destroy ${id}`),
+      nodes: partOf<Operator['nodes']>({
+        forecastPowerOff: () => Promise.resolve(this.forecast),
+        power: (_id, node, verb, _context, decision) => {
+          const mayBreak = decision?.breakQuorum === true;
+          return this.refusal === undefined || mayBreak
+            ? this.#note(`${verb} ${node}${mayBreak ? ' without quorum' : ''}`)
+            : Promise.reject(this.refusal);
+        },
+      }),
+      account: partOf<Operator['account']>({
+        unknownClusters: () => this.unknown,
+        listBilled: () => (this.billed instanceof Error ? Promise.reject(this.billed) : Promise.resolve(this.billed)),
+      }),
+      clusters: partOf<Operator['clusters']>({ destroy: (id) => this.#note(`destroy ${id}`) }),
       dns: { changedRecords: () => [], danglingRecords: () => [] } as Partial<Operator['dns']> as Operator['dns'],
       recovery: {
         forecast: () => Promise.resolve(this.recovery),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Size } from '../../src/core/model/cloud';
-import type { Choices } from '../../src/core/requests';
+import type { Choices } from '../../src/core/model/requests';
 import { instanceItems, providerItems, regionItems, sizeItems } from '../../src/ui/create/items';
 import { runSteps, type Outcome } from '../../src/ui/create/wizard';
 

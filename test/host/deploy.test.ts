@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../src/core/errors';
+import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/services';

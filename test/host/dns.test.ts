@@ -10,6 +10,7 @@ import { dnsCommands } from '../../src/ui/dns/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target, type Call } from '../../src/ui/target';
 import { answerBoxes } from './window';
+import { partOf } from './partOf';
 
 type Dns = DomainQuestion['dns'];
 
@@ -117,7 +118,7 @@ describe('The DNS commands', () => {
     dns: dns as Dns,
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
-    unknownClusters: () => [],
+    account: partOf<Operator['account']>({ unknownClusters: () => [] }),
   };
   const services = {
     operator: new LazyOperator(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
-import { ClusterError } from '../../src/core/errors';
-import type { NodeConnection, ShellChannel } from '../../src/core/ports';
+import { ClusterError } from '../../src/core/model/errors';
+import type { NodeConnection, ShellChannel } from '../../src/core/ports/nodeConnection';
 import { NodeTerminal } from '../../src/ui/terminals/nodeTerminal';
 
 /** The remote shell, controlled by the test. */

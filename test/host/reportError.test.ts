@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ClusterError } from '../../src/core/errors';
+import { ClusterError } from '../../src/core/model/errors';
 import { reportError } from '../../src/ui/reportError';
 import { answerBoxes } from './window';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Speed } from '../../src/core/ports';
+import type { Speed } from '../../src/core/ports/speed';
 import type { Services } from '../../src/services';
 import { readArguments } from '../../src/ui/arguments';
 import { LazyOperator } from '../../src/ui/lazyOperator';

@@ -3,9 +3,10 @@ import { mock } from 'node:test';
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { UnknownCluster } from '../../src/core/requests';
+import type { UnknownCluster } from '../../src/core/model/requests';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { ClusterStatusBar } from '../../src/ui/statusBar';
+import { partOf } from './partOf';
 
 const cluster = (name: string, provider: ClusterSnapshot['provider']): ClusterSnapshot => ({
   id: name,
@@ -37,7 +38,7 @@ describe('The status bar', () => {
   ): LazyOperator {
     const core: Partial<Operator> = {
       snapshots: () => clusters,
-      unknownClusters: () => elsewhere,
+      account: partOf<Operator['account']>({ unknownClusters: () => elsewhere }),
       onDidChange: (listener) => changed.event(listener),
       dispose: () => undefined,
     };

@@ -1,10 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { EngineSettings } from '../../src/core/engine';
+import type { EngineSettings } from '../../src/core/ports/engine';
 import type { ClusterSpec } from '../../src/core/model/cluster';
 import type { Operator } from '../../src/core/operator';
-import type { SecretStore } from '../../src/core/ports';
+import type { SecretStore } from '../../src/core/ports/secrets';
 import { PRACTICE_SPEC } from '../samples';
 import { Computer, context } from './core/window';
 
@@ -69,7 +69,7 @@ export async function saveReadyCluster(spec: ClusterSpec = PRACTICE_SPEC): Promi
   if (existsSync(folder)) return folder;
   const computer = new Computer(fileSecrets);
   try {
-    await (await computer.open()).create(spec, context());
+    await (await computer.open()).clusters.create(spec, context());
     await computer.closeAll();
     const part = `${folder}.${randomUUID()}`;
     mkdirSync(FOLDER, { recursive: true });

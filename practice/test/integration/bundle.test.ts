@@ -21,7 +21,7 @@ describe('the bundles', () => {
     });
     const inputs = Object.keys(metafile.inputs);
 
-    assert.ok(inputs.includes('src/adapters/practice/dialer.ts'), 'the engine is not among what was looked at');
+    assert.ok(inputs.includes('src/providers/practice/dialer.ts'), 'the engine is not among what was looked at');
     assert.deepEqual(
       inputs.filter((file) => file.startsWith('practice/src/') || file.includes('node_modules/just-bash/')),
       ['practice/src/protocol.ts'],

@@ -1,5 +1,5 @@
-import type { DomainRecord } from '../../core/dns/records';
-import type { CloudApi } from '../../core/ports';
+import type { DomainRecord } from '../../core/model/dnsRecords';
+import type { CloudApi } from '../../core/ports/cloud';
 
 /** Services that answer with the address in a name, such as `deis.203-0-113-7.sslip.io`. */
 const ADDRESS_IN_NAME = /(?:^|[.-])(\d{1,3})[.-](\d{1,3})[.-](\d{1,3})[.-](\d{1,3})\.(?:sslip|nip)\.io$/;

@@ -1,7 +1,9 @@
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
-import type { Clock, Dialer, NameApi } from '../../core/ports';
-import { readStatus } from '../../core/readStatus';
+import type { Clock } from '../../core/ports/clock';
+import type { Dialer } from '../../core/ports/dialer';
+import type { NameApi } from '../../core/ports/names';
+import { readStatus } from '../../core/nodes/readStatus';
 
 /** Both in provider milliseconds. */
 const RESOLVE_MS = 10_000;

@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { nodeCode } from '../net/dialer';
 
 /** Resolves a name like a browser on this computer does, with its hosts file. */

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { compilePattern, type IgnorePattern } from './ignorePattern';
 
 const MAX_PATTERN_LENGTH = 1000;

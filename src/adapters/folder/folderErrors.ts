@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 
 export const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
 

@@ -1,6 +1,6 @@
 import { lstat } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 
 /** A folder that is larger is not deployed: it probably has files that the app does not need. */
 const MAX_FILES = 20_000;

@@ -1,7 +1,7 @@
 import type { Dirent } from 'node:fs';
 import { readlink, readdir, realpath } from 'node:fs/promises';
 import path from 'node:path';
-import type { FolderReader, PackedFolder } from '../../core/deploy/deployTools';
+import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
 import { createArchive, type ArchiveEntry } from './archive';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { invalid, unreadable } from './folderErrors';

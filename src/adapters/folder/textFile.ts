@@ -1,6 +1,6 @@
 import { readFile, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import { isMissing, invalid, unreadable } from './folderErrors';
 

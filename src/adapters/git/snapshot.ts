@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { checkLimits } from '../folder/folderLimits';
 import { runGitOrThrow, type GitFolder } from './repository';
 import type { GitRun } from './runGit';

@@ -1,9 +1,10 @@
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
-import { ClusterError } from '../../core/errors';
-import { isRefused } from '../../core/isRefused';
+import { ClusterError } from '../../core/model/errors';
+import { isRefused } from '../../core/model/isRefused';
 import { SSH_PORT } from '../../core/model/portNumbers';
-import type { Clock, Dialer } from '../../core/ports';
+import type { Clock } from '../../core/ports/clock';
+import type { Dialer } from '../../core/ports/dialer';
 import { abortReason } from './abort';
 
 /** Timeout of a TCP connection, in provider milliseconds. A machine without power never answers. */

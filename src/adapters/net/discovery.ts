@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { ClusterError } from '../../core/errors';
-import type { DiscoveryApi } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { DiscoveryApi } from '../../core/ports/discovery';
 import { createClock } from './clock';
 import { readText } from './readText';
 import { isPrivate, serviceOrigin } from './serviceUrl';

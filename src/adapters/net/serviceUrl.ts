@@ -1,5 +1,5 @@
 import net from 'node:net';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 
 /**
  * The origin of a service that receives secrets: https, or http on this computer only (a practice cloud or a test).

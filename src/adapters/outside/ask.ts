@@ -1,4 +1,4 @@
-import type { Finding } from '../../core/ports';
+import type { Finding } from '../../core/ports/outside';
 
 /** Sends a request to an Internet address: directly, through a mirror or through a practice cloud. */
 export type Ask = (url: string, init: RequestInit) => Promise<Response>;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { DOCKER_HUB, QUAY, type Registry } from '../../core/bases/sources';
-import type { Finding } from '../../core/ports';
+import { DOCKER_HUB, QUAY, type Registry } from '../../platforms/deis/bases/sources';
+import type { Finding } from '../../core/ports/outside';
 import { describeStatus, findingOf, type Ask } from './ask';
 import { readText } from '../net/readText';
 

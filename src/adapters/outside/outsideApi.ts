@@ -1,5 +1,5 @@
-import { ClusterError } from '../../core/errors';
-import type { Finding, OutsideApi } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { Finding, OutsideApi } from '../../core/ports/outside';
 import { createClock } from '../net/clock';
 import { askStatus, describeFailure, findingOf, type Ask } from './ask';
 import { checksumOf, type DownloadLimits } from './download';

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import type { Client, ClientChannel } from 'ssh2';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { abortReason, allowManyListeners, unlessAborted } from '../net/abort';
 
 /** OpenSSH allows ten sessions per connection (sshd_config, MaxSessions). */

@@ -1,15 +1,15 @@
 import type { Client, ShellOptions } from 'ssh2';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
+import type { Clock } from '../../core/ports/clock';
+import type { Disposable } from '../../core/ports/disposable';
 import type {
-  Clock,
-  Disposable,
   ExecOptions,
   ExecResult,
   HttpReply,
   HttpRequest,
   NodeEndpoint,
   ShellChannel,
-} from '../../core/ports';
+} from '../../core/ports/nodeConnection';
 import { linkSignals } from '../net/abort';
 import { Channels, closed, orElse, session, type Opener } from './channels';
 import { run } from './exec';

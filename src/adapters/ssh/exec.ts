@@ -1,8 +1,8 @@
 import { pipeline, type Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
-import { ClusterError } from '../../core/errors';
-import type { ExecResult } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { ExecResult } from '../../core/ports/nodeConnection';
 import { abortReason } from '../net/abort';
 
 /** Maximum output of a command whose output is parsed. The largest list of a cluster has a few hundred KiB. */

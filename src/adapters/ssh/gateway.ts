@@ -1,4 +1,7 @@
-import type { Clock, Dialer, NodeConnection, NodeEndpoint, NodeGateway } from '../../core/ports';
+import type { Clock } from '../../core/ports/clock';
+import type { Dialer } from '../../core/ports/dialer';
+import type { NodeConnection, NodeEndpoint } from '../../core/ports/nodeConnection';
+import type { NodeGateway } from '../../core/ports/nodeGateway';
 import { unlessAborted } from '../net/abort';
 import { SSH_PORT } from '../../core/model/portNumbers';
 import { Connection } from './connection';

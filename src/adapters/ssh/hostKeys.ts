@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
-import { ClusterError } from '../../core/errors';
-import type { NodeEndpoint } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { NodeEndpoint } from '../../core/ports/nodeConnection';
 
 /** Returns whether a host key is trusted. Must be synchronous: ssh2 would treat a promise as true. */
 export type HostVerifier = (key: Buffer) => boolean;

@@ -1,8 +1,8 @@
 import http from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
-import { ClusterError } from '../../core/errors';
-import type { HttpReply, HttpRequest } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { HttpReply, HttpRequest } from '../../core/ports/nodeConnection';
 import { abortReason } from '../net/abort';
 
 /** fleet's list of 500 units is about 1 MiB. */

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 
 /** Words without special characters for a shell. */
 const PLAIN = /^[\w@%+=:,./-]+$/;

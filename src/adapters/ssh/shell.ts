@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
-import type { ShellChannel } from '../../core/ports';
+import type { ShellChannel } from '../../core/ports/nodeConnection';
 
 type ExitListener = (exitCode: number | undefined, reason?: string) => void;
 

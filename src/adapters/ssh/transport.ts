@@ -1,7 +1,8 @@
 import type { Duplex } from 'node:stream';
 import { Client, type Algorithms, type ClientErrorExtensions } from 'ssh2';
-import { ClusterError } from '../../core/errors';
-import type { Clock, NodeEndpoint } from '../../core/ports';
+import { ClusterError } from '../../core/model/errors';
+import type { Clock } from '../../core/ports/clock';
+import type { NodeEndpoint } from '../../core/ports/nodeConnection';
 import { realTime } from '../../core/watch/pollInterval';
 import { waitForAnswer } from '../../core/watch/waitForAnswer';
 import { abortReason } from '../net/abort';

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import * as v from 'valibot';
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import { MAX_ACCESS_FILE_BYTES } from './maxAccessFileBytes';
 
 const FORMAT = 'deis-cluster-access';

@@ -1,9 +1,9 @@
-import { clusterIdOfTag } from '../guide/names';
+import { clusterIdOfTag } from '../model/names';
 import type { Droplet } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
-import type { Billed } from '../requests';
-import type { Journal } from '../plan/journal';
-import type { CloudApi } from '../ports';
+import type { Billed } from '../model/requests';
+import type { Journal } from '../model/journal';
+import type { CloudApi } from '../ports/cloud';
 
 /** The ids of all clusters with a tag in the account, including unknown ones. */
 export async function taggedClusters(cloud: CloudApi, signal?: AbortSignal): Promise<string[]> {

@@ -1,7 +1,7 @@
-import { hasFinished } from '../guide/finishedSetup';
-import { isSameRecord } from '../dns/records';
-import { ClusterError } from '../errors';
-import type { Journal, JournalNode } from '../plan/journal';
+import { hasFinished } from '../cluster/finishedSetup';
+import { isSameRecord } from '../model/dnsRecords';
+import { ClusterError } from '../model/errors';
+import type { Journal, JournalNode } from '../model/journal';
 
 /** What the account and the nodes show. */
 export interface Evidence {

@@ -1,7 +1,9 @@
-import { ClusterError } from '../errors';
-import { ownerName } from '../guide/owner';
-import type { Billed, UnknownCluster } from '../requests';
-import type { CloudApi, Disposable, Log } from '../ports';
+import { ClusterError } from '../model/errors';
+import { ownerName } from '../machines/owner';
+import type { Billed, UnknownCluster } from '../model/requests';
+import type { CloudApi } from '../ports/cloud';
+import type { Disposable } from '../ports/disposable';
+import type { Log } from '../ports/log';
 import type { UserTime } from '../watch/pollInterval';
 import { SharedReads } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';

@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
 import { HTTP_PORT } from '../model/portNumbers';
-import type { OperatorParts } from '../operatorParts';
+import type { OperatorParts } from '../cluster/operatorParts';
 
 /** Ways to an app for programs on this computer. The routers choose the app by the first part of the host name. */
 export interface AppAddresses {

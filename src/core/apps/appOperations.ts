@@ -1,12 +1,12 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import type { App, AppDetails, ClusterApps } from '../model/apps';
-import type { OperatorParts } from '../operatorParts';
-import type { Disposable } from '../ports';
-import type { Run } from '../plan/step';
-import type { OperationContext } from '../requests';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
+import type { Run } from '../ports/step';
+import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
-import { readDetails } from './appDetails';
+import { readDetails } from '../../platforms/deis/apps/appDetails';
 import {
   appNameProblem,
   commandProblem,
@@ -15,21 +15,21 @@ import {
   MAX_PROCESSES,
   parseAppDomain,
   processTypeProblem,
-} from './appRules';
+} from '../../platforms/deis/apps/appRules';
 import { AppWatch } from './appWatch';
-import { askController } from './askController';
-import { parseLog } from './parseLog';
-import { callController, sendOnce } from './callController';
-import { changeConfig } from './changeConfig';
-import type { CommandOutput, CommandTerminal } from './commandContainer';
-import { readCommandImage } from './commandImage';
-import type { ConfigChanges } from './configRules';
-import type { Controller } from './controllerApi';
-import { rollBack } from './rollBack';
-import { allowLongDomains, refuseTakenAddress, refuseTakenDomain } from './routes';
-import { runInApp } from './runInApp';
-import { readProcessTypes } from './serving';
-import { withController } from './withController';
+import { askController } from '../../platforms/deis/apps/askController';
+import { parseLog } from '../../platforms/deis/apps/parseLog';
+import { callController, sendOnce } from '../../platforms/deis/apps/callController';
+import { changeConfig } from '../../platforms/deis/apps/changeConfig';
+import type { CommandOutput, CommandTerminal } from '../../platforms/deis/apps/commandContainer';
+import { readCommandImage } from '../../platforms/deis/apps/commandImage';
+import type { ConfigChanges } from '../../platforms/deis/apps/configRules';
+import type { Controller } from '../../platforms/deis/clients/controllerApi';
+import { rollBack } from '../../platforms/deis/apps/rollBack';
+import { allowLongDomains, refuseTakenAddress, refuseTakenDomain } from '../../platforms/deis/apps/routes';
+import { runInApp } from '../../platforms/deis/apps/runInApp';
+import { readProcessTypes } from '../../platforms/deis/apps/serving';
+import { withController } from '../../platforms/deis/apps/withController';
 
 /** Apps on the platform. Every call needs the administrator's login and rejects with `loginRejected` without it. */
 export interface AppOperations extends Disposable {

@@ -1,13 +1,14 @@
-import { ClusterError, isCancelled } from '../errors';
+import { ClusterError, isCancelled } from '../model/errors';
 import { hasPlatform, isAppUnit, parseProcessUnit, type App, type AppDetails, type ClusterApps } from '../model/apps';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Run } from '../plan/step';
-import type { Disposable, Log } from '../ports';
+import type { Run } from '../ports/step';
+import type { Disposable } from '../ports/disposable';
+import type { Log } from '../ports/log';
 import type { UserTime } from '../watch/pollInterval';
 import { SharedReads } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';
-import { readDetails } from './appDetails';
-import type { Controller } from './controllerApi';
+import { readDetails } from '../../platforms/deis/apps/appDetails';
+import type { Controller } from '../../platforms/deis/clients/controllerApi';
 
 /** One small request to the controller of each cluster. */
 const INTERVAL_MS = 10_000;

@@ -1,4 +1,4 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 
 /** Quoted text, an escaped character, or one that means nothing to a shell. */
 const PART = /'([^']*)'|"((?:[^"\\$`]|\\[^])*)"|\\([^])|([^\s'"\\$`|&;<>()*?])/gy;

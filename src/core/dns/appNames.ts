@@ -1,9 +1,10 @@
-import { withController } from '../apps/withController';
-import { onAnyNode } from '../guide/nodes/nodes';
+import { withController } from '../../platforms/deis/apps/withController';
+import { onAnyNode } from '../nodes/nodes';
 import { parseProcessUnit } from '../model/apps';
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
-import { isWithin, type DomainRecord } from './records';
+import { isWithin, type DomainRecord } from '../model/dnsRecords';
+import { clientsOf } from '../../platforms/deis/clients/clients';
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
 const AT_ONCE = 4;
@@ -24,7 +25,7 @@ export const listApps = (run: Run): Promise<string[] | undefined> =>
 /** The apps with a process. That needs neither the controller nor a login. */
 const listAppsInFleet = (run: Run): Promise<string[] | undefined> =>
   tolerate(run, 'the units', async () => {
-    const units = await onAnyNode(run, (node) => run.provider.fleet.listInstances(node, run.signal));
+    const units = await onAnyNode(run, (node) => clientsOf(run).fleet.listInstances(node, run.signal));
     return [...new Set(units.flatMap(({ name }) => parseProcessUnit(name)?.app ?? []))];
   });
 

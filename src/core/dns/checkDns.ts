@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import type { Remedy } from '../errors';
+import type { Remedy } from '../model/errors';
 import { HTTP_PORT } from '../model/portNumbers';
 import { HEALTH_CHECK_PATH } from '../model/routers';
-import { hasOpenedPorts } from '../guide/firewall';
-import type { Journal } from '../plan/journal';
-import type { Run } from '../plan/step';
+import { hasOpenedPorts } from '../machines/firewall';
+import type { Journal } from '../model/journal';
+import type { Run } from '../ports/step';
 import { describeStrayApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
 

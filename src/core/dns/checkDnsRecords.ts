@@ -1,7 +1,14 @@
-import { obstacle } from '../guide/preflight/specRules';
+import { obstacle } from '../preflight/specRules';
 import type { ClusterSpec } from '../model/cluster';
-import type { Obstacle } from '../requests';
-import { describeMissingZone, describeTaken, findTaken, freeDomain, isWithin, type DomainRecord } from './records';
+import type { Obstacle } from '../model/requests';
+import {
+  describeMissingZone,
+  describeTaken,
+  findTaken,
+  freeDomain,
+  isWithin,
+  type DomainRecord,
+} from '../model/dnsRecords';
 
 /** Checks the DNS records of a new cluster. `records`: all of its domain in the account; undefined if there is no such domain. */
 export function checkDnsRecords(

@@ -1,4 +1,5 @@
-import type { CloudApi, Log } from '../ports';
+import type { CloudApi } from '../ports/cloud';
+import type { Log } from '../ports/log';
 
 /** By cluster, for the message after Destroy Cluster. */
 const danglingRecords = new Map<string, readonly string[]>();

@@ -1,4 +1,4 @@
-import type { Journal } from '../plan/journal';
+import type { Journal } from '../model/journal';
 import { managedDomain } from './syncRecords';
 
 /** Where the platform's names come from: sslip.io, records that the extension manages at DigitalOcean, or the user's own DNS. */

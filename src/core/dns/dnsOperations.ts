@@ -1,10 +1,11 @@
-import { ClusterError } from '../errors';
-import { readPlatformConfig } from '../guide/steps/configureStep';
+import { ClusterError } from '../model/errors';
+import { readPlatformConfig } from '../../platforms/deis/setup/configureStep';
 import { isBilled, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { HTTP_PORT } from '../model/portNumbers';
-import type { OperatorParts } from '../operatorParts';
-import type { Run } from '../plan/step';
-import type { CloudApi, Disposable } from '../ports';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Run } from '../ports/step';
+import type { CloudApi } from '../ports/cloud';
+import type { Disposable } from '../ports/disposable';
 import { listApps } from './appNames';
 import { checkDns, type DnsReport } from './checkDns';
 import { renderHosts, renderRecords } from './renderRecords';
@@ -13,7 +14,7 @@ import { checkDnsRecords } from './checkDnsRecords';
 import { danglingRecordsOf } from './danglingRecords';
 import { changedRecordsOf, wasCreatedFor } from './ownRecords';
 import { RecordFollower } from './recordFollower';
-import { describeMissingZone, freeDomain, isWithin } from './records';
+import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
 
 /** A name for a platform with records at DigitalOcean. */

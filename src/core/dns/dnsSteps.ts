@@ -1,9 +1,9 @@
-import { isCancelled } from '../errors';
-import { ensureSameAccount } from '../guide/account';
-import type { Deletions } from '../guide/deletions';
+import { isCancelled } from '../model/errors';
+import { ensureSameAccount } from '../machines/account';
+import type { Deletions } from '../machines/deletions';
 import type { ClusterSpec } from '../model/cluster';
 import { waitUntil } from '../plan/poll';
-import type { Run, Step } from '../plan/step';
+import type { Run, Step } from '../ports/step';
 import { findRecords, noteChanged } from './ownRecords';
 import {
   applyRecords,

@@ -1,6 +1,6 @@
-import type { JournalRecord } from '../plan/journal';
-import type { Run } from '../plan/step';
-import { isSameRecord, type StoredRecord } from './records';
+import type { JournalRecord } from '../model/journal';
+import type { Run } from '../ports/step';
+import { isSameRecord, type StoredRecord } from '../model/dnsRecords';
 
 /** A record that exists in the account. */
 export type Existing = StoredRecord & { readonly zone: string };

@@ -1,11 +1,11 @@
-import { ClusterError, isCancelled } from '../errors';
-import { ensureSameAccount } from '../guide/account';
+import { ClusterError, isCancelled } from '../model/errors';
+import { ensureSameAccount } from '../machines/account';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperatorParts } from '../operatorParts';
-import type { Journal } from '../plan/journal';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Journal } from '../model/journal';
 import { runPlan } from '../plan/runPlan';
-import type { Run } from '../plan/step';
-import type { Disposable } from '../ports';
+import type { Run } from '../ports/step';
+import type { Disposable } from '../ports/disposable';
 import { dnsRecordsStep } from './dnsSteps';
 import { isRunningRouter } from './routerNodes';
 import { managedDomain } from './syncRecords';

@@ -1,4 +1,4 @@
-import { TTL_SECONDS, wantedRecords } from './records';
+import { TTL_SECONDS, wantedRecords } from '../model/dnsRecords';
 
 interface RecordsFacts {
   readonly clusterId: string;

@@ -1,8 +1,9 @@
-import { onAnyNode } from '../guide/nodes/nodes';
-import { isRouter } from '../model/platformUnits';
+import { onAnyNode } from '../nodes/nodes';
+import { isRouter } from '../../platforms/deis/model/platformUnits';
 import { conditionOf } from '../model/unitHealth';
-import type { UnitInstance } from '../model/units';
-import type { Run } from '../plan/step';
+import type { UnitInstance } from '../../platforms/deis/model/units';
+import type { Run } from '../ports/step';
+import { clientsOf } from '../../platforms/deis/clients/clients';
 
 type RouterState = Pick<UnitInstance, 'name' | 'load' | 'active' | 'sub'> & { readonly restartingSince?: number };
 
@@ -22,7 +23,7 @@ interface Options {
  * records stay as they are.
  */
 export async function routerAddresses(run: Run, { current, without }: Options): Promise<string[]> {
-  const { fleet } = run.provider;
+  const { fleet } = clientsOf(run);
   const [machines, instances] = await onAnyNode(run, (node) =>
     Promise.all([fleet.listMachines(node, run.signal), fleet.listInstances(node, run.signal)]),
   );

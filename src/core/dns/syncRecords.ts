@@ -1,10 +1,10 @@
-import { ClusterError } from '../errors';
-import { effect } from '../guide/account';
-import type { Journal, JournalRecord } from '../plan/journal';
-import type { Run } from '../plan/step';
+import { ClusterError } from '../model/errors';
+import { effect } from '../machines/account';
+import type { Journal, JournalRecord } from '../model/journal';
+import type { Run } from '../ports/step';
 import { checkDnsRecords } from './checkDnsRecords';
 import { findRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from './ownRecords';
-import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from './records';
+import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
 
 /** A name whose DNS records this cluster manages. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../ports';
+import type { Clock } from '../ports/clock';
 
 const POLL_MS = 1_000;
 /** How many requests that began later must have been answered. */

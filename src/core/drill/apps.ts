@@ -1,4 +1,4 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import { parseProcessUnit, WEB_TYPES } from '../model/apps';
 
 /** An app, as far as its units in fleet show it, so that no login at the controller is needed. */

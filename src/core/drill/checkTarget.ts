@@ -1,5 +1,5 @@
-import { isKnownToRouter } from '../apps/isKnownToRouter';
-import { ClusterError } from '../errors';
+import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
+import { ClusterError } from '../model/errors';
 import { requestPage, type WebProbe, type WebTarget } from './webProbe';
 
 /** A router that has just started may not answer yet, and it needs up to ten seconds to learn of a new app. */

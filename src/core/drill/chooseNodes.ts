@@ -1,7 +1,7 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
 import { parseProcessUnit } from '../model/apps';
-import { isRouter } from '../model/platformUnits';
+import { isRouter } from '../../platforms/deis/model/platformUnits';
 import { isRunning } from '../model/unitHealth';
 import { findApps, type DrillApp } from './apps';
 

@@ -1,7 +1,7 @@
 import type { DnsOperations } from '../dns/dnsOperations';
-import type { OperatorParts } from '../operatorParts';
-import type { Disposable } from '../ports';
-import type { OperationContext } from '../requests';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
+import type { OperationContext } from '../model/requests';
 import { DrillRecords } from './drillRecord';
 import { ensureAllowed, prepareDrill, type DrillPlan, type DrillRequest } from './prepareDrill';
 import type { DrillReport } from './drillReport';

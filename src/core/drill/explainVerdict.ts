@@ -1,4 +1,4 @@
-import { joinNames } from '../guide/preflight/outsideRules';
+import { joinNames } from '../../platforms/deis/setup/outsideRules';
 import { formatDuration } from '../model/formatDuration';
 import { findApps } from './apps';
 import type { DrillMeasurement } from './measurement';

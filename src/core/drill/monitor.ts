@@ -1,7 +1,7 @@
-import { withNode } from '../guide/nodes/nodes';
+import { withNode } from '../nodes/nodes';
 import { isTransient } from '../plan/retry';
-import type { Run } from '../plan/step';
-import type { NodeConnection } from '../ports';
+import type { Run } from '../ports/step';
+import type { NodeConnection } from '../ports/nodeConnection';
 import { readExactTime } from '../plan/readExactTime';
 import { findMoved, type Placement } from './moves';
 import { OwnConnection } from './ownConnection';
@@ -12,8 +12,9 @@ import type { Sample } from './samples';
 import type { VisitedName } from './visitedName';
 import { Visitor, type NameChange } from './visitor';
 import { requestPage, type PageAnswer, type WebTarget } from './webProbe';
-import type { UnitInstance } from '../model/units';
-import { readUnitStart } from '../units/readUnitStart';
+import type { UnitInstance } from '../../platforms/deis/model/units';
+import { readUnitStart } from '../../platforms/deis/units/readUnitStart';
+import { clientsOf } from '../../platforms/deis/clients/clients';
 
 /** Between two probes of a part, in the provider's time. */
 export const INTERVAL_MS = 1_000;
@@ -130,7 +131,8 @@ export class Monitor {
   }
 
   async #probeAll(): Promise<void> {
-    const { clock, controllers, etcd } = this.#run.provider;
+    const { clock } = this.#run.provider;
+    const { controllers, etcd } = clientsOf(this.#run);
     const sentAt = await readExactTime(clock, this.#signal);
     if (this.#own.noteTurn()) {
       // Nothing was sent after the last requests, so this marks the time.
@@ -210,9 +212,9 @@ export class Monitor {
   }
 
   async #readFleet(): Promise<void> {
-    const { provider, log } = this.#run;
+    const { log } = this.#run;
     try {
-      this.instances = await this.#askStaying((node, signal) => provider.fleet.listInstances(node, signal));
+      this.instances = await this.#askStaying((node, signal) => clientsOf(this.#run).fleet.listInstances(node, signal));
       const fresh = [...findMoved(this.#input.placement, this.instances)].filter(
         ([name, machineId]) => this.moved.get(name)?.machineId !== machineId,
       );

@@ -1,6 +1,6 @@
-import { isRouter } from '../model/platformUnits';
+import { isRouter } from '../../platforms/deis/model/platformUnits';
 import { isRunning } from '../model/unitHealth';
-import type { UnitInstance } from '../model/units';
+import type { UnitInstance } from '../../platforms/deis/model/units';
 
 /** A unit instance and the node it runs on. */
 export interface Placed extends Pick<UnitInstance, 'name' | 'machineId'> {

@@ -1,5 +1,5 @@
 import { isOnline } from '../history/measure';
-import type { Provider } from '../ports';
+import type { Provider } from '../ports/provider';
 import { realTime, type UserTime } from '../watch/pollInterval';
 
 /** After a longer time between two turns of the probe, this computer was asleep. */

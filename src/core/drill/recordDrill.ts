@@ -1,5 +1,5 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 import type { DrillRecord, DrillRecords } from './drillRecord';
 import type { PreparedDrill } from './prepareDrill';
 import { setNoout, unsetNoout } from './storedData';

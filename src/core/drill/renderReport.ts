@@ -1,4 +1,4 @@
-import type { Speed } from '../ports';
+import type { Speed } from '../ports/speed';
 import type { DrillMeasurement } from './measurement';
 import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';

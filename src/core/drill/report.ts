@@ -1,5 +1,5 @@
 import { isBilled, type ClusterSpec } from '../model/cluster';
-import type { Speed } from '../ports';
+import type { Speed } from '../ports/speed';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf, type Part } from './parts';

@@ -1,6 +1,6 @@
-import { ClusterError } from '../errors';
-import type { OperatorParts } from '../operatorParts';
-import type { Disposable } from '../ports';
+import { ClusterError } from '../model/errors';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
 import { realTime } from '../watch/pollInterval';
 import type { DrillRecord, DrillRecords } from './drillRecord';
 import { recordDrillEnd } from './recordDrill';

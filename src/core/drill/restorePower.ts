@@ -1,9 +1,9 @@
-import { ClusterError } from '../errors';
-import { ensureSameAccount } from '../guide/account';
-import { nodeNamed } from '../guide/nodes/nodes';
-import { powerPlan } from '../guide/steps/powerSteps';
+import { ClusterError } from '../model/errors';
+import { ensureSameAccount } from '../machines/account';
+import { nodeNamed } from '../nodes/nodes';
+import { powerPlan } from '../machines/powerSteps';
 import { runPlan } from '../plan/runPlan';
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 
 /** A power-off that was requested takes effect seconds later. Until then the droplet looks as if it stays on. */

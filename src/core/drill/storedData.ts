@@ -1,7 +1,7 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
-import { cephHealth } from '../members/ceph';
-import { ceph, hasCeph } from '../members/cephClient';
-import type { Run } from '../plan/step';
+import { cephHealth } from '../../platforms/deis/members/ceph';
+import { ceph, hasCeph } from '../../platforms/deis/members/cephClient';
+import type { Run } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 import { readExactTime } from '../plan/readExactTime';
 import type { DataReport } from './drillReport';

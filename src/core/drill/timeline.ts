@@ -3,7 +3,7 @@ import { PART_NAMES, partsOf, type Part } from './parts';
 import type { DrillReport } from './drillReport';
 import type { Availability } from './samples';
 import { formatDuration } from '../model/formatDuration';
-import { withoutSuffix } from '../model/units';
+import { withoutSuffix } from '../../platforms/deis/model/units';
 
 interface Input {
   readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;

@@ -1,4 +1,4 @@
-import { joinNames } from '../guide/preflight/outsideRules';
+import { joinNames } from '../../platforms/deis/setup/outsideRules';
 
 /** The name that a visitor types, and where it leads before the drill. */
 export interface VisitedName {

@@ -1,8 +1,8 @@
-import { TTL_SECONDS } from '../dns/records';
-import { isRefused } from '../isRefused';
+import { TTL_SECONDS } from '../model/dnsRecords';
+import { isRefused } from '../model/isRefused';
 import { HTTP_PORT } from '../model/portNumbers';
-import type { Run } from '../plan/step';
-import { readStatus } from '../readStatus';
+import type { Run } from '../ports/step';
+import { readStatus } from '../nodes/readStatus';
 import type { VisitedName } from './visitedName';
 import { ANSWER_MS, isGoodAnswer, pageOf, type PageAnswer, type WebProbe } from './webProbe';
 

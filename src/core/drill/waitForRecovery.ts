@@ -1,5 +1,5 @@
-import { noticeLostQuorum } from '../guide/steps/noticeLostQuorum';
-import type { Run } from '../plan/step';
+import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
+import type { Run } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 
 const POLL_MS = 1_000;

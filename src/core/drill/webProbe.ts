@@ -1,7 +1,7 @@
 import { HTTP_PORT } from '../model/portNumbers';
 import { HEALTH_CHECK_PATH } from '../model/routers';
-import type { Provider } from '../ports';
-import { readStatus, type PageRequest } from '../readStatus';
+import type { Provider } from '../ports/provider';
+import { readStatus, type PageRequest } from '../nodes/readStatus';
 import type { AdaptiveTimeout } from './adaptiveTimeout';
 import type { Sample } from './samples';
 

@@ -1,6 +1,6 @@
 import { HTTP_PORT } from '../model/portNumbers';
-import type { Provider } from '../ports';
-import { readStatus, type PageRequest } from '../readStatus';
+import type { Provider } from '../ports/provider';
+import { readStatus, type PageRequest } from '../nodes/readStatus';
 
 const ANSWER_MS = 8_000;
 

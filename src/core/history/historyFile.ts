@@ -1,6 +1,6 @@
 import { appendFile, mkdir, open, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { hasCode } from '../errors';
+import { hasCode } from '../model/errors';
 import { writeFileAtomically } from '../plan/atomicFile';
 import { parseLine, toLine, type Sample } from './sample';
 import { thin } from './thin';

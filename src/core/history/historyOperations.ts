@@ -1,10 +1,10 @@
 import path from 'node:path';
-import { withController } from '../apps/withController';
-import { ClusterError } from '../errors';
+import { withController } from '../../platforms/deis/apps/withController';
+import { ClusterError } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperatorParts } from '../operatorParts';
+import type { OperatorParts } from '../cluster/operatorParts';
 import { acquireLock } from '../plan/lock';
-import type { Disposable } from '../ports';
+import type { Disposable } from '../ports/disposable';
 import { realTime } from '../watch/pollInterval';
 import { AppList } from './appList';
 import { HistoryFiles } from './historyFile';

@@ -1,9 +1,9 @@
-import { isKnownToRouter } from '../apps/isKnownToRouter';
-import { ClusterError } from '../errors';
-import { routerNumber } from '../model/platformUnits';
+import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
+import { ClusterError } from '../model/errors';
+import { routerNumber } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { HEALTH_CHECK_PATH } from '../model/routers';
-import type { Provider } from '../ports';
+import type { Provider } from '../ports/provider';
 import { checkPage, type Page } from './checkPage';
 
 /** One lost request is no outage. */

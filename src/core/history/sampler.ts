@@ -1,7 +1,8 @@
-import { isCancelled } from '../errors';
+import { isCancelled } from '../model/errors';
 import { isBilled } from '../model/cluster';
 import type { ClusterSnapshot, ClusterState, NodeVitals } from '../model/snapshot';
-import type { Disposable, Log } from '../ports';
+import type { Disposable } from '../ports/disposable';
+import type { Log } from '../ports/log';
 import type { UserTime } from '../watch/pollInterval';
 import type { HistoryFiles } from './historyFile';
 import type { Answers } from './measure';

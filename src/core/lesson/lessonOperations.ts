@@ -1,9 +1,9 @@
-import type { DeployOperations } from '../deploy/deployOperations';
+import type { DeployOperations } from '../apps/deployOperations';
 import type { DrillOperations } from '../drill/drillOperations';
 import type { ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Disposable } from '../ports';
-import type { OperationContext } from '../requests';
+import type { Disposable } from '../ports/disposable';
+import type { OperationContext } from '../model/requests';
 import { findBroken, followClusters, NO_PROGRESS, withBroken, type LessonStep } from './reachedSteps';
 import { StartOver, type StartOverParts } from './startOver';
 

@@ -1,4 +1,4 @@
-import { hasFinished } from '../guide/finishedSetup';
+import { hasFinished } from '../cluster/finishedSetup';
 import { isAppUnit } from '../model/apps';
 import { isBilled } from '../model/cluster';
 import { failureTolerance } from '../model/quorum';

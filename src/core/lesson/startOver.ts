@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import { isBilled, type ClusterSpec, type ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperatorParts } from '../operatorParts';
+import type { OperatorParts } from '../cluster/operatorParts';
 import { writeFileAtomically } from '../plan/atomicFile';
-import { journalSchema } from '../plan/journal';
-import type { OperationContext } from '../requests';
+import { journalSchema } from '../model/journal';
+import type { OperationContext } from '../model/requests';
 
 /** A destroy takes about this part of the time. */
 const DESTROY_SHARE = 0.1;
@@ -27,8 +27,7 @@ const fileSchema = v.pipe(v.string(), v.parseJson(), schema);
 export interface StartOverParts extends OperatorParts {
   create(spec: ClusterSpec, context: OperationContext): Promise<ClusterSnapshot>;
   destroy(clusterId: string, context: OperationContext): Promise<void>;
-  /** Ends all simulated failures. */
-  repair(provider: ProviderName): Promise<void>;
+  endFaults(provider: ProviderName): Promise<void>;
 }
 
 /**
@@ -86,7 +85,7 @@ export class StartOver {
     this.#running += 1;
     try {
       context.report('Ending the simulated failures', 0);
-      await this.parts.repair(spec.provider);
+      await this.parts.endFaults(spec.provider);
       const others = this.#practiceIds().filter((id) => id !== from);
       const replaced = typeof from === 'string' ? from : undefined;
       await writeFileAtomically(this.#file, JSON.stringify({ version: 1, spec, others, replaced }));

@@ -1,4 +1,4 @@
-import type { Journal, NodeChange } from '../plan/journal';
+import type { Journal, NodeChange } from '../model/journal';
 
 const VERBS: Readonly<Record<NodeChange['verb'], string>> = {
   replace: 'Replacing',

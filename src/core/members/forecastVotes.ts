@@ -1,5 +1,5 @@
 import { describeMajority, quorumSize } from '../model/quorum';
-import type { NodeChange } from '../plan/journal';
+import type { NodeChange } from '../model/journal';
 
 /** The members of etcd before a change. `members` counts all configured ones, including dead ones. */
 export interface Votes {

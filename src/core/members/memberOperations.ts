@@ -1,21 +1,21 @@
-import { nodeName } from '../guide/names';
-import type { OperatorParts } from '../operatorParts';
-import { ClusterError } from '../errors';
-import { explained } from '../guide/explain';
-import { findNamesakes } from '../guide/nodes/droplets';
-import { refusePartlyDeleted } from '../guide/partlyDeleted';
+import { nodeName } from '../model/names';
+import type { OperatorParts } from '../cluster/operatorParts';
+import { ClusterError } from '../model/errors';
+import { explained } from '../machines/explain';
+import { findNamesakes } from '../machines/droplets';
+import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
-import { highestRouter } from '../model/platformUnits';
+import { highestRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperationContext } from '../requests';
-import type { Journal, NodeChange } from '../plan/journal';
+import type { OperationContext } from '../model/requests';
+import type { Journal, NodeChange } from '../model/journal';
 import { forecastVotes } from './forecastVotes';
-import { listForJoin, memberAt } from './etcdMembers';
+import { listForJoin, memberAt } from '../../platforms/deis/members/etcdMembers';
 import { changePlan, undoEmptyAdd } from './changeSteps';
 import { describeUnfinished } from './describeChange';
 import { adviseOnAddress, type MovedNode } from './movedAddress';
-import { findOldAddresses, restoreOldAddresses } from './oldAddresses';
+import { findOldAddresses, restoreOldAddresses } from '../../platforms/deis/members/oldAddresses';
 
 export type NodeVerb = NodeChange['verb'];
 

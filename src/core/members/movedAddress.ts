@@ -1,6 +1,7 @@
 import { dnsChoiceOf } from '../dns/dnsChoice';
-import { nodeNamed, onAnyNode } from '../guide/nodes/nodes';
-import type { Run } from '../plan/step';
+import { nodeNamed, onAnyNode } from '../nodes/nodes';
+import type { Run } from '../ports/step';
+import { clientsOf } from '../../platforms/deis/clients/clients';
 
 /** A node that has a new public address, or that was removed. */
 export interface MovedNode {
@@ -37,6 +38,6 @@ export async function adviseOnAddress(run: Run, name: string, oldAddress: string
 
 /** The value in etcd takes precedence. */
 const readDomain = async (run: Run): Promise<string | undefined> =>
-  (await onAnyNode(run, (node) => run.provider.etcd.getKey(node, '/deis/platform/domain', run.signal)).catch(
+  (await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, '/deis/platform/domain', run.signal)).catch(
     () => undefined,
   )) ?? run.journal.data.domain;

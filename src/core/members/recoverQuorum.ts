@@ -1,9 +1,15 @@
-import type { OperatorParts } from '../operatorParts';
-import { refusePartlyDeleted } from '../guide/partlyDeleted';
+import type { OperatorParts } from '../cluster/operatorParts';
+import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperationContext } from '../requests';
-import { canReturn, findQuorumLoss, lostData, wouldSaveData, type QuorumLoss } from './quorumLoss';
-import { recoverPlan, refuseRecovery } from './recoverSteps';
+import type { OperationContext } from '../model/requests';
+import {
+  canReturn,
+  findQuorumLoss,
+  lostData,
+  wouldSaveData,
+  type QuorumLoss,
+} from '../../platforms/deis/members/quorumLoss';
+import { recoverPlan, refuseRecovery } from '../../platforms/deis/members/recoverSteps';
 
 export interface RecoveryForecast extends QuorumLoss {
   /** True if the lost nodes may come back with all data. Then `recover` needs `force`. */

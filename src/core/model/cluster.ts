@@ -7,6 +7,12 @@ import type { ImageRef } from './cloud';
 export const PROVIDER_NAMES = ['digitalocean', 'practice', 'practice-today'] as const;
 export type ProviderName = (typeof PROVIDER_NAMES)[number];
 
+export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
+export type PlatformName = (typeof PLATFORM_NAMES)[number];
+
+/** Clusters and programs of earlier versions name no platform. */
+export const platformNameOf = ({ platform }: { readonly platform?: PlatformName }): PlatformName => platform ?? 'deis';
+
 /** Deis needs three nodes. More than nine would slow down etcd. */
 export const MIN_NODES = 3;
 export const MAX_NODES = 9;
@@ -30,6 +36,8 @@ export type Bootstrap = 'discovery' | 'static';
 /** The configuration of a cluster, fixed when it is created. */
 export interface ClusterSpec {
   readonly provider: ProviderName;
+  /** Absent: Deis V1. */
+  readonly platform?: PlatformName;
   /** Droplets are named `<prefix>-1` … `<prefix>-N`. */
   readonly prefix: string;
   readonly regionSlug: string;

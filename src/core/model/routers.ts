@@ -1,4 +1,4 @@
-import { isRouter } from './platformUnits';
+import { isRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from './snapshot';
 import { healthOf } from './unitHealth';
 

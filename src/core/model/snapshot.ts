@@ -1,7 +1,7 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { ProviderName } from './cluster';
 import type { Exposure } from './exposure';
-import type { UnitInstance } from './units';
+import type { UnitInstance } from '../../platforms/deis/model/units';
 
 /** Everything that the tree shows, as plain JSON. Part of the public automation API (apiVersion 1). */
 export type ClusterState =

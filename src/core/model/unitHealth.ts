@@ -1,6 +1,6 @@
-import { isDeisUnit } from './platformUnits';
+import { isDeisUnit } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from './snapshot';
-import type { UnitInstance } from './units';
+import type { UnitInstance } from '../../platforms/deis/model/units';
 
 type SystemdState = Pick<UnitInstance, 'name' | 'load' | 'active' | 'sub'>;
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { FaultSchema, type Fault } from '../../../practice/src/protocol';
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 
 /** A fault as a program wrote it. @throws ClusterError invalidInput, with what is wrong in it */
 export function parseFault(value: unknown): Fault {

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 
 /** The error for output in an unexpected format. Parsers in this folder throw no other. */
 export function badReply(what: string, detail: string, cause?: unknown): ClusterError {

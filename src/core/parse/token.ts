@@ -1,4 +1,4 @@
-import { cleanText } from './typedText';
+import { cleanText } from '../model/typedText';
 
 /** A DigitalOcean token, or why the text is not one. */
 export type ParsedToken = { readonly token: string } | { readonly problem: string };

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { hasCode } from '../errors';
+import { hasCode } from '../model/errors';
 
 /**
  * Writes a file so that a crash leaves either the old text or the new one: the text goes to a temporary file, which is renamed.

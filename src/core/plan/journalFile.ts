@@ -1,9 +1,9 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { ClusterError, hasCode } from '../errors';
+import { ClusterError, hasCode } from '../model/errors';
 import { onOpenFile, syncFolder, writeFileAtomically } from './atomicFile';
-import { journalSchema, type Journal } from './journal';
+import { journalSchema, type Journal } from '../model/journal';
 
 /** The journal of one cluster on disk. Changes made during a write are saved together by the next one. */
 export class JournalFile {

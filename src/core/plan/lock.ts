@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { ClusterError, hasCode } from '../errors';
+import { ClusterError, hasCode } from '../model/errors';
 import { held, isAlive, isBeingWritten, keepRenewing, parseOwner, seemsAlive, type Owner } from './lockOwner';
 import { readProcessStart } from './readProcessStart';
 

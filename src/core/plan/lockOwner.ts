@@ -1,7 +1,7 @@
 import { stat, utimes } from 'node:fs/promises';
 import os from 'node:os';
 import * as v from 'valibot';
-import { hasCode } from '../errors';
+import { hasCode } from '../model/errors';
 import { readProcessStart } from './readProcessStart';
 
 /** How often an owner renews the modification time of its lock file. */

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { isCancelledByDestroy } from '../errors';
+import { isCancelledByDestroy } from '../model/errors';
 import { acquireLock, busy, lockedFor, type Activity } from './lock';
 
 interface Running {

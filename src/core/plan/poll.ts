@@ -1,5 +1,5 @@
-import { ClusterError, type Remedy } from '../errors';
-import type { Clock } from '../ports';
+import { ClusterError, type Remedy } from '../model/errors';
+import type { Clock } from '../ports/clock';
 import { isTransient } from './retry';
 import { Stopwatch } from './stopwatch';
 

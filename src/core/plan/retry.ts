@@ -1,5 +1,6 @@
-import { ClusterError, type ErrorCode } from '../errors';
-import type { Clock, Log } from '../ports';
+import { ClusterError, type ErrorCode } from '../model/errors';
+import type { Clock } from '../ports/clock';
+import type { Log } from '../ports/log';
 
 /**
  * Errors that may be temporary. `outcomeUnknown` is among them because a step that runs again first checks whether its

@@ -1,7 +1,7 @@
-import { ClusterError, isCancelled } from '../errors';
-import type { Journal } from './journal';
+import { ClusterError, isCancelled } from '../model/errors';
+import type { Journal } from '../model/journal';
 import { withRetry } from './retry';
-import type { Run, Step } from './step';
+import { type Run, type Step, verifyStep } from '../ports/step';
 
 type StepRecord = Journal['steps'][number];
 
@@ -94,7 +94,7 @@ async function attempt(step: Step, run: Run): Promise<void> {
   }
   run.signal.throwIfAborted();
   await step.apply(run);
-  await step.verify(run);
+  await verifyStep(step, run);
 }
 
 type Change = Partial<Record<StepRecord['state'], Step | undefined>> & { readonly detail?: string };

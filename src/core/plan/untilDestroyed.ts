@@ -1,5 +1,5 @@
-import { isCancelledByDestroy } from '../errors';
-import type { Run } from './step';
+import { isCancelledByDestroy } from '../model/errors';
+import type { Run } from '../ports/step';
 
 /** For work that must not stop in the middle: only Destroy Cluster ends it. */
 export function untilDestroyed(run: Run): Run {

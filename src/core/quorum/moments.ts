@@ -1,11 +1,12 @@
 import type { Fault } from '../../../practice/src/protocol';
 import { readExactTime } from '../plan/readExactTime';
-import { withNode } from '../guide/nodes/nodes';
+import { withNode } from '../nodes/nodes';
 import type { DropletActionType } from '../model/cloud';
-import type { Run } from '../plan/step';
-import { readUnitStart } from '../units/readUnitStart';
+import type { Run } from '../ports/step';
+import { readUnitStart } from '../../platforms/deis/units/readUnitStart';
 import type { Change } from './changes';
 import type { NodeCondition, Scene } from './scene';
+import { clientsOf } from '../../platforms/deis/clients/clients';
 
 /** When something happened, in the provider's milliseconds since the epoch. */
 export interface Moment {
@@ -120,4 +121,4 @@ function canCause(fault: Fault, condition: NodeCondition, dropletId: number): bo
 
 /** A member that has been away follows its leader only since it is back. */
 const readLeaderSince = (run: Run, name: string): Promise<number | undefined> =>
-  withNode(run, name, async (node) => (await run.provider.etcd.getSelf(node, run.signal)).leaderSince);
+  withNode(run, name, async (node) => (await clientsOf(run).etcd.getSelf(node, run.signal)).leaderSince);

@@ -1,5 +1,5 @@
-import type { OperatorParts } from '../operatorParts';
-import type { Disposable } from '../ports';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
 import { QuorumFiles, type QuorumRecord } from './quorumFiles';
 import { Recorder } from './recorder';
 

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 import { compareScenes, type Change } from './changes';
 import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment } from './moments';

@@ -1,8 +1,8 @@
-import { closeFirewallGaps, findFirewallGaps, hasOpenedPorts, type FirewallGap } from '../guide/firewall';
-import { findUntagged, restoreTag } from '../guide/steps/tagStep';
+import { closeFirewallGaps, findFirewallGaps, hasOpenedPorts, type FirewallGap } from '../machines/firewall';
+import { findUntagged, restoreTag } from '../machines/tagStep';
 import { clusterTag } from '../model/cluster';
 import { ROUTER_PORTS, SSH_PORT } from '../model/portNumbers';
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 import type { Part } from './part';
 
 export const tagPart: Part = {

@@ -1,4 +1,4 @@
-import type { Run } from '../plan/step';
+import type { Run } from '../ports/step';
 
 /** What Repair Cluster finds: noun phrases such as `swap on deis-2`, for a list. */
 export interface Findings {

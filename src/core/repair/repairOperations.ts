@@ -1,18 +1,18 @@
-import type { OperatorParts } from '../operatorParts';
-import { ensureSameAccount } from '../guide/account';
-import { ensureQuorum, explainFailure } from '../guide/explain';
-import { readMemberStatus, type MemberStatus } from '../guide/nodes/memberStatus';
-import { createPortCheck } from '../guide/steps/portCheck';
-import { REPAIR_COMMAND } from '../guide/tryAgain';
-import { refusePartlyDeleted } from '../guide/partlyDeleted';
-import { ClusterError } from '../errors';
-import type { OperationContext } from '../requests';
+import type { OperatorParts } from '../cluster/operatorParts';
+import { ensureSameAccount } from '../machines/account';
+import { ensureQuorum, explainFailure } from '../machines/explain';
+import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
+import { createPortCheck } from '../machines/portCheck';
+import { REPAIR_COMMAND } from '../plan/tryAgain';
+import { refusePartlyDeleted } from '../machines/partlyDeleted';
+import { ClusterError } from '../model/errors';
+import type { OperationContext } from '../model/requests';
 import { isTransient } from '../plan/retry';
-import type { Run, Step } from '../plan/step';
+import type { Run, Step } from '../ports/step';
 import { firewallPart, tagPart } from './cloudParts';
 import type { Findings, Part } from './part';
-import { swapPart } from './swapPart';
-import { keepRoutersStep, unitsPart } from './unitsPart';
+import { swapPart } from '../../platforms/deis/repair/swapPart';
+import { keepRoutersStep, unitsPart } from '../../platforms/deis/repair/unitsPart';
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
 export interface RepairOperations {

@@ -1,9 +1,9 @@
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { hasCode } from '../errors';
+import { hasCode } from '../model/errors';
 import { writeFileAtomically } from '../plan/atomicFile';
-import type { Log } from '../ports';
+import type { Log } from '../ports/log';
 import type { Observation } from './observation';
 
 /** Stores the last known state of each cluster, so that a new window can show it at once. The files can be deleted safely. */

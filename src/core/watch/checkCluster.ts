@@ -1,16 +1,18 @@
-import { baseOf } from '../bases/base';
-import { hasWholeSwap } from '../bases/shared/swapUnit';
-import { ClusterError, isCancelled } from '../errors';
-import { DOMAIN_KEY } from '../guide/names';
+import { baseOf } from '../../platforms/deis/bases/base';
+import { hasWholeSwap } from '../../platforms/deis/bases/shared/swapUnit';
+import { ClusterError, isCancelled } from '../model/errors';
+import { DOMAIN_KEY } from '../model/names';
 import type { ClusterNode } from '../model/cluster';
 import { findExposure } from '../model/exposure';
-import type { Log, NodeConnection, Provider } from '../ports';
-import { findArrivals } from './arrivals';
-import { crashedOn, rememberCrashes, withUpTimes } from './crashes';
+import type { Log } from '../ports/log';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { Provider } from '../ports/provider';
+import { findArrivals } from '../../platforms/deis/watch/arrivals';
+import { crashedOn, rememberCrashes, withUpTimes } from '../../platforms/deis/watch/crashes';
 import { isMachineId, memberOf } from './describeNodes';
 import type { FirewallList } from './firewallList';
 import { readUntaggedNamesakes } from './namesakes';
-import { separatesNodes } from './nodeTraffic';
+import { separatesNodes } from '../machines/nodeTraffic';
 import {
   currentStatus,
   withNode,
@@ -24,7 +26,7 @@ import { probeNode, readUpTimes, readVitals, withDeadline } from './probeNode';
 import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
 import type { UserTime } from './pollInterval';
-import { readFleet } from './readFleet';
+import { readFleet } from '../../platforms/deis/watch/readFleet';
 import type { ReadOrder } from './readOrder';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';

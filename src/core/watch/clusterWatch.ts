@@ -1,7 +1,9 @@
-import { ClusterError, isCancelled } from '../errors';
+import { ClusterError, isCancelled } from '../model/errors';
 import type { ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Disposable, Log, Provider } from '../ports';
+import type { Disposable } from '../ports/disposable';
+import type { Log } from '../ports/log';
+import type { Provider } from '../ports/provider';
 import type { Cache } from './cache';
 import { describeCluster } from './describe';
 import { compareSnapshots } from './difference';

@@ -5,7 +5,7 @@ import type { ClusterSnapshot, CostSnapshot, NodeSnapshot, QuorumSnapshot } from
 import { describeFirewall } from './describeFirewall';
 import { describeLosses } from './describeLosses';
 import { describeNodes, memberOf, unexpectedDropletRemedy } from './describeNodes';
-import { describeUnits } from './describeUnits';
+import { describeUnits } from '../../platforms/deis/watch/describeUnits';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';

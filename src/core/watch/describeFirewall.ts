@@ -1,5 +1,5 @@
 import { describeServices, describeSshRule, describeSshSources, PRIVATE_SERVICES } from '../model/exposure';
-import { isDeisUnit } from '../model/platformUnits';
+import { isDeisUnit } from '../../platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../model/snapshot';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';

@@ -1,9 +1,9 @@
-import { hasSwapUnit, hasWholeSwap, SWAP_UNIT } from '../bases/shared/swapUnit';
-import { isPlatformUnit } from '../model/platformUnits';
+import { hasSwapUnit, hasWholeSwap, SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
+import { isPlatformUnit } from '../../platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../model/snapshot';
 import { conditionOf } from '../model/unitHealth';
-import { describePlatformTrouble } from './describePlatform';
-import type { Units } from './describeUnits';
+import { describePlatformTrouble } from '../../platforms/deis/watch/describePlatform';
+import type { Units } from '../../platforms/deis/watch/describeUnits';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 

@@ -1,6 +1,6 @@
 import { isBilled, type ClusterNode, type ClusterSpec } from '../model/cluster';
 import type { NodeSnapshot, NodeState, NodeVitals } from '../model/snapshot';
-import type { EtcdMember } from '../ports';
+import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
 import { lacksQuorum as isWithoutQuorum } from './cutOff';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import { findLeader } from './leader';

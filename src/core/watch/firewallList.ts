@@ -1,6 +1,6 @@
 import type { Firewall } from '../model/cloud';
 import type { ProviderName } from '../model/cluster';
-import type { Provider } from '../ports';
+import type { Provider } from '../ports/provider';
 import type { UserTime } from './pollInterval';
 
 const INTERVAL_MS = 60_000;

@@ -1,6 +1,7 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import type { ClusterNode } from '../model/cluster';
-import type { Log, Provider } from '../ports';
+import type { Log } from '../ports/log';
+import type { Provider } from '../ports/provider';
 import { currentStatus, withNode, type EtcdSeen, type Observation } from './observation';
 import { toRole } from './probeNode';
 import type { UserTime } from './pollInterval';

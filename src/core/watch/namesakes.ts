@@ -1,6 +1,6 @@
 import { clusterTag } from '../model/cluster';
 import type { NodeSnapshot } from '../model/snapshot';
-import type { Provider } from '../ports';
+import type { Provider } from '../ports/provider';
 import { memberOf } from './describeNodes';
 import type { DropletSeen, Observation } from './observation';
 import type { TrackedCluster } from './tracked';

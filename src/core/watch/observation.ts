@@ -2,9 +2,9 @@ import type { DropletStatus } from '../model/cloud';
 import type { PriceHistory } from '../model/cost';
 import type { Exposure } from '../model/exposure';
 import type { NodeVitals } from '../model/snapshot';
-import type { DesiredState, FleetMachine, UnitInstance } from '../model/units';
-import type { EtcdMember } from '../ports';
-import type { Crashes } from './crashes';
+import type { DesiredState, FleetMachine, UnitInstance } from '../../platforms/deis/model/units';
+import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
+import type { Crashes } from '../../platforms/deis/watch/crashes';
 
 /**
  * The observed state of one cluster, as plain JSON that is also the content of the cache file. Times called `…At` are this

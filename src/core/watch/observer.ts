@@ -1,5 +1,6 @@
 import type { ProviderName } from '../model/cluster';
-import type { Log, Provider } from '../ports';
+import type { Log } from '../ports/log';
+import type { Provider } from '../ports/provider';
 import { createCache } from './cache';
 import { ClusterWatch } from './clusterWatch';
 import { FirewallList } from './firewallList';

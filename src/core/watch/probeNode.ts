@@ -1,11 +1,13 @@
-import { ClusterError } from '../errors';
+import { ClusterError } from '../model/errors';
 import type { NodeVitals } from '../model/snapshot';
 import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo } from '../parse/proc';
 import { parseUpTimes } from '../parse/upTime';
 import { readExactTime } from '../plan/readExactTime';
-import type { EtcdSelf, NodeConnection, Provider } from '../ports';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { Provider } from '../ports/provider';
+import type { EtcdSelf } from '../../platforms/deis/clients/etcdApi';
 import type { EtcdSeen } from './observation';
 import type { UserTime } from './pollInterval';
 

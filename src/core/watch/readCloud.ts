@@ -1,9 +1,9 @@
-import type { ClusterError } from '../errors';
-import { compareOwner, wrongOwner } from '../guide/owner';
+import type { ClusterError } from '../model/errors';
+import { compareOwner, wrongOwner } from '../machines/owner';
 import { clusterTag, isBilled } from '../model/cluster';
 import type { Droplet } from '../model/cloud';
-import type { Provider } from '../ports';
-import { readPriceHistory } from '../readPriceHistory';
+import type { Provider } from '../ports/provider';
+import { readPriceHistory } from './readPriceHistory';
 import type { DropletSeen } from './observation';
 import type { TrackedCluster } from './tracked';
 

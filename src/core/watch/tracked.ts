@@ -1,7 +1,8 @@
-import type { Owner } from '../guide/owner';
+import type { Owner } from '../machines/owner';
 import type { ClusterNode, ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot, StepSnapshot } from '../model/snapshot';
-import type { Disposable, NodeConnection } from '../ports';
+import type { Disposable } from '../ports/disposable';
+import type { NodeConnection } from '../ports/nodeConnection';
 
 /** The data of a cluster from its journal. Passed to `track` after each change. */
 export interface TrackedCluster {

@@ -4,8 +4,8 @@ import { isLongWithoutQuorum } from './cutOff';
 import { memberOf } from './describeNodes';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Losses } from './describeLosses';
-import { describeTrouble } from './describeTrouble';
-import type { Units } from './describeUnits';
+import { describeTrouble } from '../../platforms/deis/watch/describeTrouble';
+import type { Units } from '../../platforms/deis/watch/describeUnits';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 

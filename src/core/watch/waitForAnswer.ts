@@ -1,4 +1,4 @@
-import type { Clock } from '../ports';
+import type { Clock } from '../ports/clock';
 import type { UserTime } from './pollInterval';
 
 /** Gives a node `ms` real milliseconds to answer. Time in which its provider could not run does not count. */

@@ -1,5 +1,5 @@
-import type { UserRequest } from '../../core/admin/adminOperations';
-import { parseEmail, parseNewPassword, parseUsername } from '../../core/admin/credentials';
+import type { UserRequest } from '../../platforms/deis/admin/adminOperations';
+import { parseEmail, parseNewPassword, parseUsername } from '../../platforms/deis/admin/credentials';
 import type { Arguments } from '../arguments';
 import type { Command } from '../commands/command';
 import { ask, askFor, pick, runSteps, type Outcome } from '../create/wizard';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { parsePassword, parseUsername } from '../../core/admin/credentials';
-import type { Login } from '../../core/admin/adminOperations';
+import { parsePassword, parseUsername } from '../../platforms/deis/admin/credentials';
+import type { Login } from '../../platforms/deis/admin/adminOperations';
 import type { Command } from '../commands/command';
 import { askFor, runSteps } from '../create/wizard';
 import { withProgress } from '../progress';

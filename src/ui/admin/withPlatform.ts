@@ -1,4 +1,4 @@
-import { isPlatformInstalled } from '../../core/model/platformUnits';
+import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { canBeChanged } from '../commands/canBeChanged';
 import type { TargetOptions } from '../target';

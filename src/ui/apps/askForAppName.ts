@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { appNameProblem } from '../../core/apps/appRules';
+import { appNameProblem } from '../../platforms/deis/apps/appRules';
 
 interface Options {
   readonly title: string;

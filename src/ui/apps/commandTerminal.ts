@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import type { CommandTerminal } from '../../core/apps/commandContainer';
-import { isCancelled } from '../../core/errors';
-import type { ShellChannel } from '../../core/ports';
-import type { OperationContext } from '../../core/requests';
+import type { CommandTerminal } from '../../platforms/deis/apps/commandContainer';
+import { isCancelled } from '../../core/model/errors';
+import type { ShellChannel } from '../../core/ports/nodeConnection';
+import type { OperationContext } from '../../core/model/requests';
 
 const CTRL_C = '\x03';
 const CTRL_D = '\x04';

@@ -1,5 +1,10 @@
 import * as vscode from 'vscode';
-import { configKeyProblem, configValueProblem, parseConfigLines, type ParsedConfig } from '../../core/apps/appRules';
+import {
+  configKeyProblem,
+  configValueProblem,
+  parseConfigLines,
+  type ParsedConfig,
+} from '../../platforms/deis/apps/appRules';
 import { list } from '../words';
 
 const PROMPT = 'Type a name, or paste NAME=value, also several lines of an .env file.';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { suggestAppName } from '../../core/apps/appRules';
+import { suggestAppName } from '../../platforms/deis/apps/appRules';
 import type { Command } from '../commands/command';
 import { withProgress } from '../progress';
 import { Target } from '../target';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { Deployed, DeploySource } from '../../core/deploy/deployOperations';
-import { ClusterError, isCancelled } from '../../core/errors';
-import { isPlatformInstalled } from '../../core/model/platformUnits';
+import type { Deployed, DeploySource } from '../../core/apps/deployOperations';
+import { ClusterError, isCancelled } from '../../core/model/errors';
+import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../../services';
 import type { Command } from '../commands/command';

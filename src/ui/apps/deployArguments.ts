@@ -1,8 +1,8 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { DeploySource } from '../../core/deploy/deployOperations';
-import { MAX_PORT } from '../../core/deploy/portRules';
-import { ClusterError } from '../../core/errors';
+import type { DeploySource } from '../../core/apps/deployOperations';
+import { MAX_PORT } from '../../core/apps/portRules';
+import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../../services';
 import type { Arguments } from '../arguments';
 

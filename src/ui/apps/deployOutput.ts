@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { stripColours } from '../../core/parse/lines';
-import type { OperationContext } from '../../core/requests';
+import type { OperationContext } from '../../core/model/requests';
 import type { Services } from '../../services';
 
 /** The output channel with what docker and git print. */

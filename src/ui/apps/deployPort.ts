@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { ExposedPorts } from '../../core/deploy/exposedPorts';
-import { portProblem } from '../../core/deploy/portRules';
+import type { ExposedPorts } from '../../core/apps/exposedPorts';
+import { portProblem } from '../../core/apps/portRules';
 import type { Services } from '../../services';
 import { list } from '../words';
 

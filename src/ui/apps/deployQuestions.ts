@@ -1,8 +1,8 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { suggestAppName } from '../../core/apps/appRules';
-import type { DeploySource } from '../../core/deploy/deployOperations';
-import { imageProblem } from '../../core/deploy/imageName';
+import { suggestAppName } from '../../platforms/deis/apps/appRules';
+import type { DeploySource } from '../../core/apps/deployOperations';
+import { imageProblem } from '../../core/apps/imageName';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Services } from '../../services';

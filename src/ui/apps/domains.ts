@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { appDomainProblem } from '../../core/apps/appRules';
+import { appDomainProblem } from '../../platforms/deis/apps/appRules';
 import { choose } from '../choose';
 import type { Command } from '../commands/command';
 import { withProgress } from '../progress';

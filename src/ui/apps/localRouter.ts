@@ -2,7 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { pipeline } from 'node:stream/promises';
 import * as vscode from 'vscode';
 import type { Operator } from '../../core/operator';
-import type { Log } from '../../core/ports';
+import type { Log } from '../../core/ports/log';
 
 /** The forwarding ports of this window, by cluster. */
 const servers = new Map<string, Promise<Server>>();

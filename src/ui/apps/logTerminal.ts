@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
-import type { Log } from '../../core/ports';
+import type { Log } from '../../core/ports/log';
 import { newLines, printable } from './logLines';
 
 /** The controller can't follow a log, so its last lines are read again and again. */

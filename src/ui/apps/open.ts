@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { HTTP_PORT } from '../../core/model/portNumbers';

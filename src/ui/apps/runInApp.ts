@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { commandProblem } from '../../core/apps/appRules';
+import { commandProblem } from '../../platforms/deis/apps/appRules';
 import type { Command } from '../commands/command';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { MAX_PROCESSES, processCountProblem } from '../../core/apps/appRules';
-import { ClusterError } from '../../core/errors';
+import { MAX_PROCESSES, processCountProblem } from '../../platforms/deis/apps/appRules';
+import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../../services';
 import type { Arguments } from '../arguments';
 import { choose } from '../choose';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../../services';
 import type { Arguments } from '../arguments';
 import { choose } from '../choose';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { Arguments } from '../arguments';
 

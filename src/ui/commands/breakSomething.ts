@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { isBilled, type ProviderName } from '../../core/model/cluster';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { SimulatedFailure } from '../../core/requests';
+import type { SimulatedFailure } from '../../core/model/requests';
 import {
   askForApiFault,
   askForDuration,
@@ -31,11 +31,11 @@ export const breakSomething: Command = async (services, call) => {
     const args = call.args.allow('cluster', 'provider', 'fault', 'confirmed');
     args.confirmed('Simulating a failure');
     const provider = await readProvider(operator, call);
-    return await core.startFailure(provider, args.value('fault'));
+    return await core.faults.start(provider, args.value('fault'));
   }
   const request = await askForFault(services, call);
   if (request === undefined) return undefined;
-  const active = await core.startFailure(request.provider, request.fault);
+  const active = await core.faults.start(request.provider, request.fault);
   await core.refresh();
   void offerToEnd(services, active);
   return active;
@@ -93,7 +93,7 @@ async function askForNodeFault(
   if (stopsMember(kind)) {
     const core = await operator.get();
     const forecast = await withProgress(`Checking the etcd members of ${cluster.name}`, ({ signal }) =>
-      core.forecastPowerOff(cluster.id, node.name, signal),
+      core.nodes.forecastPowerOff(cluster.id, node.name, signal),
     );
     const question = { node: node.name, verb: 'Break', detail: forecast.sentence, forecast };
     if (forecast.breaksQuorum && !(await confirmLoss(question))) return undefined;

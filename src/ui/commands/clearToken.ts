@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
-import { ownerName } from '../../core/guide/owner';
+import { ClusterError } from '../../core/model/errors';
+import { ownerName } from '../../core/machines/owner';
 import { addPrices, formatPrice } from '../../core/model/cost';
 import type { Operator } from '../../core/operator';
-import type { Billed } from '../../core/requests';
-import { tokenSecret } from '../../core/secretKeys';
+import type { Billed } from '../../core/model/requests';
+import { tokenSecret } from '../../core/model/secretKeys';
 import type { Services } from '../../services';
 import { Target } from '../target';
 import { count } from '../words';
@@ -48,7 +48,7 @@ async function findBilled({ operator, log }: Services, token: string): Promise<B
   const signal = AbortSignal.timeout(10_000);
   try {
     const core = await operator.get();
-    const clusters = await core.listBilled('digitalocean', signal);
+    const clusters = await core.account.listBilled('digitalocean', signal);
     return { clusters, where: clusters.length === 0 ? '' : await nameOwner(core, token, signal) };
   } catch (error) {
     log.warn(`Could not list the billed droplets: ${ClusterError.is(error) ? error.message : String(error)}`);
@@ -58,7 +58,7 @@ async function findBilled({ operator, log }: Services, token: string): Promise<B
 
 async function nameOwner(core: Operator, token: string, signal: AbortSignal): Promise<string> {
   try {
-    return ` in ${ownerName(await core.checkToken(token, signal))}`;
+    return ` in ${ownerName(await core.account.checkToken(token, signal))}`;
   } catch {
     return ''; // The warning about the droplets is useful without it.
   }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { PowerOffForecast } from '../../core/requests';
+import type { PowerOffForecast } from '../../core/model/requests';
 
 interface Question {
   readonly node: string;

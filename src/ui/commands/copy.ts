@@ -1,10 +1,10 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { isBilled } from '../../core/model/cluster';
 import type { NodeSnapshot } from '../../core/model/snapshot';
-import type { NodeAccess } from '../../core/nodeAccess';
+import type { NodeAccess } from '../../core/cluster/nodeAccess';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
 import { resolveTarget } from '../target';
 import type { Command } from './command';
@@ -49,7 +49,7 @@ export const copySshCommand: Command = async ({ operator }, call) => {
   });
   if (found?.node === undefined) return undefined;
   const { cluster, node } = found;
-  const access = await (await operator.get()).readAccess(cluster.id, node.name);
+  const access = await (await operator.get()).nodes.readAccess(cluster.id, node.name);
   const defaultFile = path.join(os.homedir(), '.ssh', `deis-${cluster.id}`);
   const keyFile = given ?? (isProgram ? defaultFile : await askForKeyFile(defaultFile, access, cluster.name));
   if (keyFile === undefined) return undefined;

@@ -12,7 +12,7 @@ export const createCluster: Command = async (services, call) => {
     return await runSetup(services, {
       title: `Creating ${spec.prefix}`,
       isInteractive: false,
-      run: (context) => operator.create(spec, context),
+      run: (context) => operator.clusters.create(spec, context),
     });
   }
   const answers = await askForSpec(operator);
@@ -23,6 +23,6 @@ export const createCluster: Command = async (services, call) => {
   return await runSetup(services, {
     title: `Creating ${spec.prefix}`,
     isInteractive: true,
-    run: (context) => operator.create(spec, context, answers?.ownKey),
+    run: (context) => operator.clusters.create(spec, context, answers?.ownKey),
   });
 };

@@ -4,7 +4,7 @@ import { isBilled } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { UnknownCluster } from '../../core/requests';
+import type { UnknownCluster } from '../../core/model/requests';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { clusterItem, resolveTarget, Target } from '../target';
@@ -38,7 +38,7 @@ export const destroyCluster: Command = async ({ operator }, call) => {
     return;
   }
   const { cluster } = found;
-  await withProgress(`Destroying ${cluster.name}`, (context) => core.destroy(cluster.id, context));
+  await withProgress(`Destroying ${cluster.name}`, (context) => core.clusters.destroy(cluster.id, context));
   if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
 };
 
@@ -48,7 +48,7 @@ async function findUnknown(core: Operator): Promise<readonly UnknownCluster[]> {
     await core.refresh();
     signal.throwIfAborted();
   });
-  return core.unknownClusters();
+  return core.account.unknownClusters();
 }
 
 /** Includes clusters from other computers, because they are billed too. A single cluster needs no quick pick. */
@@ -73,13 +73,13 @@ async function pickAny(
 
 /** Destroys a cluster without a journal on this computer: deletes the droplets that have its tag. */
 async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<void> {
-  const known = core.unknownClusters().find(({ clusterId }) => clusterId === id);
+  const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
   const price = known === undefined ? '' : `This stops the cost of ${formatPrice(known)}. `;
   const prompt = `This computer has no record of the cluster. This permanently deletes all droplets with its tag. ${price}Type ${id} to confirm.`;
   if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, prompt))) {
     return;
   }
-  await withProgress(`Destroying ${id}`, (context) => core.destroy(id, context));
+  await withProgress(`Destroying ${id}`, (context) => core.clusters.destroy(id, context));
   if (isInteractive) showDestroyed(id, true, describeLeftRecords(core.dns, id));
 }
 

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { AccessOperations } from '../../core/access/access';
-import { tokenSecret } from '../../core/secretKeys';
+import { tokenSecret } from '../../core/model/secretKeys';
 import type { Services } from '../../services';
 import { runRemedy, REMEDIES } from '../reportError';
 import { FILTERS, passphraseOf, readAccess } from './accessFiles';

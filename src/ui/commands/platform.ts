@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { PlatformVerb } from '../../core/requests';
+import type { PlatformVerb } from '../../core/model/requests';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { canBeChanged } from './canBeChanged';
@@ -60,7 +60,9 @@ export function platformCommand(verb: Verb): Command {
     }
     const { cluster } = found;
     const core = await operator.get();
-    await withProgress(`${texts.progress} of ${cluster.name}`, (context) => core.platform(cluster.id, verb, context));
+    await withProgress(`${texts.progress} of ${cluster.name}`, (context) =>
+      core.installation.run(cluster.id, verb, context),
+    );
     if (call.by === 'user') {
       void vscode.window.showInformationMessage(`${cluster.name}: ${texts.done}`);
     }

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { isBilled } from '../../core/model/cluster';
-import { isPlatformInstalled } from '../../core/model/platformUnits';
+import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/requests';
+import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
@@ -82,7 +82,7 @@ export function powerCommand(action: PowerVerb): Command {
     const core = await operator.get();
     if (call.by === 'user' && warning !== undefined) {
       const forecast = await withProgress(`Checking the etcd members of ${cluster.name}`, ({ signal }) =>
-        core.forecastPowerOff(cluster.id, node.name, signal),
+        core.nodes.forecastPowerOff(cluster.id, node.name, signal),
       );
       const detail = warning(cluster, forecast);
       if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return;
@@ -90,7 +90,7 @@ export function powerCommand(action: PowerVerb): Command {
     }
     try {
       await withProgress(`${progress} ${node.name}`, (context) =>
-        core.power(cluster.id, node.name, action, context, decision),
+        core.nodes.power(cluster.id, node.name, action, context, decision),
       );
     } catch (error) {
       throw call.by === 'program' ? withBreakQuorumHint(error) : error;

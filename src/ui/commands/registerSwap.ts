@@ -18,7 +18,7 @@ export const registerSwap: Command = async ({ operator }, call) => {
   const { cluster } = found;
   const core = await operator.get();
   await withProgress(`Registering swapon.service on ${cluster.name}`, (context) =>
-    core.registerSwap(cluster.id, context),
+    core.installation.registerSwap(cluster.id, context),
   );
   if (call.by === 'user') {
     void vscode.window.showInformationMessage(`swapon.service is active on every node of ${cluster.name}.`);

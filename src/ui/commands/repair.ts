@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { choose } from '../choose';
 import type { ProviderName } from '../../core/model/cluster';
-import type { SimulatedFailure } from '../../core/requests';
+import type { SimulatedFailure } from '../../core/model/requests';
 import { describeFault } from '../faults/faultWords';
 import type { LazyOperator } from '../lazyOperator';
 import { nodeNamer } from '../tree/faultRows';
@@ -20,7 +20,7 @@ export const repair: Command = async ({ operator }, call) => {
     if (chosen === undefined) return;
     id = chosen.id;
   }
-  for (const provider of findProviders(operator.faults(), id)) await core.repair(provider, id);
+  for (const provider of findProviders(operator.faults(), id)) await core.faults.end(provider, id);
   await core.refresh();
 };
 

@@ -26,6 +26,6 @@ export const resumeSetup: Command = async (services, call) => {
     title: `Resuming the setup of ${name}`,
     isInteractive: call.by === 'user',
     clusterId: id,
-    run: (context) => operator.resume(id, context),
+    run: (context) => operator.clusters.resume(id, context),
   });
 };

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
-import { ownerName } from '../../core/guide/owner';
+import { ClusterError } from '../../core/model/errors';
+import { ownerName } from '../../core/machines/owner';
 import type { Account } from '../../core/model/cloud';
 import { describeScopes } from '../../core/model/scopes';
 import type { Operator } from '../../core/operator';
-import type { Log } from '../../core/ports';
+import type { Log } from '../../core/ports/log';
 import { parseToken } from '../../core/parse/token';
-import { tokenSecret } from '../../core/secretKeys';
+import { tokenSecret } from '../../core/model/secretKeys';
 import type { Command } from './command';
 
 /** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
@@ -33,7 +33,7 @@ export const setToken: Command = async ({ operator, secrets, log }, call) => {
 /** @throws ClusterError if DigitalOcean rejects the token. If DigitalOcean is unreachable, the token is stored unchecked. */
 async function check(core: Operator, token: string, log: Log): Promise<void> {
   try {
-    await core.checkToken(token);
+    await core.account.checkToken(token);
   } catch (error) {
     if (!ClusterError.is(error, 'cloudUnavailable', 'timedOut')) {
       throw error;
@@ -112,7 +112,7 @@ async function checkToken(
   box.busy = true;
   box.enabled = false;
   try {
-    return { account: await core.checkToken(token, signal), isUnreachable: false };
+    return { account: await core.account.checkToken(token, signal), isUnreachable: false };
   } catch (error) {
     const message = ClusterError.is(error) ? error.message : "Can't check the token.";
     const isUnreachable = ClusterError.is(error, 'cloudUnavailable', 'timedOut');

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { choose } from '../choose';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { withoutSuffix } from '../../core/model/units';
-import type { UnitVerb } from '../../core/units/unitOperations';
+import { withoutSuffix } from '../../platforms/deis/model/units';
+import type { UnitVerb } from '../../platforms/deis/units/unitOperations';
 import type { Services } from '../../services';
 import { withProgress } from '../progress';
 import { withLoginStep } from '../lesson/loginStep';
@@ -90,9 +90,10 @@ export const showJournal: Command = async (services, call) => {
   const found = await findUnit(services, call, 'show the journal of');
   const node = found && (await findNode(found, `Which node's journal of ${found.unit} do you want to show?`));
   if (found === undefined || node === undefined) return;
+  const operator = await services.operator.get();
   openNodeTerminal(
     {
-      operator: await services.operator.get(),
+      operator: { ...operator, connect: (...request) => operator.nodes.connect(...request) },
       clusterId: found.cluster.id,
       nodeName: node,
       log: services.log,

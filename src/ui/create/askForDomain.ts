@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { isWithin } from '../../core/dns/records';
-import { ClusterError, isCancelled } from '../../core/errors';
-import { parseDomain } from '../../core/guide/domain';
+import { isWithin } from '../../core/model/dnsRecords';
+import { ClusterError, isCancelled } from '../../core/model/errors';
+import { parseDomain } from '../../core/model/domain';
 import { isBilled, type ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import { REMEDIES, runRemedy } from '../reportError';

@@ -1,5 +1,5 @@
 import type { Operator } from '../../core/operator';
-import type { OwnKey } from '../../core/requests';
+import type { OwnKey } from '../../core/model/requests';
 import { askForKeyFile } from './askForKeyFile';
 import { pick, type Outcome, type StepInfo } from './wizard';
 

@@ -1,9 +1,9 @@
 import { homedir } from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
-import type { OwnKey } from '../../core/requests';
+import type { OwnKey } from '../../core/model/requests';
 import { readKeyFile } from './readKeyFile';
 import { ask, type Outcome, type StepInfo } from './wizard';
 
@@ -16,7 +16,7 @@ export async function askForKeyFile(operator: Operator, info: StepInfo): Promise
     if (file === undefined) return 'back';
     try {
       const privateKey = await readKeyFile(file.fsPath);
-      const isLocked = operator.checkKey({ privateKey }) === 'locked';
+      const isLocked = operator.clusters.checkKey({ privateKey }) === 'locked';
       return isLocked ? await askForPassphrase(operator, privateKey, info) : { value: { privateKey } };
     } catch (error) {
       if (!ClusterError.is(error, 'keyUnusable')) throw error;
@@ -53,7 +53,7 @@ async function askForPassphrase(
       if (passphrase === '') return { problem: 'Enter the passphrase of the key.' };
       const value = { privateKey, passphrase };
       try {
-        operator.checkKey(value);
+        operator.clusters.checkKey(value);
         return { value };
       } catch (error) {
         if (ClusterError.is(error, 'keyUnusable')) return { problem: error.message };

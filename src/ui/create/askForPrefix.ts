@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { freePrefix } from '../../core/guide/names';
-import { checkPrefix } from '../../core/guide/preflight/specRules';
+import { freePrefix } from '../../core/model/names';
+import { checkPrefix } from '../../core/preflight/specRules';
 import { ask, type Outcome, type StepInfo } from './wizard';
 
 /** The button that changes the name. It is in the title of each question, because most users keep the default name. */

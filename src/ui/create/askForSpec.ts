@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
-import { freePrefix } from '../../core/guide/names';
+import { ClusterError } from '../../core/model/errors';
+import { freePrefix } from '../../core/model/names';
 import type { ClusterSpec, ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { Choices, OwnKey, Suggestion, Preferences } from '../../core/requests';
+import type { Choices, OwnKey, Suggestion, Preferences } from '../../core/model/requests';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { askForDomain, type DomainAnswer } from './askForDomain';
@@ -39,7 +39,7 @@ export async function askForSpec(operator: Operator): Promise<Answers | undefine
   const taken = ({ choices }: State): string[] => takenNames(operator.snapshots(), choices);
   const prefixOf = (state: State): string => freePrefix(state.prefix ?? defaults.prefix, taken(state));
   const suggest = ({ provider, choices, preferences }: State): Suggestion | undefined =>
-    choices && operator.suggest(provider, choices, { ...preferencesFromSettings(provider), ...preferences });
+    choices && operator.clusters.suggest(provider, choices, { ...preferencesFromSettings(provider), ...preferences });
   const stepInfo = (step: number, state: State): StepInfo => {
     const base = suggest(state)?.baseTitle;
     if (base === undefined || step === 1) return { title: 'Create Cheap Cluster', step, totalSteps: TOTAL_STEPS };
@@ -105,7 +105,7 @@ async function askForProvider(operator: Operator, state: State, info: StepInfo):
 /** Loads the available regions and sizes. Asks for the token if it is missing; undefined if the user enters none. */
 async function findChoices(operator: Operator, provider: ProviderName): Promise<Choices | undefined> {
   const read = (): Promise<Choices> =>
-    withProgress('Loading regions and sizes', ({ signal }) => operator.choices(provider, signal));
+    withProgress('Loading regions and sizes', ({ signal }) => operator.clusters.choices(provider, signal));
   try {
     return await read();
   } catch (error) {

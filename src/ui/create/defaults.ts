@@ -1,6 +1,6 @@
 import { GUIDE_NODES, type ClusterSpec, type ProviderName } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Choices, Preferences } from '../../core/requests';
+import type { Choices, Preferences } from '../../core/model/requests';
 import { readSetting } from '../settings';
 import { toImageRef } from './imageRef';
 

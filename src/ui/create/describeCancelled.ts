@@ -1,4 +1,4 @@
-import { hasFinished } from '../../core/guide/finishedSetup';
+import { hasFinished } from '../../core/cluster/finishedSetup';
 import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 

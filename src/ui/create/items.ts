@@ -1,11 +1,11 @@
-import { MIN_DISK_GB } from '../../core/guide/diskSize';
+import { MIN_DISK_GB } from '../../platforms/deis/setup/diskSize';
 import * as vscode from 'vscode';
-import type { EngineSettings } from '../../core/engine';
+import type { EngineSettings } from '../../core/ports/engine';
 import { formatMoney } from '../../core/model/cost';
 import type { Size } from '../../core/model/cloud';
 import type { ProviderName } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
-import type { Choices } from '../../core/requests';
+import type { Choices } from '../../core/model/requests';
 import { count, PROVIDER_NAMES } from '../words';
 import type { Choice } from './wizard';
 

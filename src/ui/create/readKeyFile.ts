@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 
 /** A private key is a few KB. A larger file was chosen by mistake. */

@@ -1,10 +1,10 @@
-import { ClusterError } from '../../core/errors';
-import { parseDomain } from '../../core/guide/domain';
-import { freePrefix } from '../../core/guide/names';
-import { checkSpec, MAX_SWAP_MB } from '../../core/guide/preflight/specRules';
+import { ClusterError } from '../../core/model/errors';
+import { parseDomain } from '../../core/model/domain';
+import { freePrefix } from '../../core/model/names';
+import { checkSpec, MAX_SWAP_MB } from '../../core/preflight/specRules';
 import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { Preferences } from '../../core/requests';
+import type { Preferences } from '../../core/model/requests';
 import type { Arguments } from '../arguments';
 import { defaultSpec, takenNames, preferencesFromSettings } from './defaults';
 import { toImageRef } from './imageRef';
@@ -102,7 +102,7 @@ async function complete(
 ): Promise<ClusterSpec> {
   const { image, regionSlug, sizeSlug, bootstrap } = preferences;
   if (isNamed && [image, regionSlug, sizeSlug, bootstrap].every((wish) => wish !== undefined)) return draft;
-  const choices = await operator.choices(draft.provider);
+  const choices = await operator.clusters.choices(draft.provider);
   const prefix = isNamed ? draft.prefix : freePrefix(draft.prefix, takenNames(operator.snapshots(), choices));
-  return { ...draft, ...operator.suggest(draft.provider, choices, preferences).chosen, prefix };
+  return { ...draft, ...operator.clusters.suggest(draft.provider, choices, preferences).chosen, prefix };
 }

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { choose } from '../choose';
-import type { Remedy } from '../../core/errors';
+import type { Remedy } from '../../core/model/errors';
 import { formatPrice } from '../../core/model/cost';
 import { isBilled, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { Obstacle, PlanPreview } from '../../core/requests';
+import type { Obstacle, PlanPreview } from '../../core/model/requests';
 import { REMEDIES, runRemedy } from '../reportError';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
@@ -16,7 +16,9 @@ export async function review(
   documents: PlanDocuments,
   spec: ClusterSpec,
 ): Promise<ClusterSpec | undefined> {
-  const preview = await withProgress('Checking the requirements', (context) => operator.preview(spec, context));
+  const preview = await withProgress('Checking the requirements', (context) =>
+    operator.clusters.preview(spec, context),
+  );
   const blocking = preview.obstacles.filter((obstacle) => !obstacle.isWarning);
   if (blocking.length > 0) {
     if (await showObstacles(spec, blocking)) await documents.show(`Plan for ${spec.prefix}`, preview.markdown);

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/errors';
-import { hasFinished } from '../../core/guide/finishedSetup';
-import { isPlatformInstalled } from '../../core/model/platformUnits';
+import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
+import { hasFinished } from '../../core/cluster/finishedSetup';
+import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { OperationContext } from '../../core/requests';
+import type { OperationContext } from '../../core/model/requests';
 import type { Services } from '../../services';
 import { MAX_BUTTONS, reportError } from '../reportError';
 import { withProgress } from '../progress';

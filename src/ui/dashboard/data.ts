@@ -1,5 +1,5 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/history/closestToLimit';
-import { SWAP_UNIT } from '../../core/bases/shared/swapUnit';
+import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import { findPeriods, type Period } from '../../core/history/availability';
 import type { Sample } from '../../core/history/sample';
 import { isBilled } from '../../core/model/cluster';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { nodesOf } from '../../core/history/sampler';
 import type { Sample } from '../../core/history/sample';
-import type { Disposable } from '../../core/ports';
+import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../../services';
 import { ClusterPanels, type ClusterPanel } from '../clusterPanels';
 import { Target } from '../target';

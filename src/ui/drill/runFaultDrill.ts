@@ -1,10 +1,10 @@
 import os from 'node:os';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import type { DrillPlan, DrillReport, DrillRequest } from '../../core/drill/drillOperations';
 import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Speed } from '../../core/ports';
+import type { Speed } from '../../core/ports/speed';
 import { choose } from '../choose';
 import type { Command } from '../commands/command';
 import { reportError } from '../reportError';

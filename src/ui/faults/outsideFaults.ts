@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
 import { choose } from '../choose';
-import { DOCKER, ETCD, FLEET } from '../../core/bases/sources';
-import { platformImages } from '../../core/model/platformImages';
-import { platformUnits } from '../../core/model/platformUnits';
+import { DOCKER, ETCD, FLEET } from '../../platforms/deis/bases/sources';
+import { platformImages } from '../../platforms/deis/model/platformImages';
+import { platformUnits } from '../../platforms/deis/model/platformUnits';
 import { readSetting } from '../settings';
 import type { Fault, OutsideFault, RegistryName } from '../../../practice/src/protocol';
 

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/errors';
+import { ClusterError } from '../../core/model/errors';
 import { isBilled, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import { readArguments } from '../arguments';

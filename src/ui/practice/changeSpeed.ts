@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Speed } from '../../core/ports';
+import type { Speed } from '../../core/ports/speed';
 import { choose } from '../choose';
 import type { Command } from '../commands/command';
 import { readEngineSettings } from '../settings';

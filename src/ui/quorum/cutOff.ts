@@ -22,9 +22,9 @@ export async function cutOff(core: Operator, cluster: ClusterSnapshot, droplets:
     const { sentence, isLost } = forecastSplit(fault, cluster);
     if (isLost && !(await confirmSplit(cluster.name, sentence))) return;
     // Before the old split ends: otherwise all would reach each other for a moment.
-    await core.startFailure(cluster.provider, fault);
+    await core.faults.start(cluster.provider, fault);
   }
-  for (const id of old) await core.repair(cluster.provider, id);
+  for (const id of old) await core.faults.end(cluster.provider, id);
   await core.refresh(cluster.id);
 }
 

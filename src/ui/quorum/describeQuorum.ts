@@ -1,7 +1,7 @@
 import { isBilled } from '../../core/model/cluster';
 import { describeTolerance } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import type { Speed } from '../../core/ports';
+import type { Speed } from '../../core/ports/speed';
 import type { Line } from '../../core/quorum/lines';
 import type { QuorumRecord } from '../../core/quorum/quorumFiles';
 import { runningUnits } from '../../core/quorum/scene';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Disposable } from '../../core/ports';
+import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../../services';
 import { reportError } from '../reportError';
 import { ClusterPanels, type ClusterPanel } from '../clusterPanels';

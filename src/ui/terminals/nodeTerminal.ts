@@ -1,10 +1,12 @@
 import * as vscode from 'vscode';
-import { ClusterError, isCancelled } from '../../core/errors';
+import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
-import type { Disposable, Log, NodeConnection, ShellChannel } from '../../core/ports';
+import type { Disposable } from '../../core/ports/disposable';
+import type { Log } from '../../core/ports/log';
+import type { NodeConnection, ShellChannel } from '../../core/ports/nodeConnection';
 
 export interface NodeTerminalOptions {
-  readonly operator: Pick<Operator, 'connect'>;
+  readonly operator: Pick<Operator['nodes'], 'connect'>;
   readonly clusterId: string;
   readonly nodeName: string;
   readonly log: Log;

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { correctDeisctl } from '../../core/bases/deisctl/correctDeisctl';
+import { correctDeisctl } from '../../platforms/deis/bases/deisctl/correctDeisctl';
 import { openClusterTerminal, type ClusterList } from './clusterTerminal';
 import { NodeTerminal, type NodeTerminalOptions } from './nodeTerminal';
 

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Disposable, Log } from '../../core/ports';
+import type { Disposable } from '../../core/ports/disposable';
+import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
 import { isBilled } from '../../core/model/cluster';
 import { clusterRow } from './clusterRow';

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { SimulatedFailure } from '../../core/requests';
+import type { SimulatedFailure } from '../../core/model/requests';
 import { describeFault } from '../faults/faultWords';
 import { PROVIDER_NAMES } from '../words';
 import { FAULT_ICON, FAULTS_ICON } from './icons';

@@ -3,7 +3,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { nodeTarget, Target } from '../target';
 import { ETCD_ROLES, NO_MEMBER, NODE_STATES } from '../words';
 import { isBilled } from '../../core/model/cluster';
-import { withoutSuffix } from '../../core/model/units';
+import { withoutSuffix } from '../../platforms/deis/model/units';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
 import { lastSeen } from './lastSeen';
 import { Row } from './row';

@@ -1,4 +1,4 @@
-import { SWAP_UNIT } from '../../core/bases/shared/swapUnit';
+import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import { isAppUnit } from '../../core/model/apps';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import type { SecuritySeen } from '../../core/admin/adminOperations';
+import type { SecuritySeen } from '../../platforms/deis/admin/adminOperations';
 import { isBilled, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { ROUTER_PORTS } from '../../core/model/portNumbers';
-import { isPlatformInstalled } from '../../core/model/platformUnits';
+import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';

@@ -1,4 +1,4 @@
-import { isKnownAsGlobal } from '../../core/model/platformUnits';
+import { isKnownAsGlobal } from '../../platforms/deis/model/platformUnits';
 import type { PlatformSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
 import type { Instance } from './unitSummary';

@@ -1,7 +1,7 @@
-import { isRouter } from '../../core/model/platformUnits';
+import { isRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
-import { withoutSuffix } from '../../core/model/units';
+import { withoutSuffix } from '../../platforms/deis/model/units';
 import { nodeTarget, Target } from '../target';
 import { count, NODE_STATES } from '../words';
 import { UNIT_ICONS } from './icons';

@@ -1,5 +1,5 @@
 import { formatMoney, formatPrice } from '../../core/model/cost';
-import type { UnknownCluster } from '../../core/requests';
+import type { UnknownCluster } from '../../core/model/requests';
 import { Target } from '../target';
 import { count, shortHourly } from '../words';
 import { UNKNOWN_CLUSTER_ICON } from './icons';

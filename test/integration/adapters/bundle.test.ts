@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import type { CreateEngine } from '../../../src/core/engine';
 import { removeFolder } from '../removeFolder';
 import { memorySecrets, newFolder, windowOptions } from './window';
+import type { CreateEngine } from '../../../src/core/operator';
 
 /** What only ssh2 contains; its name alone also stands in comments. */
 const OF_SSH2 = 'diffie-hellman-group-exchange-sha256';
@@ -28,8 +28,8 @@ describe('the bundles that are shipped', () => {
     };
     const engine = await createEngine(windowOptions(folder, memorySecrets()));
 
-    const { account, regions, sizes } = await engine.choices('practice');
-    await assert.rejects(engine.choices('digitalocean'), { code: 'tokenMissing', remedy: 'setToken' });
+    const { account, regions, sizes } = await engine.clusters.choices('practice');
+    await assert.rejects(engine.clusters.choices('digitalocean'), { code: 'tokenMissing', remedy: 'setToken' });
 
     assert.equal(account.status, 'active');
     assert.ok(regions.some(({ slug }) => slug === 'nyc3') && sizes.some(({ slug }) => slug === '512mb'));

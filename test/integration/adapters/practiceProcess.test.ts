@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import { createProviders, type Providers } from '../../../src/adapters/providers';
-import type { EngineOptions } from '../../../src/core/engine';
-import type { SecretStore } from '../../../src/core/ports';
+import { createProviders, type Providers } from '../../../src/providers/providers';
+import type { EngineOptions } from '../../../src/core/ports/engine';
+import type { SecretStore } from '../../../src/core/ports/secrets';
 import { removeFolder } from '../removeFolder';
 import { memorySecrets, newFolder, windowOptions } from './window';
 

@@ -1,8 +1,8 @@
 import { mkdtempSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import type { EngineOptions } from '../../../src/core/engine';
-import type { SecretStore } from '../../../src/core/ports';
+import type { EngineOptions } from '../../../src/core/ports/engine';
+import type { SecretStore } from '../../../src/core/ports/secrets';
 import { SETTINGS } from '../../samples';
 
 export function memorySecrets(): SecretStore {

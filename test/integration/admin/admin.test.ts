@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { SecuritySeen } from '../../../src/core/admin/adminOperations';
-import { ClusterError, type ErrorCode } from '../../../src/core/errors';
-import type { Journal } from '../../../src/core/plan/journal';
-import { adminSecret } from '../../../src/core/secretKeys';
+import type { SecuritySeen } from '../../../src/platforms/deis/admin/adminOperations';
+import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
+import type { Journal } from '../../../src/core/model/journal';
+import { adminSecret } from '../../../src/core/model/secretKeys';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
@@ -79,7 +79,7 @@ describe('the administrator of a practice cluster', SUITE_LIMIT, () => {
     await operator.admin.changeRegistration(id, 'enabled', context());
     assert.equal((await until(({ registration }) => registration === 'enabled')).userCount, 2);
 
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
 
     assert.equal(operator.admin.seen(id)?.registration, 'enabled');
     await operator.admin.changeRegistration(id, 'admin_only', context());
@@ -96,7 +96,7 @@ describe('the administrator of a practice cluster', SUITE_LIMIT, () => {
     await writeFile(file, JSON.stringify({ ...journal, admin: undefined }));
     await computer.secrets.delete(adminSecret(id));
 
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
 
     await assert.rejects(operator.admin.readAccount(id), code('loginRejected'));
     await operator.admin.logIn(id, login, context());

@@ -5,10 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
-import { isCancelled } from '../../../src/core/errors';
+import { isCancelled } from '../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
-import type { ShellChannel } from '../../../src/core/ports';
+import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
@@ -107,7 +107,7 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
   /** The containers of commands, on all nodes. */
   async function commandContainers(): Promise<string[]> {
     const lists = (await until(() => true)).nodes.map(async ({ name }) => {
-      const node = await operator.connect(id, name, context().signal);
+      const node = await operator.nodes.connect(id, name, context().signal);
       const { stdout } = await node.exec(['docker', 'ps', '-a']).finally(() => node.dispose());
       return stdout.match(/\brun-\w+/g) ?? [];
     });

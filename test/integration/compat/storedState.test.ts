@@ -51,7 +51,7 @@ for (const [version, clusterId] of Object.entries(STORED)) {
     });
 
     it(`A node of version ${version} accepts a login by the stored key and host key, and its deisctl works`, async () => {
-      const node = await operator.connect(clusterId, 'deis-2');
+      const node = await operator.nodes.connect(clusterId, 'deis-2');
       const { stdout, exitCode } = await node.exec(['/opt/bin/deisctl', 'list']);
       node.dispose();
 
@@ -60,16 +60,16 @@ for (const [version, clusterId] of Object.entries(STORED)) {
     });
 
     it(`Every command works on a cluster of version ${version}: power on, stop, start, resume, destroy`, async () => {
-      await operator.power(clusterId, 'deis-5', 'power_on', context());
-      await operator.platform(clusterId, 'stop', context());
-      await operator.platform(clusterId, 'start', context());
-      const { state, units } = await operator.resume(clusterId, context());
+      await operator.nodes.power(clusterId, 'deis-5', 'power_on', context());
+      await operator.installation.run(clusterId, 'stop', context());
+      await operator.installation.run(clusterId, 'start', context());
+      const { state, units } = await operator.clusters.resume(clusterId, context());
       assert.equal(state, 'healthy');
       assert.equal(units.filter(({ name, sub }) => name.startsWith('deis-') && sub === 'running').length, 41);
 
-      await operator.destroy(clusterId, context());
+      await operator.clusters.destroy(clusterId, context());
 
-      assert.deepEqual([operator.snapshots(), await operator.listBilled('practice')], [[], []]);
+      assert.deepEqual([operator.snapshots(), await operator.account.listBilled('practice')], [[], []]);
     });
   });
 }

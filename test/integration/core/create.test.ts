@@ -18,7 +18,7 @@ describe('the whole guide on the practice cloud, through the shipped bundles', S
   it('A create ends with five etcd members, swap on each node and 41 running units; a destroy leaves nothing that is billed', async () => {
     const operator = await computer.open();
 
-    const cluster = await operator.create(PRACTICE_SPEC, context());
+    const cluster = await operator.clusters.create(PRACTICE_SPEC, context());
 
     assert.equal(cluster.nodes.filter(({ state }) => state === 'ready').length, 5);
     assert.deepEqual([cluster.state, cluster.problem, running(cluster)], ['healthy', undefined, 41]);
@@ -38,12 +38,12 @@ describe('the whole guide on the practice cloud, through the shipped bundles', S
       await output(operator, cluster.id, 'deis-1', ['etcdctl', 'get', '/deis/platform/domain']),
       /^[\d-]+\.sslip\.io\n$/,
     );
-    const [billed] = await operator.listBilled('practice');
+    const [billed] = await operator.account.listBilled('practice');
     assert.deepEqual([billed?.clusterId, billed?.droplets], [cluster.id, 5]);
 
-    await operator.destroy(cluster.id, context());
+    await operator.clusters.destroy(cluster.id, context());
 
-    assert.deepEqual(await operator.listBilled('practice'), []);
+    assert.deepEqual(await operator.account.listBilled('practice'), []);
     assert.deepEqual(operator.snapshots(), []);
     assert.ok(computer.logged.every((line) => !line.includes('PRIVATE KEY')));
   });

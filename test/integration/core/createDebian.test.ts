@@ -22,17 +22,17 @@ describe("Debian 13 on the practice cloud with today's catalogue", SUITE_LIMIT, 
   it('Debian 13 nodes form a cluster by a discovery URL, and have all that Deis needs after a reboot', async () => {
     const operator = await computer.open();
 
-    const cluster = await operator.create({ ...DEBIAN, bootstrap: 'discovery' }, context());
+    const cluster = await operator.clusters.create({ ...DEBIAN, bootstrap: 'discovery' }, context());
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
 
-    await operator.power(cluster.id, 'deis-2', 'reboot', context());
-    const node = await operator.connect(cluster.id, 'deis-2');
+    await operator.nodes.power(cluster.id, 'deis-2', 'reboot', context());
+    const node = await operator.nodes.connect(cluster.id, 'deis-2');
     const look =
       'cat /proc/sys/vm/swappiness; /run/deis/bin/get_image /deis/router; fleetctl list-machines --no-legend | wc -l';
     const { stdout } = await node.exec(['sh', '-c', look]);
     node.dispose();
     assert.deepEqual(stdout.trim().split(/\s+/), ['10', 'deis/router:v1.13.4', '5']);
-    await operator.destroy(cluster.id, context());
+    await operator.clusters.destroy(cluster.id, context());
   });
 });
 

@@ -17,7 +17,7 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
 
     const bare = { installPlatform: false, openPorts: false };
     const spec = { ...PRACTICE_SPEC, ...bare, prefix: 'static', bootstrap: 'static', release: '1.13.1' } as const;
-    const cluster = await operator.create(spec, context());
+    const cluster = await operator.clusters.create(spec, context());
 
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
     assert.match(await output(operator, cluster.id, 'static-3', ['etcdctl', 'member', 'list']), /isLeader=true/);
@@ -25,8 +25,8 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
       await output(operator, cluster.id, 'static-1', ['cat', '/etc/deis-release']),
       'DEIS_RELEASE=v1.13.1\n',
     );
-    await operator.power(cluster.id, 'static-2', 'reboot', context());
-    await operator.destroy(cluster.id, context());
+    await operator.nodes.power(cluster.id, 'static-2', 'reboot', context());
+    await operator.clusters.destroy(cluster.id, context());
   });
 
   it('A create continues after the practice process was killed', async () => {
@@ -44,15 +44,15 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
     const spec = { ...PRACTICE_SPEC, prefix: 'killed', installPlatform: false, openPorts: false };
     let cluster: ClusterSnapshot;
     try {
-      cluster = await operator.create(spec, { ...context(), report });
+      cluster = await operator.clusters.create(spec, { ...context(), report });
     } catch {
-      cluster = await operator.resume(operator.snapshots()[0]?.id ?? '', context());
+      cluster = await operator.clusters.resume(operator.snapshots()[0]?.id ?? '', context());
     }
 
     assert.ok(isKilled);
     assert.equal(cluster.state, 'healthy');
-    const [billed] = await operator.listBilled('practice');
+    const [billed] = await operator.account.listBilled('practice');
     assert.equal(billed?.droplets, 5);
-    await operator.destroy(cluster.id, context());
+    await operator.clusters.destroy(cluster.id, context());
   });
 });

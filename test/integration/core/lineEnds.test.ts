@@ -26,7 +26,7 @@ describe('the sources on Windows', () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   it('A clone with core.autocrlf=true has no CR in the scripts of the nodes and in the sample app', () => {
-    copy('.gitattributes', 'src/core/bases', 'media/sample');
+    copy('.gitattributes', 'src/platforms/deis/bases', 'media/sample');
     run('git', 'init');
     run('git', 'add', '--all');
     run('git', '-c', 'user.name=Ann', '-c', 'user.email=ann@example.com', 'commit', '--no-gpg-sign', '-m', 'all');

@@ -3,10 +3,9 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createFleetApi } from '../../../src/adapters/fleet/fleetApi';
-import type { CreateEngine } from '../../../src/core/engine';
+import { createFleetApi } from '../../../src/platforms/deis/clients/fleetClient';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
-import type { Operator } from '../../../src/core/operator';
+import type { CreateEngine, Operator } from '../../../src/core/operator';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { PRACTICE_SPEC, SETTINGS } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -58,7 +57,10 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
     };
     const options = windowOptions(storagePath, memorySecrets());
     operator = await createEngine({ ...options, settings: () => ({ ...SETTINGS, practiceSpeed: SPEED }) });
-    const created = await operator.create({ ...PRACTICE_SPEC, installPlatform: false, openPorts: false }, context);
+    const created = await operator.clusters.create(
+      { ...PRACTICE_SPEC, installPlatform: false, openPorts: false },
+      context,
+    );
     id = created.id;
     operator.watch();
   });
@@ -82,7 +84,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
   });
 
   it('The snapshot shows a unit that another program starts', async () => {
-    const connection = await operator.connect(id, 'deis-1');
+    const connection = await operator.nodes.connect(id, 'deis-1');
     await createFleetApi().putUnit(connection, {
       name: 'web.service',
       desiredState: 'launched',
@@ -97,7 +99,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
     const home = web()?.node ?? '';
     const other = cluster().nodes.find(({ name }) => name !== home)?.name ?? '';
     await beforeFleetNotices(async () => {
-      await operator.power(id, home, 'power_off', context);
+      await operator.nodes.power(id, home, 'power_off', context);
 
       assert.equal(node(home).state, 'off');
       assert.equal(node(home).etcd, 'down');
@@ -123,7 +125,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
     const before = cluster().units.length;
     await beforeFleetNotices(async () => {
       for (const name of up.slice(0, 2)) {
-        await operator.power(id, name, 'power_off', context, { breakQuorum: true });
+        await operator.nodes.power(id, name, 'power_off', context, { breakQuorum: true });
       }
     });
     await until('quorum is lost', () => cluster().state === 'noQuorum');
@@ -133,7 +135,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
 
     for (const { name, state } of cluster().nodes) {
       if (state === 'off') {
-        await operator.power(id, name, 'power_on', context);
+        await operator.nodes.power(id, name, 'power_on', context);
       }
     }
     await until('all is well', () => cluster().state === 'healthy' && swapRows() === 5);

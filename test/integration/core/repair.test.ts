@@ -27,7 +27,7 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     return found;
   };
   const run = async (node: string, ...command: string[]): Promise<void> => {
-    const connection = await operator.connect(id, node);
+    const connection = await operator.nodes.connect(id, node);
     const { exitCode, stderr } = await connection.exec(command);
     connection.dispose();
     assert.equal(exitCode, 0, stderr);
@@ -137,7 +137,7 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
   });
 
   it('Repair Cluster activates swap where it is off, and starts its unit', async () => {
-    await operator.platform(id, 'stop', context()); // Linux keeps swap on whose content does not fit into memory.
+    await operator.installation.run(id, 'stop', context()); // Linux keeps swap on whose content does not fit into memory.
     await run('small-2', 'sudo', 'swapoff', '/var/vm/swap-4096mb');
     await run('small-3', 'sudo', 'systemctl', 'stop', 'swapon.service');
     const inactive = /small-3.*Run Repair Cluster to restore/;
@@ -148,7 +148,7 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     assert.deepEqual(missing, ['swap on small-2', 'swap on small-3']);
     for (const node of ['small-2', 'small-3']) await run(node, 'grep', '-q', '^/var/vm/swap-4096mb ', '/proc/swaps');
     assert.equal((await shows(/^$/)).problem, undefined);
-    await operator.platform(id, 'start', context());
+    await operator.installation.run(id, 'start', context());
   });
 
   it('Repair Cluster starts a stopped swapon.service whose swap is still active', async () => {
@@ -163,7 +163,7 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
   });
 
   it('Repair Cluster does not start a platform that was stopped as a whole', async () => {
-    await operator.platform(id, 'stop', context());
+    await operator.installation.run(id, 'stop', context());
 
     assert.deepEqual(await operator.repairs.find(id, context()), { missing: [], left: [] });
   });
@@ -171,7 +171,7 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
   it('Repair Cluster restores the firewall without quorum, and names what it can’t check', async () => {
     await world.call('DELETE', `/v2/firewalls/${String(at(await firewall(), 'id'))}`);
     for (const node of ['small-2', 'small-3']) {
-      await operator.power(id, node, 'power_off', context(), { breakQuorum: true });
+      await operator.nodes.power(id, node, 'power_off', context(), { breakQuorum: true });
     }
 
     const { missing, left } = await operator.repairs.restore(id, context());
@@ -189,7 +189,7 @@ describe('A platform with open ports whose last router is gone', SUITE_LIMIT, ()
   beforeEach(async () => {
     world = new World();
     ({ operator, id } = await world.openReady(PRACTICE_SPEC));
-    const connection = await operator.connect(id, 'deis-1');
+    const connection = await operator.nodes.connect(id, 'deis-1');
     await connection.exec(['fleetctl', 'destroy', 'deis-router@5.service']);
     connection.dispose();
   });
@@ -198,14 +198,14 @@ describe('A platform with open ports whose last router is gone', SUITE_LIMIT, ()
   it('After Keep 4 Routers, Resume Setup neither adds a router nor blames the firewall', async () => {
     await operator.repairs.keepRouters(id, context());
 
-    const { problem, units } = await operator.resume(id, context());
+    const { problem, units } = await operator.clusters.resume(id, context());
 
     assert.equal(problem, undefined);
     assert.ok(!units.some(({ name }) => name === 'deis-router@5.service'));
   });
 
   it('Repair Cluster restores the router, and does not wait for a node that is off to run it', async () => {
-    await operator.power(id, 'deis-5', 'power_off', context());
+    await operator.nodes.power(id, 'deis-5', 'power_off', context());
 
     const { missing } = await operator.repairs.restore(id, context());
 

@@ -11,16 +11,16 @@ describe('what is sold today, in the practice cloud', SUITE_LIMIT, () => {
   it('Today’s catalogue runs the platform on five Debian nodes, and a cluster of 2016 stays unchanged', async () => {
     const operator = await computer.open();
     const bare = { ...PRACTICE_SPEC, prefix: 'old', instances: 3, routerMeshSize: 3, installPlatform: false };
-    const old = await operator.create({ ...bare, openPorts: false }, context());
+    const old = await operator.clusters.create({ ...bare, openPorts: false }, context());
     const provider = 'practice-today';
-    const { chosen, baseTitle } = operator.suggest(provider, await operator.choices(provider), {});
+    const { chosen, baseTitle } = operator.clusters.suggest(provider, await operator.clusters.choices(provider), {});
 
-    const cluster = await operator.create({ ...PRACTICE_SPEC, ...chosen, provider }, context());
+    const cluster = await operator.clusters.create({ ...PRACTICE_SPEC, ...chosen, provider }, context());
 
     assert.equal(baseTitle, 'Debian 13');
     assert.equal(cluster.nodes.filter(({ state }) => state === 'ready').length, 5);
-    await operator.destroy(cluster.id, context());
-    assert.deepEqual(await operator.listBilled(provider), []);
+    await operator.clusters.destroy(cluster.id, context());
+    assert.deepEqual(await operator.account.listBilled(provider), []);
     await operator.refresh(old.id);
     assert.deepEqual(
       operator.snapshots().map(({ id, state }) => [id, state]),

@@ -4,10 +4,10 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { BUILDER } from '../../../src/core/model/platformUnits';
+import { BUILDER } from '../../../src/platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
-import type { ShellChannel } from '../../../src/core/ports';
+import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { saveHostKeys, saveKey, sshCommand } from '../../../src/ui/sshCommand';
 import { SMALL } from '../faults/world';
 import { fileSecrets, openReadyClusterOn } from '../readyCluster';
@@ -54,7 +54,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
 
   it('Start Unit starts a unit that was stopped with systemctl on its node', async () => {
     const home = cluster.units.find(({ name }) => name === ROUTER)?.node ?? assert.fail('no router');
-    const node = await operator.connect(cluster.id, home);
+    const node = await operator.nodes.connect(cluster.id, home);
     await node.exec(['sudo', 'systemctl', 'stop', ROUTER]);
     node.dispose();
     const end = performance.now() + MAX_WAIT_MS;
@@ -70,12 +70,12 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
 
   it('Start Unit and Restart Unit say why the builder dies while systemd waits for its port', async () => {
     const cantStart = { code: 'unitFailed', message: /can't start on small-\d\..*failed to build deis\/slugbuilder/ };
-    await operator.startFailure('practice', { kind: 'builder-fails' });
+    await operator.faults.start('practice', { kind: 'builder-fails' });
     try {
       await assert.rejects(operator.units.run(cluster.id, BUILDER, 'restart', context()), cantStart);
       await assert.rejects(operator.units.run(cluster.id, BUILDER, 'start', context()), cantStart);
     } finally {
-      await operator.repair('practice');
+      await operator.faults.end('practice');
     }
     await operator.units.run(cluster.id, BUILDER, 'start', context());
     assert.equal(stateOf(BUILDER), 'active');
@@ -89,7 +89,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   it("fleetctl reads a unit's journal from another node, with an agent that holds this cluster's key only", async () => {
     const home = cluster.units.find(({ name }) => name === 'deis-controller.service')?.node;
     const other = cluster.nodes.find(({ name }) => name !== home)?.name ?? '';
-    const node = await operator.connect(cluster.id, other);
+    const node = await operator.nodes.connect(cluster.id, other);
     const shell = await node.openShell({ columns: 200, rows: 50 });
 
     assert.match(await type(shell, 'ssh-add -l | wc -l; echo END$((1+1))', /END2/), /\n1\r?\n/);
@@ -100,7 +100,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   });
 
   it('The copied ssh line logs in to a node without a question', async () => {
-    const access = await operator.readAccess(cluster.id, 'small-2');
+    const access = await operator.nodes.readAccess(cluster.id, 'small-2');
     const keyFile = path.join(computer.folder, "it's a key");
     await saveKey(keyFile, access);
     await saveHostKeys(keyFile, access);

@@ -1,9 +1,9 @@
-import { createCloudApi } from '../../../src/adapters/digitalocean/cloudApi';
+import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { createClock } from '../../../src/adapters/net/clock';
 import { askInternet } from '../../../src/adapters/outside/ask';
 import { createOutsideApi } from '../../../src/adapters/outside/outsideApi';
-import { runPreflight } from '../../../src/core/guide/preflight/preflight';
-import type { Provider } from '../../../src/core/ports';
+import { runPreflight } from '../../../src/core/preflight/preflight';
+import type { Provider } from '../../../src/core/ports/provider';
 import { SPEC } from '../../samples';
 import { startLab, type Answer } from '../../unit/adapters/labServer';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ClusterError, isCancelled } from '../../../src/core/errors';
+import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { Computer, context, slowDownBeforeStart } from './window';
@@ -37,34 +37,34 @@ describe('the commands singly, on the practice cloud', SUITE_LIMIT, () => {
       ['stop', 0],
       ['uninstall', 0],
     ] as const) {
-      await operator.platform(id, verb, context());
-      await operator.platform(id, verb, context());
+      await operator.installation.run(id, verb, context());
+      await operator.installation.run(id, verb, context());
       assert.equal(running(snapshot()), rows, verb);
     }
     assert.equal(snapshot().units.filter(({ name }) => name.startsWith('deis-')).length, 0);
-    await operator.registerSwap(id, context());
+    await operator.installation.registerSwap(id, context());
     assert.equal(snapshot().units.filter(({ name, sub }) => name === 'swapon.service' && sub === 'exited').length, 5);
   });
 
   it('A second window can’t run a platform command during the first one’s, and can continue it afterwards', async () => {
     const other = await computer.open();
-    await operator.platform(id, 'install', context());
+    await operator.installation.run(id, 'install', context());
     await operator.speeds.change('practice', 60); // So that the start is still running when `report` acts.
     const controller = new AbortController();
     let refused: Promise<void> | undefined;
     const report = (message: string): void => {
       refused ??= message.startsWith('Start the platform')
-        ? assert.rejects(other.platform(id, 'stop', context()), { code: 'locked' })
+        ? assert.rejects(other.installation.run(id, 'stop', context()), { code: 'locked' })
         : undefined;
       if (/: [1-9]\d* of 41/.test(message)) {
         void refused?.then(() => controller.abort());
       }
     };
 
-    await assert.rejects(operator.platform(id, 'start', { signal: controller.signal, report }), isCancelled);
+    await assert.rejects(operator.installation.run(id, 'start', { signal: controller.signal, report }), isCancelled);
     await refused;
     await operator.speeds.change('practice', 'max');
-    await other.platform(id, 'start', context());
+    await other.installation.run(id, 'start', context());
 
     await operator.refresh(id);
     assert.equal(running(snapshot()), 41);
@@ -73,25 +73,25 @@ describe('the commands singly, on the practice cloud', SUITE_LIMIT, () => {
 
   it('A node that is powered off and on again is ready, with its swap verified', async () => {
     assert.match(
-      (await operator.forecastPowerOff(id, 'deis-2')).sentence,
+      (await operator.nodes.forecastPowerOff(id, 'deis-2')).sentence,
       /4 of 5 etcd members are up; 1 more may fail/,
     );
 
-    await operator.power(id, 'deis-2', 'power_off', context());
+    await operator.nodes.power(id, 'deis-2', 'power_off', context());
 
     const off = snapshot();
     assert.deepEqual([off.state, off.nodes.find(({ name }) => name === 'deis-2')?.state], ['degraded', 'off']);
-    await operator.power(id, 'deis-3', 'power_off', context());
-    const forecast = await operator.forecastPowerOff(id, 'deis-4');
+    await operator.nodes.power(id, 'deis-3', 'power_off', context());
+    const forecast = await operator.nodes.forecastPowerOff(id, 'deis-4');
     assert.deepEqual([forecast.membersUpAfter, forecast.breaksQuorum], [2, true]);
     await assert.rejects(
-      operator.power(id, 'deis-4', 'reboot', context()),
+      operator.nodes.power(id, 'deis-4', 'reboot', context()),
       /This would break the quorum: without deis-4, 2 of 5/,
     );
 
-    await operator.power(id, 'deis-3', 'power_on', context());
+    await operator.nodes.power(id, 'deis-3', 'power_on', context());
     const steps = context();
-    await operator.power(id, 'deis-2', 'power_on', steps);
+    await operator.nodes.power(id, 'deis-2', 'power_on', steps);
     assert.ok(steps.reports.some((step) => step.startsWith('Verify swap on deis-2')));
     assert.deepEqual(
       snapshot().nodes.map(({ state }) => state),
@@ -109,14 +109,14 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
     let destroyed: Promise<void> | undefined;
     const report = (message: string): void => {
       if (message.startsWith('Log in')) {
-        destroyed ??= operator.destroy(operator.snapshots()[0]?.id ?? '', context());
+        destroyed ??= operator.clusters.destroy(operator.snapshots()[0]?.id ?? '', context());
       }
     };
 
-    await assert.rejects(operator.create(BARE, { ...context(), report }), isCancelled);
+    await assert.rejects(operator.clusters.create(BARE, { ...context(), report }), isCancelled);
     await destroyed;
 
-    assert.deepEqual([operator.snapshots(), await operator.listBilled('practice')], [[], []]);
+    assert.deepEqual([operator.snapshots(), await operator.account.listBilled('practice')], [[], []]);
   });
 
   it('A create names the node that lost its power during the platform start, and Resume Setup finishes it', async () => {
@@ -131,7 +131,7 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
       }
     };
 
-    const failed = await operator.create(PRACTICE_SPEC, { ...context(), report }).then(
+    const failed = await operator.clusters.create(PRACTICE_SPEC, { ...context(), report }).then(
       () => undefined,
       (error: unknown) => error,
     );
@@ -140,15 +140,15 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
     const id = operator.snapshots()[0]?.id ?? '';
     assert.ok(ClusterError.is(failed), String(failed));
     assert.match(failed.message, /deis-5/);
-    await operator.power(id, 'deis-5', 'power_on', context());
-    const cluster = await operator.resume(id, context());
+    await operator.nodes.power(id, 'deis-5', 'power_on', context());
+    const cluster = await operator.clusters.resume(id, context());
     assert.deepEqual([cluster.state, running(cluster)], ['healthy', 41]);
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
   });
 
   /** As somebody does in the provider's own panel: our lock does not know of it. */
   async function powerOffBehindOurBack(operator: Operator): Promise<void> {
-    const connection = await operator.connect(operator.snapshots()[0]?.id ?? '', 'deis-5');
+    const connection = await operator.nodes.connect(operator.snapshots()[0]?.id ?? '', 'deis-5');
     await connection.exec(['sudo', 'poweroff']).catch(() => undefined);
     connection.dispose();
   }

@@ -2,10 +2,10 @@ import { createRequire } from 'node:module';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CreateEngine, EngineSettings } from '../../../src/core/engine';
-import type { Operator } from '../../../src/core/operator';
-import type { OperationContext } from '../../../src/core/requests';
-import type { SecretStore } from '../../../src/core/ports';
+import type { EngineSettings } from '../../../src/core/ports/engine';
+import type { CreateEngine, Operator } from '../../../src/core/operator';
+import type { OperationContext } from '../../../src/core/model/requests';
+import type { SecretStore } from '../../../src/core/ports/secrets';
 import { memorySecrets, newFolder, windowOptions } from '../adapters/window';
 import { removeFolder } from '../removeFolder';
 
@@ -72,7 +72,7 @@ export async function output(
   node: string,
   command: readonly string[],
 ): Promise<string> {
-  const connection = await operator.connect(id, node);
+  const connection = await operator.nodes.connect(id, node);
   try {
     return (await connection.exec(command)).stdout;
   } finally {

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { correctDeisctl } from '../../../src/core/bases/deisctl/correctDeisctl';
-import { UNIT_FILES } from '../../../src/core/bases/sources';
+import { correctDeisctl } from '../../../src/platforms/deis/bases/deisctl/correctDeisctl';
+import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
 import { Stage } from './stage';
 
 const isMissing = ['bash', 'etcd', 'etcdctl'].find((program) => spawnSync(program, ['--version']).error !== undefined);

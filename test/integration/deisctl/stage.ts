@@ -6,8 +6,8 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
-import { renderDeisctl } from '../../../src/core/bases/deisctl/renderDeisctl';
-import { UNIT_FILES } from '../../../src/core/bases/sources';
+import { renderDeisctl } from '../../../src/platforms/deis/bases/deisctl/renderDeisctl';
+import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
 
 export interface Result {
   readonly exitCode: number;

@@ -6,7 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { runGit } from '../../../src/adapters/git/runGit';
-import { isCancelled } from '../../../src/core/errors';
+import { isCancelled } from '../../../src/core/model/errors';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
 /** Stands for a git that waits for its ssh. It ends when its connection does, and sends its process id. */

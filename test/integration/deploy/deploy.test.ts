@@ -3,9 +3,9 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { DeployContext } from '../../../src/core/deploy/deployContext';
-import type { Deployed } from '../../../src/core/deploy/deployOperations';
-import { ClusterError } from '../../../src/core/errors';
+import type { DeployContext } from '../../../src/core/apps/deployContext';
+import type { Deployed } from '../../../src/core/apps/deployOperations';
+import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -68,7 +68,7 @@ function deploysTo(spec: ClusterSpec): void {
   async function images(): Promise<Map<string, string[]>> {
     const found = new Map<string, string[]>();
     for (const { name } of ready.operator.snapshots()[0]?.nodes ?? []) {
-      const node = await ready.operator.connect(ready.id, name);
+      const node = await ready.operator.nodes.connect(ready.id, name);
       const { stdout } = await node.exec(['docker', 'images', '-a']);
       node.dispose();
       // The base image is complete and makes the next build faster.
@@ -105,7 +105,7 @@ function deploysTo(spec: ClusterSpec): void {
   });
 
   async function onNode(name: string, ...command: string[]): Promise<string> {
-    const node = await ready.operator.connect(ready.id, name);
+    const node = await ready.operator.nodes.connect(ready.id, name);
     const { stdout, stderr } = await node.exec(command, { timeoutMs: Infinity }).finally(() => node.dispose());
     return stdout + stderr;
   }
@@ -180,10 +180,10 @@ function deploysTo(spec: ClusterSpec): void {
 
     it('The pull limit is reported before the controller is asked', async () => {
       const { operator, id } = ready;
-      const fault = await operator.startFailure('practice-today', { kind: 'pull-limit' });
+      const fault = await operator.faults.start('practice-today', { kind: 'pull-limit' });
       const deploying = operator.deploys.deploy(id, 'limited', { kind: 'image', image: 'node:22' }, deployContext());
       await assert.rejects(deploying, { code: 'downloadFailed', message: /^Can't pull node:22: the pull limit/ });
-      await operator.repair('practice-today', fault.id);
+      await operator.faults.end('practice-today', fault.id);
       assert.ok(!(await appNames()).includes('limited'));
     });
 
@@ -250,10 +250,10 @@ function deploysTo(spec: ClusterSpec): void {
     await operator.apps.scale(id, 'kept', { web: 2 }, context());
     const image = { kind: 'image', image: 'busybox:1.31.1' } as const;
 
-    const fault = await operator.startFailure('practice', { kind: 'pull-limit' });
+    const fault = await operator.faults.start('practice', { kind: 'pull-limit' });
     await assert.rejects(operator.deploys.deploy(id, 'kept', image, deployContext()), /pull limit.* runs v2 again\.$/);
     assert.deepEqual(await processesOf('kept'), ['web up', 'web up']);
-    await operator.repair('practice', fault.id);
+    await operator.faults.end('practice', fault.id);
 
     await operator.deploys.deploy(id, 'kept', { kind: 'image', image: 'deis/example-go' }, deployContext());
     const controller = new AbortController();

@@ -16,7 +16,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { buffer, text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { ClusterError } from '../../../src/core/errors';
+import { ClusterError } from '../../../src/core/model/errors';
 
 interface Unpacked {
   readonly type: string;

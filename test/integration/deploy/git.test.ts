@@ -16,7 +16,7 @@ import path from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
-import { ClusterError } from '../../../src/core/errors';
+import { ClusterError } from '../../../src/core/model/errors';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { startGitServer, type GitServer } from './gitServer';
 

@@ -28,7 +28,7 @@ describe('DNS records at DigitalOcean, on the practice cloud', SUITE_LIMIT, () =
     const [dnsZone = ''] = await dns.listZones('practice');
     const domain = await dns.suggestDomain('practice', dnsZone);
 
-    const cluster = await operator.create({ ...PRACTICE_SPEC, routerMeshSize: 3, domain, dnsZone }, context());
+    const cluster = await operator.clusters.create({ ...PRACTICE_SPEC, routerMeshSize: 3, domain, dnsZone }, context());
     const report = await dns.check(cluster.id);
     const taken = await dns.problemOf('practice', { domain, dnsZone });
 
@@ -41,7 +41,7 @@ describe('DNS records at DigitalOcean, on the practice cloud', SUITE_LIMIT, () =
     );
     assert.match(taken ?? '', /^apps\.practice\.example is taken: .* such as apps2\.practice\.example/);
 
-    await operator.destroy(cluster.id, context());
+    await operator.clusters.destroy(cluster.id, context());
 
     assert.equal(await dns.problemOf('practice', { domain, dnsZone }), undefined);
   });
@@ -91,7 +91,7 @@ describe('The DNS commands on a practice cluster', SUITE_LIMIT, () => {
     const countAddresses = (): number => readFileSync(journal, 'utf8').match(/"type": "A"/g)?.length ?? 0;
     assert.equal(countAddresses(), 5);
 
-    await operator.power(id, 'deis-2', 'power_off', context());
+    await operator.nodes.power(id, 'deis-2', 'power_off', context());
     await new Promise<void>((resolve) => {
       const watching = operator.watch();
       const subscription = operator.onDidChange(() => {

@@ -5,13 +5,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
-import { createControllerApi } from '../../../src/adapters/deis/controllerApi';
-import { createEtcdApi } from '../../../src/adapters/etcd/etcdApi';
-import { readAdminAccount } from '../../../src/core/apps/adminAccount';
-import { ClusterError } from '../../../src/core/errors';
+import { createControllerApi } from '../../../src/platforms/deis/clients/controllerClient';
+import { createEtcdApi } from '../../../src/platforms/deis/clients/etcdClient';
+import { readAdminAccount } from '../../../src/platforms/deis/apps/adminAccount';
+import { ClusterError } from '../../../src/core/model/errors';
 import { REMOVE_APP_IMAGES } from '../../../src/core/history/closestToLimit';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
-import { tokenSecret } from '../../../src/core/secretKeys';
+import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { listAt, at } from '../../../practice/test/integration/support';
 import { SETTINGS } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -63,7 +63,7 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
   }
 
   async function deployApp(name: string, processes: number): Promise<void> {
-    const node = await ready.operator.connect(ready.id, 'deis-1');
+    const node = await ready.operator.nodes.connect(ready.id, 'deis-1');
     const admin = await readAdminAccount({ clusterId: ready.id, secrets: ready.computer.secrets });
     const api = createControllerApi(createEtcdApi());
     const controller = api.open(node, await api.login(node, admin?.username ?? '', admin?.password ?? ''));
@@ -74,7 +74,7 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
   }
 
   it('The dashboard has a command for a full disk that removes unused images of apps and keeps those of the platform', async () => {
-    const node = await ready.operator.connect(ready.id, 'deis-1');
+    const node = await ready.operator.nodes.connect(ready.id, 'deis-1');
     const run = async (...command: string[]): Promise<string> => (await node.exec(command)).stdout;
     const list = (): Promise<string> => run('docker', 'images', '--format', '{{.Repository}}:{{.Tag}}');
     const [image = ''] = /^deis\/router:.*$/m.exec(await list()) ?? [];
@@ -122,7 +122,7 @@ describe('A fault drill on the practice cloud', SUITE_LIMIT, () => {
   });
 
   async function readJournal(nodeName: string, unit: string): Promise<string> {
-    const node = await ready.operator.connect(ready.id, nodeName);
+    const node = await ready.operator.nodes.connect(ready.id, nodeName);
     const { stdout } = await node.exec(['journalctl', '-u', unit, '-o', 'short-iso', '--no-pager']);
     node.dispose();
     return stdout;

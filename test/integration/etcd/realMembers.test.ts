@@ -3,21 +3,24 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/core/bases/shared/staticMembers';
-import { onHealthyMember } from '../../../src/core/members/etcdMembers';
-import { joinEtcdStep } from '../../../src/core/members/joinEtcdStep';
-import { leaveSteps } from '../../../src/core/members/leaveSteps';
-import { recoverPlan } from '../../../src/core/members/recoverSteps';
+import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
+import { onHealthyMember } from '../../../src/platforms/deis/members/etcdMembers';
+import { joinEtcdStep } from '../../../src/platforms/deis/members/joinEtcdStep';
+import { leaveSteps } from '../../../src/platforms/deis/members/leaveSteps';
+import { recoverPlan } from '../../../src/platforms/deis/members/recoverSteps';
 import { runPlan } from '../../../src/core/plan/runPlan';
 import { withRetry } from '../../../src/core/plan/retry';
-import type { Step } from '../../../src/core/plan/step';
-import type { Clock, EtcdMember, NodeConnection } from '../../../src/core/ports';
+import type { Step } from '../../../src/core/ports/step';
+import type { Clock } from '../../../src/core/ports/clock';
+import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
+import type { EtcdMember } from '../../../src/platforms/deis/clients/etcdApi';
 import { runOnNodes, type NodesRun } from '../../nodesRun';
 import { skipWithoutPackage } from '../../../practice/test/integration/programs';
 import { temporaryFolder } from '../../../practice/test/integration/support';
 import { removeFolder } from '../removeFolder';
 import { RealNode } from './realNode';
 import { SUITE_LIMIT } from '../../suiteLimit';
+import { clientsOf } from '../../../src/platforms/deis/clients/clients';
 
 const clock: Clock = {
   now: () => Date.now(),
@@ -110,15 +113,15 @@ class Members {
   }
 
   list(): Promise<EtcdMember[]> {
-    return this.#ask('list', (node) => this.work.run.provider.etcd.listMembers(node));
+    return this.#ask('list', (node) => clientsOf(this.work.run).etcd.listMembers(node));
   }
 
   write(key: string, value: string): Promise<void> {
-    return this.#ask('write', (node) => this.work.run.provider.etcd.setKey(node, key, value));
+    return this.#ask('write', (node) => clientsOf(this.work.run).etcd.setKey(node, key, value));
   }
 
   read(key: string): Promise<string | undefined> {
-    return this.#ask('read', (node) => this.work.run.provider.etcd.getKey(node, key));
+    return this.#ask('read', (node) => clientsOf(this.work.run).etcd.getKey(node, key));
   }
 
   async dispose(): Promise<void> {

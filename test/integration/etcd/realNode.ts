@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import path from 'node:path';
-import type { ExecResult, HttpReply, HttpRequest } from '../../../src/core/ports';
+import type { ExecResult, HttpReply, HttpRequest } from '../../../src/core/ports/nodeConnection';
 import type { BareNode } from '../../nodesRun';
 
 /** Those of the product's commands that run as they are, on files below the node's own folder. */

@@ -32,7 +32,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
     onceAfter('POST', '/v2/tags', () => world.account('Other'));
 
     const { remedy } = await fails(
-      operator.create(SMALL, context()),
+      operator.clusters.create(SMALL, context()),
       'wrongAccount',
       /small-\w{5} belongs to another team.*Nothing was changed.*Set the token/,
     );
@@ -46,7 +46,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
   it('a create that is resumed with an unknown token stops before a droplet is created', async () => {
     onceAfter('POST', '/v2/firewalls', () => world.revoke());
 
-    const { remedy } = await fails(operator.resume(id, context()), 'tokenRejected', /token/);
+    const { remedy } = await fails(operator.clusters.resume(id, context()), 'tokenRejected', /token/);
     assert.equal(remedy, 'setToken');
     await world.account(own);
     assert.deepEqual(await world.holdings(), { ...one(SMALL), droplets: [] });
@@ -55,39 +55,50 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
   it('a create that is resumed with a read-only token says so, and finishes with the right one', async () => {
     await world.account(own, { scopes: ['read'] });
 
-    const { remedy } = await fails(operator.resume(id, context()), 'tokenForbidden', /may not|permission|scope/);
+    const { remedy } = await fails(
+      operator.clusters.resume(id, context()),
+      'tokenForbidden',
+      /may not|permission|scope/,
+    );
     assert.equal(remedy, 'setToken');
     await world.account(own);
     assert.deepEqual((await world.holdings()).droplets, []);
 
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
     assert.deepEqual(await world.holdings(), one(SMALL));
   });
 
   it('a destroy with a token of another account never reports success, though no droplet is visible there', async () => {
     await world.account('Other');
-    assert.equal((await fails(operator.destroy(id, context()), 'wrongAccount', /another team/)).remedy, 'setToken');
+    assert.equal(
+      (await fails(operator.clusters.destroy(id, context()), 'wrongAccount', /another team/)).remedy,
+      'setToken',
+    );
 
     await world.account(own);
     assert.deepEqual(await world.holdings(), one(SMALL));
     onceAfter('DELETE', '/v2/droplets/', () => world.account('Other'));
-    await fails(operator.destroy(id, context()), 'wrongAccount', /another team/);
+    await fails(operator.clusters.destroy(id, context()), 'wrongAccount', /another team/);
 
     const [left] = operator.snapshots();
     assert.match(left?.problem ?? '', /partly deleted.*another team/);
 
     await world.account(own);
     onceAfter('DELETE', '/v2/firewalls/', () => world.account('Other'));
-    await fails(operator.destroy(id, context()), 'wrongAccount', /another team/);
+    await fails(operator.clusters.destroy(id, context()), 'wrongAccount', /another team/);
     await world.account(own);
     assert.deepEqual(await world.holdings(), { ...NOTHING, keys: 1, tags: 1 });
   });
 
   it('a destroy finishes with the right token, and no setup is offered afterwards', async () => {
-    const { remedy } = await fails(operator.resume(id, context()), 'invalidInput', /partly deleted.*Destroy Cluster/);
+    const { remedy } = await fails(
+      operator.clusters.resume(id, context()),
+      'invalidInput',
+      /partly deleted.*Destroy Cluster/,
+    );
     assert.equal(remedy, 'destroyCluster');
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
     assert.deepEqual(operator.snapshots(), []);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterError, ErrorCode } from '../../../src/core/errors';
+import type { ClusterError, ErrorCode } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
@@ -42,14 +42,14 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
       if (!at.test(message)) return;
       broken ??= world
         .dropletId(`${prefix}-2`)
-        .then((dropletId) => operator.startFailure('practice', { ...fault, dropletId }))
+        .then((dropletId) => operator.faults.start('practice', { ...fault, dropletId }))
         .then(async () => {
           whole.delete(prefix);
           if (whole.size === 0) await operator.speeds.change('practice', 60);
         });
     };
     try {
-      return await operator.create(spec(prefix), { ...context(), report });
+      return await operator.clusters.create(spec(prefix), { ...context(), report });
     } finally {
       await broken;
     }
@@ -89,8 +89,8 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
   });
 
   it('a create finishes although a clock is wrong, and after a repair in all other cases', async () => {
-    await operator.repair('practice');
-    const resumed = await Promise.all(operator.snapshots().map(({ id }) => operator.resume(id, context())));
+    await operator.faults.end('practice');
+    const resumed = await Promise.all(operator.snapshots().map(({ id }) => operator.clusters.resume(id, context())));
 
     assert.deepEqual(
       resumed.map(({ state }) => state),
@@ -106,7 +106,7 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
       tags: 5,
       droplets: prefixes.flatMap((prefix) => one(spec(prefix)).droplets).sort(),
     });
-    await Promise.all(operator.snapshots().map(({ id }) => operator.destroy(id, context())));
+    await Promise.all(operator.snapshots().map(({ id }) => operator.clusters.destroy(id, context())));
 
     assert.deepEqual(await world.holdings(), NOTHING);
   });

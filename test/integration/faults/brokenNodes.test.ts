@@ -18,13 +18,13 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
     dropletId = await world.dropletId('small-2');
   });
   afterEach(async () => {
-    await operator.repair('practice');
+    await operator.faults.end('practice');
     await until((cluster) => cluster.state === 'healthy');
     assert.deepEqual(await world.holdings(), one(SMALL), 'nothing lost, nothing doubled');
   });
   after(() => world.dispose());
 
-  const breaks = (fault: object): Promise<unknown> => operator.startFailure('practice', { dropletId, ...fault });
+  const breaks = (fault: object): Promise<unknown> => operator.faults.start('practice', { dropletId, ...fault });
   const nodeOf = (cluster: ClusterSnapshot): NodeSnapshot =>
     cluster.nodes.find(({ name }) => name === 'small-2') ?? assert.fail('small-2 is not shown');
 
@@ -56,19 +56,19 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
     const { state, summary } = await saysOfTheNode(/203\.0\.113\.\d+\)? .*(cannot be reached|refuses)/);
     assert.deepEqual([state, summary], ['atRisk', '2 of 3 etcd members are up; none may fail']);
     await fails(
-      operator.registerSwap(id, context()),
+      operator.installation.registerSwap(id, context()),
       'timedOut',
       /Could not check swap on small-2: .*Run Register swapon\.service/,
     );
 
-    await operator.repair('practice');
-    await operator.registerSwap(id, context());
+    await operator.faults.end('practice');
+    await operator.installation.registerSwap(id, context());
   });
 
   it('a node whose SSH is silent from the start is shown as unreachable', async () => {
     await breaks({ kind: 'ssh-hangs' });
     await saysOfTheNode(/does not answer/);
-    await fails(operator.connect(id, 'small-2'), 'sshUnreachable', /small-2.*does not answer/);
+    await fails(operator.nodes.connect(id, 'small-2'), 'sshUnreachable', /small-2.*does not answer/);
   });
 
   it('a node whose SSH falls silent in the middle of a reply is shown as unreachable', async () => {
@@ -81,8 +81,8 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
     const words = /host key of small-2.*SHA256:.*Nothing was sent.*restore the old one.*destroy/;
     await saysOfTheNode(words);
 
-    await fails(operator.connect(id, 'small-2'), 'hostKeyChanged', words);
-    await fails(operator.registerSwap(id, context()), 'hostKeyChanged', words);
+    await fails(operator.nodes.connect(id, 'small-2'), 'hostKeyChanged', words);
+    await fails(operator.installation.registerSwap(id, context()), 'hostKeyChanged', words);
   });
 
   it('a node with a full disk is named, and everything that works without it is shown', async () => {
@@ -93,15 +93,15 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
 
   it('a node whose clock is wrong by a day changes nothing', async () => {
     await breaks({ kind: 'clock-drifts', seconds: 86_400 });
-    const node = await operator.connect(id, 'small-2');
+    const node = await operator.nodes.connect(id, 'small-2');
     const { stdout } = await node.exec(['date', '+%s']);
-    const other = await operator.connect(id, 'small-1');
+    const other = await operator.nodes.connect(id, 'small-1');
     const { stdout: true_ } = await other.exec(['date', '+%s']);
     node.dispose();
     other.dispose();
     assert.ok(Number(stdout) - Number(true_) > 80_000, `${stdout} ${true_}`);
 
-    await operator.registerSwap(id, context());
+    await operator.installation.registerSwap(id, context());
     assert.equal((await until(({ state }) => state === 'healthy')).problem, undefined);
   });
 
@@ -109,15 +109,15 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
     await breaks({ kind: 'node-loses-power' });
     const cluster = await saysOfTheNode(/^Powered off\.$/);
     assert.equal(nodeOf(cluster).etcd, 'down');
-    await operator.power(id, 'small-2', 'power_on', context());
+    await operator.nodes.power(id, 'small-2', 'power_on', context());
 
     await operator.refresh(id);
-    assert.deepEqual(operator.faults(), []);
+    assert.deepEqual(operator.faults.active(), []);
   });
 
   it('a node that is cut off has no quorum, and the others have it', async () => {
     const others = [await world.dropletId('small-1'), await world.dropletId('small-3')];
-    await operator.startFailure('practice', { kind: 'network-split', groups: [others, [dropletId]] });
+    await operator.faults.start('practice', { kind: 'network-split', groups: [others, [dropletId]] });
     await saysOfTheNode(/no quorum/);
 
     const summary = '2 of 3 etcd members are up; none may fail; small-2 is cut off from the others';
@@ -126,10 +126,10 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
 
   it('when all three nodes are cut off from each other, nothing can be changed, and the tree says so', async () => {
     const ids = await Promise.all(['small-1', 'small-2', 'small-3'].map((name) => world.dropletId(name)));
-    await operator.startFailure('practice', { kind: 'network-split', groups: ids.map((each) => [each]) });
+    await operator.faults.start('practice', { kind: 'network-split', groups: ids.map((each) => [each]) });
     await until(({ state, summary }) => state === 'noQuorum' && summary.includes("can't be changed"));
 
-    const { message } = await failure(operator.registerSwap(id, context()));
+    const { message } = await failure(operator.installation.registerSwap(id, context()));
     assert.match(message, /fleet|quorum|etcd/);
   });
 
@@ -137,7 +137,7 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
     await fails(breaks({ kind: 'disk-fills', dropletId: 5 }), 'notFound', /no droplet 5/);
     await fails(breaks({ kind: 'earthquake' }), 'invalidInput', /Invalid fault: kind/);
     await fails(
-      operator.startFailure('digitalocean', { kind: 'api-breaks' }),
+      operator.faults.start('digitalocean', { kind: 'api-breaks' }),
       'invalidInput',
       /Only practice clouds can simulate failures/,
     );
@@ -145,14 +145,14 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
 
   it('a cluster is destroyed completely while lists leave out its droplets', async () => {
     const [cluster] = operator.snapshots();
-    await operator.create({ ...SMALL, prefix: 'later' }, context());
-    await operator.startFailure('practice', { kind: 'api-lies', lie: 'forgets-droplets' });
-    await operator.destroy(cluster?.id ?? '', context());
-    await operator.repair('practice');
+    await operator.clusters.create({ ...SMALL, prefix: 'later' }, context());
+    await operator.faults.start('practice', { kind: 'api-lies', lie: 'forgets-droplets' });
+    await operator.clusters.destroy(cluster?.id ?? '', context());
+    await operator.faults.end('practice');
     assert.deepEqual((await world.holdings()).droplets, one({ ...SMALL, prefix: 'later' }).droplets);
     id = operator.snapshots()[0]?.id ?? '';
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
-    ({ id } = await operator.create(SMALL, context()));
+    ({ id } = await operator.clusters.create(SMALL, context()));
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { isCancelled } from '../../../src/core/errors';
+import { isCancelled } from '../../../src/core/model/errors';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
 import { fails, NOTHING, SMALL, World } from './world';
@@ -13,7 +13,7 @@ function creating(operator: Operator, beginning: string): { done: Promise<unknow
     const report = (message: string): void => {
       if (message.startsWith(beginning)) resolve(operator.snapshots()[0]?.id ?? '');
     };
-    done = operator.create(SMALL, { ...context(), report });
+    done = operator.clusters.create(SMALL, { ...context(), report });
     done.catch(reject);
   });
   return { done, there };
@@ -28,7 +28,7 @@ describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
       const operator = await world.open();
       const { done, there } = creating(operator, beginning);
       const stopped = assert.rejects(done, isCancelled);
-      await operator.destroy(await there, context());
+      await operator.clusters.destroy(await there, context());
 
       await stopped;
       assert.deepEqual(await world.holdings(), NOTHING);
@@ -43,12 +43,16 @@ describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
     const stopped = assert.rejects(done, isCancelled);
     const id = await there;
     await first.speeds.change('practice', 1); // So that the create is still running.
-    await fails(second.destroy(id, context()), 'locked', new RegExp(`${id} is busy: it is being set up.*cancel it`));
+    await fails(
+      second.clusters.destroy(id, context()),
+      'locked',
+      new RegExp(`${id} is busy: it is being set up.*cancel it`),
+    );
 
     world.computer.close(first);
     await stopped;
     await second.speeds.change('practice', 'max');
-    await second.destroy(id, context());
+    await second.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

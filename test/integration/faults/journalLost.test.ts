@@ -20,7 +20,7 @@ describe('a lost journal', SUITE_LIMIT, () => {
       lose(path.join(world.computer.folder, 'clusters', `${id}.json`));
 
       const second = await world.open();
-      await second.destroy(id, context());
+      await second.clusters.destroy(id, context());
 
       assert.deepEqual(await world.holdings(), NOTHING);
       assert.deepEqual(second.snapshots(), []);

@@ -14,38 +14,46 @@ describe('a reply that is lost', SUITE_LIMIT, () => {
       await world.fault({ kind: 'api-loses-reply', method: 'POST', path, times: 1 });
     }
 
-    const { id, state } = await operator.create(SMALL, context());
+    const { id, state } = await operator.clusters.create(SMALL, context());
 
     assert.equal(state, 'healthy');
     assert.deepEqual(await world.holdings(), one(SMALL));
     await world.fault({ kind: 'api-loses-reply', method: 'DELETE', path: '/v2', times: 3 });
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 
   it('a create with an API that stops answering says so, keeps what exists, and continues later', async () => {
     const operator = await world.open();
     await world.fault({ kind: 'api-breaks', method: 'POST', path: '/v2/droplets' });
-    const { remedy } = await fails(operator.create(SMALL, context()), 'outcomeUnknown', /DigitalOcean|droplets/);
+    const { remedy } = await fails(
+      operator.clusters.create(SMALL, context()),
+      'outcomeUnknown',
+      /DigitalOcean|droplets/,
+    );
     assert.notEqual(remedy, undefined);
     assert.deepEqual(await world.holdings(), { ...one(SMALL), droplets: [] });
 
     await world.heal();
     const [{ id } = { id: '' }] = operator.snapshots();
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
     assert.deepEqual(await world.holdings(), one(SMALL));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
   });
 
   it('a create with a discovery service that fails names the service, bills nothing, and continues later', async () => {
     const operator = await world.open();
     await world.fault({ kind: 'api-refuses', status: 503, method: 'GET', path: '/new' });
-    await fails(operator.create(SMALL, context()), 'discoveryFailed', /discovery service.*503.*(Try again|static)/);
+    await fails(
+      operator.clusters.create(SMALL, context()),
+      'discoveryFailed',
+      /discovery service.*503.*(Try again|static)/,
+    );
     assert.deepEqual((await world.holdings()).droplets, []);
 
     await world.heal();
     const [{ id } = { id: '' }] = operator.snapshots();
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

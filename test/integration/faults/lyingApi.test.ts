@@ -12,23 +12,23 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     operator = await world.open();
   });
   afterEach(async () => {
-    await operator.repair('practice');
-    for (const { id } of operator.snapshots()) await operator.destroy(id, context());
+    await operator.faults.end('practice');
+    for (const { id } of operator.snapshots()) await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
   after(() => world.dispose());
 
   const lies = (lie: string, match: object = {}): Promise<unknown> =>
-    operator.startFailure('practice', { kind: 'api-lies', lie, ...match });
+    operator.faults.start('practice', { kind: 'api-lies', lie, ...match });
 
   async function holdsOne(): Promise<void> {
-    await operator.repair('practice');
+    await operator.faults.end('practice');
     assert.deepEqual(await world.holdings(), one(SMALL));
   }
 
   it('droplets that are missing in lists are created once, and are not shown as gone or untagged', async () => {
     await lies('forgets-droplets');
-    const { id } = await operator.create(SMALL, context());
+    const { id } = await operator.clusters.create(SMALL, context());
     await operator.refresh(id);
     const [cluster] = operator.snapshots();
 
@@ -41,49 +41,49 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
 
   it('a create waits for droplets that the API calls active before they are', async () => {
     await lies('says-active');
-    assert.equal((await operator.create(SMALL, context())).state, 'healthy');
+    assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
     await holdsOne();
   });
 
   it('a node that the API calls active but is off is shown as both', async () => {
-    const { id } = await operator.create(SMALL, context());
+    const { id } = await operator.clusters.create(SMALL, context());
     await lies('says-active');
     const words = /asked to power off small-2, but a minute later its status is still "active"/;
-    await fails(operator.power(id, 'small-2', 'power_off', context()), 'timedOut', words);
+    await fails(operator.nodes.power(id, 'small-2', 'power_off', context()), 'timedOut', words);
 
-    await operator.repair('practice');
+    await operator.faults.end('practice');
     await operator.refresh(id);
     assert.equal(operator.snapshots()[0]?.nodes.find(({ name }) => name === 'small-2')?.state, 'off');
-    await operator.power(id, 'small-2', 'power_on', context());
+    await operator.nodes.power(id, 'small-2', 'power_on', context());
     await holdsOne();
   });
 
   it('after an unreadable reply to the creation of droplets, they are found and not created again', async () => {
     await lies('garbles', { method: 'POST', path: '/v2/droplets', times: 1 });
-    assert.equal((await operator.create(SMALL, context())).state, 'healthy');
+    assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
     await holdsOne();
   });
 
   it('a call whose connection breaks once is repeated', async () => {
     await lies('garbles', { method: 'GET', path: '/v2/account', times: 2 });
-    assert.equal((await operator.create(SMALL, context())).state, 'healthy');
+    assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
   });
 
   it('when all calls break during a create, one sentence says so, and the setup continues later', async () => {
     await lies('garbles', { method: 'GET', path: '/v2/tags/' });
     const words = /tag.*is invalid: incomplete or invalid JSON\. Try again/;
-    await fails(operator.create(SMALL, context()), 'badReply', words);
+    await fails(operator.clusters.create(SMALL, context()), 'badReply', words);
     const id = operator.snapshots()[0]?.id ?? '';
     await operator.refresh(id);
     assert.match(operator.snapshots()[0]?.summary ?? '', /Setup stopped at "Create the tag"/);
 
-    await operator.repair('practice');
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
+    await operator.faults.end('practice');
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
     await holdsOne();
   });
 
   it('when all calls break for a running cluster, its nodes are still shown, and a destroy waits for true answers', async () => {
-    const { id } = await operator.create(SMALL, context());
+    const { id } = await operator.clusters.create(SMALL, context());
     await lies('garbles', { path: '/v2/droplets' });
     await operator.refresh(id);
     const [cluster] = operator.snapshots();
@@ -92,7 +92,7 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
       cluster?.nodes.map(({ state }) => state),
       ['ready', 'ready', 'ready'],
     );
-    await fails(operator.destroy(id, context()), 'badReply', /listing the droplets/);
+    await fails(operator.clusters.destroy(id, context()), 'badReply', /listing the droplets/);
 
     await holdsOne();
   });

@@ -21,12 +21,12 @@ describe('a network that splits five nodes into three and two', SUITE_LIMIT, () 
     const idsOf = async (names: readonly string[]): Promise<number[]> =>
       await Promise.all(names.map(async (name) => await world.dropletId(name)));
     const groups = [await idsOf(MAJORITY), await idsOf(MINORITY)];
-    await operator.startFailure('practice', { kind: 'network-split', groups });
+    await operator.faults.start('practice', { kind: 'network-split', groups });
   });
   after(() => world.dispose());
 
   async function run(name: string, command: string): Promise<string> {
-    const node = await operator.connect(id, name);
+    const node = await operator.nodes.connect(id, name);
     try {
       const { exitCode, stdout } = await node.exec(['sh', '-c', command]);
       return `${stdout.trim()}${exitCode === 0 ? '' : ` <${exitCode}>`}`;
@@ -76,21 +76,21 @@ describe('a network that splits five nodes into three and two', SUITE_LIMIT, () 
   });
 
   it('in a split network a command for all five nodes names the two that are cut off', async () => {
-    const { code, message } = await failure(operator.registerSwap(id, context()));
+    const { code, message } = await failure(operator.installation.registerSwap(id, context()));
 
     assert.equal(code, 'timedOut');
     assert.match(message, /split-4, split-5.*Run Register swapon\.service/);
   });
 
   it('after the repair of a split network all nodes have the data of the larger side, and fleet has five machines', async () => {
-    await operator.repair('practice');
+    await operator.faults.end('practice');
     await until(({ state }) => state === 'healthy');
 
     assert.equal(await run('split-5', 'etcdctl get /word'), 'after');
     await says('split-5', 'fleetctl list-machines --no-legend | wc -l', /^5$/);
-    await operator.registerSwap(id, context());
+    await operator.installation.registerSwap(id, context());
     assert.deepEqual(await world.holdings(), one(FIVE));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

@@ -23,15 +23,15 @@ describe('nodes that fail under a cluster', SUITE_LIMIT, () => {
       }
     };
 
-    const { code, remedy, message } = await failure(operator.create(PRACTICE_SPEC, { ...context(), report }));
+    const { code, remedy, message } = await failure(operator.clusters.create(PRACTICE_SPEC, { ...context(), report }));
     await off;
     await operator.speeds.change('practice', 'max');
     assert.deepEqual([code, remedy], ['timedOut', 'powerOnNode'], message);
     assert.match(message, /deis-1 is missing.*Power on/);
 
     const id = operator.snapshots()[0]?.id ?? '';
-    await operator.power(id, 'deis-1', 'power_on', context());
-    cluster = await operator.resume(id, context());
+    await operator.nodes.power(id, 'deis-1', 'power_on', context());
+    cluster = await operator.clusters.resume(id, context());
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
     assert.deepEqual(await world.holdings(), one(PRACTICE_SPEC));
   });
@@ -39,15 +39,15 @@ describe('nodes that fail under a cluster', SUITE_LIMIT, () => {
   it('nothing is sent to a node whose host key has changed, and the other nodes work', async () => {
     const id = cluster?.id ?? '';
     const operator = await world.open();
-    const node = await operator.connect(id, 'deis-2');
+    const node = await operator.nodes.connect(id, 'deis-2');
     const key = '/etc/ssh/ssh_host_ed25519_key';
     await node.exec(['sh', '-c', `sudo rm -f ${key}* && sudo ssh-keygen -q -t ed25519 -N "" -f ${key}`]);
     node.dispose();
     world.computer.close(operator);
 
     const later = await world.open();
-    await fails(later.connect(id, 'deis-2'), 'hostKeyChanged', /host key of deis-2/);
-    const other = await later.connect(id, 'deis-3');
+    await fails(later.nodes.connect(id, 'deis-2'), 'hostKeyChanged', /host key of deis-2/);
+    const other = await later.nodes.connect(id, 'deis-3');
     const { stdout } = await other.exec(['fleetctl', 'list-machines', '--no-legend']);
     assert.equal(stdout.trim().split('\n').length, 5);
     other.dispose();
@@ -62,7 +62,7 @@ describe('nodes that fail under a cluster', SUITE_LIMIT, () => {
       await world.fault({ kind: 'node-hangs', dropletId: await world.dropletId(name) });
     }
 
-    await operator.destroy(cluster?.id ?? '', context());
+    await operator.clusters.destroy(cluster?.id ?? '', context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

@@ -31,7 +31,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
     };
     let cluster: ClusterSnapshot | undefined;
     const controlled = { ...context(), report };
-    let work = operator.create(PRACTICE_SPEC, controlled);
+    let work = operator.clusters.create(PRACTICE_SPEC, controlled);
     for (let tries = 0; cluster === undefined && tries < 10; tries++) {
       const outcome = await Promise.allSettled([work]);
       if (outcome[0].status === 'fulfilled') {
@@ -42,7 +42,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
           ['resumeSetup', 'refresh', 'showLog'].includes(error.remedy),
           `${error.code} ${error.remedy}: ${error.message}`,
         );
-        work = operator.resume(operator.snapshots()[0]?.id ?? '', controlled);
+        work = operator.clusters.resume(operator.snapshots()[0]?.id ?? '', controlled);
       }
     }
 
@@ -50,7 +50,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
     assert.deepEqual(left, []);
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
     assert.deepEqual(await world.holdings(), one(PRACTICE_SPEC));
-    await operator.destroy(cluster.id, context());
+    await operator.clusters.destroy(cluster.id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

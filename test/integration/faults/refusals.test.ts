@@ -19,7 +19,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
   after(() => world.dispose());
 
   const create = (change: Partial<ClusterSpec> = {}): Promise<unknown> =>
-    operator.create({ ...SMALL, ...change }, context());
+    operator.clusters.create({ ...SMALL, ...change }, context());
 
   async function leavesNothing(): Promise<void> {
     await world.account(own);
@@ -31,7 +31,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     const { remedy } = await fails(create({ provider: 'digitalocean' }), 'tokenMissing', /No DigitalOcean token/);
 
     assert.equal(remedy, 'setToken');
-    assert.equal((await fails(operator.choices('digitalocean'), 'tokenMissing', /token/)).remedy, 'setToken');
+    assert.equal((await fails(operator.clusters.choices('digitalocean'), 'tokenMissing', /token/)).remedy, 'setToken');
   });
 
   it('a create with an unknown token is refused before anything is created', async () => {
@@ -124,7 +124,7 @@ describe('a create with a token that may only read', SUITE_LIMIT, () => {
     const operator = await world.open();
     const own = await world.ownAccount();
     await world.account(own, { scopes: ['read'] });
-    const { remedy } = await fails(operator.create(SMALL, context()), 'tokenForbidden', /token/);
+    const { remedy } = await fails(operator.clusters.create(SMALL, context()), 'tokenForbidden', /token/);
 
     assert.equal(remedy, 'setToken');
     await world.account(own);
@@ -138,7 +138,7 @@ describe('a create of today', SUITE_LIMIT, () => {
 
   it("today's catalogue refuses the image and the size of 2016 and names those that work", async () => {
     const operator = await world.open({ practiceCatalogue: 'today' });
-    const create = operator.create(SMALL, context());
+    const create = operator.clusters.create(SMALL, context());
 
     await fails(
       create,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterError } from '../../../src/core/errors';
+import type { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
@@ -37,10 +37,10 @@ describe('nodes that refuse the SSH login', SUITE_LIMIT, () => {
     };
     operator = await world.openMeddled(meddling, { practiceSpeed: 60 });
     const create = async (prefix: string): Promise<void> => {
-      errors.set(prefix, await failure(operator.create(spec(prefix), context())));
+      errors.set(prefix, await failure(operator.clusters.create(spec(prefix), context())));
     };
     [cut] = await Promise.all([
-      operator.create(spec('cut'), context()),
+      operator.clusters.create(spec('cut'), context()),
       ...['sleepy', 'mute', 'strange', 'foreign'].map(create),
     ]);
   });
@@ -62,7 +62,7 @@ describe('nodes that refuse the SSH login', SUITE_LIMIT, () => {
 
   async function goesOn(prefix: string): Promise<void> {
     const id = operator.snapshots().find((cluster) => cluster.id.startsWith(`${prefix}-`))?.id ?? '';
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
   }
 
   it('a droplet that never becomes active is named, and the setup continues when it does', async () => {
@@ -101,7 +101,7 @@ describe('nodes that refuse the SSH login', SUITE_LIMIT, () => {
       droplets: all.flatMap((prefix) => one(spec(prefix)).droplets).sort(),
     });
 
-    await Promise.all(operator.snapshots().map(({ id }) => operator.destroy(id, context())));
+    await Promise.all(operator.snapshots().map(({ id }) => operator.clusters.destroy(id, context())));
     assert.deepEqual(await world.holdings(), NOTHING);
     assert.deepEqual(operator.snapshots(), []);
   });

@@ -19,7 +19,7 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
   before(async () => {
     operator = await world.open();
     await use('Blue', ANN);
-    ({ id } = await operator.create(SMALL, context()));
+    ({ id } = await operator.clusters.create(SMALL, context()));
   });
   after(() => world.dispose());
 
@@ -37,9 +37,9 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
     await use('Red', ANN);
 
     for (const attempt of [
-      () => operator.destroy(id, context()),
-      () => operator.power(id, 'small-1', 'power_off', context()),
-      () => operator.resume(id, context()),
+      () => operator.clusters.destroy(id, context()),
+      () => operator.nodes.power(id, 'small-1', 'power_off', context()),
+      () => operator.clusters.resume(id, context()),
     ]) {
       const { remedy } = await fails(attempt(), 'wrongAccount', /another team.*ann@example\.com in the team Red/);
       assert.equal(remedy, 'setToken');
@@ -54,7 +54,7 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
     const ids = operator.snapshots()[0]?.nodes.map(({ dropletId }) => dropletId) ?? [];
 
     const { message } = await fails(
-      operator.destroy(id, context()),
+      operator.clusters.destroy(id, context()),
       'wrongAccount',
       /Set the token of the team that owns the cluster/,
     );
@@ -69,11 +69,11 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
     await use('Blue', BEN);
     assert.deepEqual(await world.holdings(), one(SMALL));
 
-    await operator.power(id, 'small-1', 'reboot', context());
+    await operator.nodes.power(id, 'small-1', 'reboot', context());
     await reopenWithOldJournal();
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
-    await operator.platform(id, 'uninstall', context());
-    await operator.destroy(id, context());
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
+    await operator.installation.run(id, 'uninstall', context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual(await world.holdings(), NOTHING);
     assert.deepEqual(operator.snapshots(), []);
@@ -90,7 +90,11 @@ describe('a token without the scope droplet:create', SUITE_LIMIT, () => {
     const rights = ['ssh_key:create', 'tag:create', 'tag:delete', 'firewall:create', 'firewall:update'];
     await world.account(own, { scopes: ['read', ...rights] });
 
-    await fails(operator.create(SMALL, context()), 'tokenForbidden', /small-1.*needs the scope droplet:create/);
+    await fails(
+      operator.clusters.create(SMALL, context()),
+      'tokenForbidden',
+      /small-1.*needs the scope droplet:create/,
+    );
 
     assert.deepEqual((await world.holdings()).droplets, []);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { ClusterError, ErrorCode } from '../../../src/core/errors';
+import type { ClusterError, ErrorCode } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
@@ -92,14 +92,14 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
     operator = await world.openMeddled(meddling, { practiceSpeed: 120 });
     const create = async (prefix: string): Promise<void> => {
       const found = CASES.find((one) => one.prefix === prefix);
-      if (found !== undefined) errors.set(prefix, await failure(operator.create(spec(found), context())));
+      if (found !== undefined) errors.set(prefix, await failure(operator.clusters.create(spec(found), context())));
     };
     // In three lanes: units that crash for ever are much work for one process.
     const lanes = [
       ['lonely', 'swap'],
       ['image', 'release'],
     ];
-    const recovering = operator.create(spec(WITHOUT_DEISCTL), context());
+    const recovering = operator.clusters.create(spec(WITHOUT_DEISCTL), context());
     await Promise.all(
       lanes.map(async (lane) => {
         for (const prefix of lane) await create(prefix);
@@ -129,7 +129,7 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
     assert.deepEqual(droplets, ALL.flatMap((each) => one(spec(each)).droplets).sort());
     assert.deepEqual(others, { keys: ALL.length, firewalls: ALL.length, tags: ALL.length });
 
-    await Promise.all(operator.snapshots().map(({ id }) => operator.destroy(id, context())));
+    await Promise.all(operator.snapshots().map(({ id }) => operator.clusters.destroy(id, context())));
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 });

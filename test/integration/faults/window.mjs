@@ -26,7 +26,7 @@ const operator = await createEngine({
   },
   log: { debug: quiet, info: quiet, warn: quiet, error: quiet },
 });
-await operator.create(JSON.parse(spec), {
+await operator.clusters.create(JSON.parse(spec), {
   signal: new AbortController().signal,
   report: (message) => process.stdout.write(`${message}\n`),
 });

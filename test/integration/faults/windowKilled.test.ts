@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
-import type { SecretStore } from '../../../src/core/ports';
+import type { SecretStore } from '../../../src/core/ports/secrets';
 import { context, slowDownBeforeStart } from '../core/window';
 import { NOTHING, one, SMALL, World } from './world';
 import { PRACTICE_SPEC, SETTINGS } from '../../samples';
@@ -64,7 +64,7 @@ describe('a window killed in the middle', SUITE_LIMIT, () => {
   async function startsOf(operator: Operator, id: string): Promise<number> {
     let starts = 0;
     for (const { name } of operator.snapshots().find((cluster) => cluster.id === id)?.nodes ?? []) {
-      const node = await operator.connect(id, name);
+      const node = await operator.nodes.connect(id, name);
       const { stdout } = await node.exec(['journalctl', '-u', 'deis-start-platform', '--no-pager']);
       starts += stdout.split('\n').filter((text) => text.includes('systemd[1]: Started ')).length;
       node.dispose();
@@ -78,9 +78,9 @@ describe('a window killed in the middle', SUITE_LIMIT, () => {
 
     const operator = await world.open();
     const id = idOf(operator, SMALL);
-    assert.equal((await operator.resume(id, context())).state, 'healthy');
+    assert.equal((await operator.clusters.resume(id, context())).state, 'healthy');
     assert.deepEqual(await world.holdings(), one(SMALL));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
     world.computer.close(keepsPractice);
   });
@@ -92,7 +92,7 @@ describe('a window killed in the middle', SUITE_LIMIT, () => {
 
     const operator = await world.open();
     const id = idOf(operator, spec);
-    const cluster = await operator.resume(id, context());
+    const cluster = await operator.clusters.resume(id, context());
 
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
     assert.equal(await startsOf(operator, id), 1);

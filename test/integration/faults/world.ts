@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
-import { ClusterError, type ErrorCode } from '../../../src/core/errors';
-import type { EngineSettings } from '../../../src/core/engine';
+import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
+import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
-import type { SecretStore } from '../../../src/core/ports';
-import { tokenSecret } from '../../../src/core/secretKeys';
+import type { SecretStore } from '../../../src/core/ports/secrets';
+import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { Computer } from '../core/window';
 import { at, listAt } from '../../../practice/test/integration/support';
 import { startProxy, type Meddling, type Proxy } from './proxy';
@@ -61,7 +61,7 @@ export class World {
   /** The practice process runs when this returns. */
   async open(settings: Partial<EngineSettings> = {}): Promise<Operator> {
     const operator = await this.computer.open(settings);
-    await operator.choices('practice');
+    await operator.clusters.choices('practice');
     return operator;
   }
 

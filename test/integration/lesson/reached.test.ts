@@ -33,7 +33,7 @@ describe('The steps of the guide on a cluster of five', SUITE_LIMIT, () => {
   }
 
   const powerOff = (node: string, breakQuorum = false): Promise<void> =>
-    operator.power(id, node, 'power_off', context(), { breakQuorum });
+    operator.nodes.power(id, node, 'power_off', context(), { breakQuorum });
 
   it('the guide marks its steps for two nodes off, a third node off and the repair one after the other', async () => {
     const start = operator.lessons.reached();
@@ -48,19 +48,20 @@ describe('The steps of the guide on a cluster of five', SUITE_LIMIT, () => {
     assert.deepEqual(await reached('thirdOff', two), ['thirdOff']);
 
     const three = operator.lessons.reached();
-    for (const node of ['lesson-3', 'lesson-4', 'lesson-5']) await operator.power(id, node, 'power_on', context());
+    for (const node of ['lesson-3', 'lesson-4', 'lesson-5'])
+      await operator.nodes.power(id, node, 'power_on', context());
     assert.deepEqual(await reached('repair', three), ['repair']);
   });
 
   it('the guide marks its step for a split network, and then the one for the destroy', async () => {
     const start = operator.lessons.reached();
     const ids = await Promise.all([1, 2, 3, 4, 5].map((number) => world.dropletId(`lesson-${number}`)));
-    await operator.startFailure('practice', { kind: 'network-split', groups: [ids.slice(0, 3), ids.slice(3)] });
+    await operator.faults.start('practice', { kind: 'network-split', groups: [ids.slice(0, 3), ids.slice(3)] });
     assert.deepEqual(await reached('split', start), ['split']);
 
-    await operator.repair('practice');
+    await operator.faults.end('practice');
     const split = operator.lessons.reached();
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(await reached('destroy', split), ['destroy']);
   });
 });

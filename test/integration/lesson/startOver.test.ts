@@ -25,14 +25,14 @@ describe('Start Over', SUITE_LIMIT, () => {
     (await window.lessons.unfinished()) ?? window.snapshots()[0]?.id ?? SMALL;
 
   it('Start Over replaces a broken cluster by a healthy one with the same specification, and ends the simulated failures', async () => {
-    await operator.startFailure('practice', { kind: 'node-hangs', dropletId: await world.dropletId('small-2') });
+    await operator.faults.start('practice', { kind: 'node-hangs', dropletId: await world.dropletId('small-2') });
 
     const cluster = await operator.lessons.startOver(id, context());
 
     assert.notEqual(cluster.id, id);
     assert.equal(cluster.state, 'healthy');
     assert.deepEqual(operator.snapshots().length, 1);
-    assert.deepEqual(operator.faults(), []);
+    assert.deepEqual(operator.faults.active(), []);
     assert.deepEqual(await world.holdings(), one(SMALL));
     assert.deepEqual([...operator.lessons.reached()], ['create'], 'the destroy belongs to Start Over');
   });

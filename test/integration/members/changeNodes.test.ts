@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { isCancelled } from '../../../src/core/errors';
+import { isCancelled } from '../../../src/core/model/errors';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { isRouter, routerNumber } from '../../../src/core/model/platformUnits';
+import { isRouter, routerNumber } from '../../../src/platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { isRunning } from '../../../src/core/model/unitHealth';
 import type { Operator } from '../../../src/core/operator';
-import type { Journal } from '../../../src/core/plan/journal';
-import type { OperationContext } from '../../../src/core/requests';
+import type { Journal } from '../../../src/core/model/journal';
+import type { OperationContext } from '../../../src/core/model/requests';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
 import { fails, one, SMALL, World } from '../faults/world';
@@ -23,7 +23,7 @@ const members = ({ nodes }: ClusterSnapshot): string[] =>
   nodes.filter(({ etcd }) => etcd === 'leader' || etcd === 'follower').map(({ name }) => name);
 
 async function runOn(operator: Operator, id: string, name: string, command: readonly string[]): Promise<string> {
-  const node = await operator.connect(id, name);
+  const node = await operator.nodes.connect(id, name);
   const { stdout } = await node.exec(command);
   node.dispose();
   return stdout.trim();
@@ -67,7 +67,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     return Number(at(await world.call('POST', '/v2/droplets', request), 'droplet.id'));
   };
   const powerOff = (operator: Operator, id: string, name: string): Promise<void> =>
-    operator.power(id, name, 'power_off', context());
+    operator.nodes.power(id, name, 'power_off', context());
 
   it('Replace Node works for a node that is gone, rebuilt or off, and two others may fail afterwards', async () => {
     const { operator, id } = await world.openReady(BARE);
@@ -81,16 +81,16 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual(await world.holdings(), one(BARE));
-    await operator.power(id, 'deis-3', 'reboot', context()); // Its user data is applied again: it must stay a member.
+    await operator.nodes.power(id, 'deis-3', 'reboot', context()); // Its user data is applied again: it must stay a member.
     await Promise.all(['deis-4', 'deis-5'].map((name) => powerOff(operator, id, name)));
-    await operator.platform(id, 'configure', context()); // Writes to etcd.
-    await operator.destroy(id, context());
+    await operator.installation.run(id, 'configure', context()); // Writes to etcd.
+    await operator.clusters.destroy(id, context());
   });
 
   it("Replace Node deletes a droplet that was made by hand under the node's name, also after Resume Setup", async () => {
     const { operator, id } = await world.openReady(SMALL);
     const made = await makeAgain(id, 'small-2');
-    await fails(operator.resume(id, context()), 'notFound', /small-2.* Run Replace Node/);
+    await fails(operator.clusters.resume(id, context()), 'notFound', /small-2.* Run Replace Node/);
     assert.deepEqual((await operator.members.forecast(id, 'replace', 'small-2')).namesakeIds, [made]);
 
     const { cluster } = await operator.members.replace(id, 'small-2', context());
@@ -129,7 +129,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual(await world.holdings(), one(spec));
-    const node = await operator.connect(id, 'small-3');
+    const node = await operator.nodes.connect(id, 'small-3');
     const { stdout } = await node.exec(['docker', 'exec', 'deis-store-monitor', 'ceph', 'status']);
     node.dispose();
     assert.match(stdout, /3 osds: 3 up, 3 in/);
@@ -143,7 +143,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await lose('small-3');
 
     await fails(
-      operator.resume(id, context()),
+      operator.clusters.resume(id, context()),
       'notFound',
       /^Deleted or rebuilt: small-3\..*Run Replace Node on small-3 first\.$/,
     );
@@ -165,7 +165,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
 
     await cancelAt('Remove small-2 from etcd', (run) => operator.members.remove(id, 'small-2', run));
     await lose('small-4');
-    await fails(operator.resume(id, context()), 'notFound', /Run Replace Node on small-4 first/);
+    await fails(operator.clusters.resume(id, context()), 'notFound', /Run Replace Node on small-4 first/);
     const { cluster } = await operator.members.remove(id, 'small-4', context());
 
     assert.deepEqual(members(cluster).sort(), ['small-1', 'small-2', 'small-3']);
@@ -178,7 +178,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await cancelAt('Remove small-1 from Ceph', (run) => operator.members.remove(id, 'small-1', run));
     await lose('small-4');
 
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
     const { cluster } = await operator.members.replace(id, 'small-4', context());
 
     assert.deepEqual(members(cluster), ['small-2', 'small-3', 'small-4']);
@@ -193,7 +193,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await Promise.all(['small-2', 'small-3'].map(lose));
     await operator.recovery.recover(id, context());
 
-    await fails(operator.resume(id, context()), 'notFound', /Run Replace Node on small-2, small-3 first/);
+    await fails(operator.clusters.resume(id, context()), 'notFound', /Run Replace Node on small-2, small-3 first/);
     await operator.members.replace(id, 'small-2', context());
     await operator.members.replace(id, 'small-3', context());
     const { cluster } = await operator.members.replace(id, 'small-1', context());
@@ -207,10 +207,14 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await world.fault({ kind: 'ssh-refuses', dropletId: await world.dropletId('small-1') });
     await lose('small-3');
 
-    await fails(operator.resume(id, context()), 'quorumLost', /small-1 does not answer\..*run Recover Quorum\.$/);
-    await operator.power(id, 'small-1', 'power_off', context(), { breakQuorum: true });
+    await fails(
+      operator.clusters.resume(id, context()),
+      'quorumLost',
+      /small-1 does not answer\..*run Recover Quorum\.$/,
+    );
+    await operator.nodes.power(id, 'small-1', 'power_off', context(), { breakQuorum: true });
     await operator.recovery.recover(id, context(), { force: true });
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
     const { cluster } = await operator.members.replace(id, 'small-3', context());
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
@@ -223,9 +227,9 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await cancelAt('Remove small-1 from Ceph', (run) => operator.members.replace(id, 'small-1', run));
     await lose('small-3');
 
-    await fails(operator.resume(id, context()), 'quorumLost', /Run Recover Quorum/);
+    await fails(operator.clusters.resume(id, context()), 'quorumLost', /Run Recover Quorum/);
     await operator.recovery.recover(id, context());
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
     const { cluster } = await operator.members.replace(id, 'small-3', context());
 
     assert.equal(cluster.state, 'healthy', cluster.summary);
@@ -286,9 +290,9 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
   it('After all nodes were off, they can be powered on one after the other', async () => {
     const { operator, id } = await world.openReady(SMALL);
     const names = ['small-1', 'small-2', 'small-3'];
-    for (const name of names) await operator.power(id, name, 'power_off', context(), { breakQuorum: true });
+    for (const name of names) await operator.nodes.power(id, name, 'power_off', context(), { breakQuorum: true });
 
-    for (const name of names) await operator.power(id, name, 'power_on', context());
+    for (const name of names) await operator.nodes.power(id, name, 'power_on', context());
 
     // The first node is back in fleet some time after the quorum.
     const read = (): ClusterSnapshot | undefined => operator.snapshots().find((each) => each.id === id);
@@ -310,7 +314,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
         begun.add(title);
       };
       const run = { signal: controller.signal, report };
-      const work = tries % 2 === 0 ? operator.members.replace(id, 'small-2', run) : operator.resume(id, run);
+      const work = tries % 2 === 0 ? operator.members.replace(id, 'small-2', run) : operator.clusters.resume(id, run);
       isDone = await work.then(
         () => true,
         (error: unknown) => {
@@ -325,7 +329,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     assert.deepEqual(cluster === undefined ? [] : members(cluster), ['small-1', 'small-2', 'small-3']);
     assert.equal(cluster?.state, 'healthy', cluster?.summary);
     assert.deepEqual(await world.holdings(), one(SMALL));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
   });
 
   it('If another node is deleted before a new one has joined etcd, Remove Node on the new one and then Replace Node make the cluster healthy', async () => {
@@ -333,7 +337,11 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await cancelAt('Add small-4 to etcd', (run) => operator.members.add(id, run));
     await lose('small-2');
 
-    await fails(operator.resume(id, context()), 'quorumLost', /run Remove Node on small-4 instead, then Replace Node/);
+    await fails(
+      operator.clusters.resume(id, context()),
+      'quorumLost',
+      /run Remove Node on small-4 instead, then Replace Node/,
+    );
     await operator.members.remove(id, 'small-4', context());
     const { cluster } = await operator.members.replace(id, 'small-2', context());
 
@@ -348,7 +356,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     await powerOff(operator, id, 'small-2');
     await fails(operator.members.add(id, context()), 'quorumLost', /only 2 of 3 members are up.*Nothing was changed/);
     assert.deepEqual(await world.holdings(), one(SMALL));
-    await operator.power(id, 'small-2', 'power_on', context());
+    await operator.nodes.power(id, 'small-2', 'power_on', context());
     assert.equal((await operator.members.add(id, context())).node, 'small-4');
     await powerOff(operator, id, 'small-2');
     const { cluster } = await operator.members.remove(id, 'small-2', context());
@@ -356,8 +364,8 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     assert.deepEqual(members(cluster), ['small-1', 'small-3', 'small-4']);
     assert.equal(cluster.state, 'healthy', cluster.summary);
     assert.deepEqual((await world.holdings()).droplets, ['small-1', 'small-3', 'small-4']);
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
     assert.deepEqual((await world.holdings()).droplets, ['small-1', 'small-3', 'small-4']);
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
   });
 });

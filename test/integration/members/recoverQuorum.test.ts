@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { isCancelled } from '../../../src/core/errors';
-import { COMPONENTS } from '../../../src/core/members/nextToMove';
+import { isCancelled } from '../../../src/core/model/errors';
+import { COMPONENTS } from '../../../src/platforms/deis/members/nextToMove';
 import type { Operator } from '../../../src/core/operator';
-import type { OperationContext } from '../../../src/core/requests';
+import type { OperationContext } from '../../../src/core/model/requests';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
 import { fails, one, World } from '../faults/world';
@@ -64,14 +64,14 @@ describe('a cluster with the platform that has lost three of its five nodes for 
     assert.equal(cluster?.state, 'healthy', cluster?.summary);
     assert.deepEqual(await world.holdings(), one(PRACTICE_SPEC));
     assert.deepEqual(componentsPerNode(operator), [1, 1, 1, 1, 2]);
-    const node = await operator.connect(id, 'deis-3');
+    const node = await operator.nodes.connect(id, 'deis-3');
     const health = await node.exec(['docker', 'exec', 'deis-store-monitor', 'ceph', 'health']);
     node.dispose();
     assert.equal(health.stdout, 'HEALTH_OK\n');
 
-    await Promise.all(['deis-2', 'deis-5'].map((name) => operator.power(id, name, 'power_off', context())));
-    await operator.platform(id, 'configure', context()); // Writes to etcd.
-    await operator.destroy(id, context());
+    await Promise.all(['deis-2', 'deis-5'].map((name) => operator.nodes.power(id, name, 'power_off', context())));
+    await operator.installation.run(id, 'configure', context()); // Writes to etcd.
+    await operator.clusters.destroy(id, context());
   });
 });
 
@@ -105,7 +105,11 @@ describe('a cluster whose last nodes were rebuilt, so that it has lost its quoru
     const [newest = assert.fail('no data'), other = assert.fail('no second node')] = survivors;
     await world.call('DELETE', `/v2/droplets/${await world.dropletId(newest.node)}`);
     // Resume Setup finishes the recovery first, then asks for the deleted node.
-    await fails(operator.resume(id, context()), 'notFound', new RegExp(`${newest.node}.* Run Replace Node on it`));
+    await fails(
+      operator.clusters.resume(id, context()),
+      'notFound',
+      new RegExp(`${newest.node}.* Run Replace Node on it`),
+    );
     for (const name of [newest.node, ...rebuilt]) await operator.members.replace(id, name, context());
 
     const cluster = operator.snapshots().find((each) => each.id === id);

@@ -16,7 +16,7 @@ describe('etcd and fleet on nodes of the practice cloud', SUITE_LIMIT, () => {
   let id = '';
 
   async function shell(node: string, script: string, stdin = ''): Promise<string> {
-    const connection = await operator.connect(id, node);
+    const connection = await operator.nodes.connect(id, node);
     try {
       const { stdout, stderr } = await connection.exec(['sh', '-c', script], { stdin });
       return stdout + stderr;
@@ -38,7 +38,7 @@ describe('etcd and fleet on nodes of the practice cloud', SUITE_LIMIT, () => {
   before(async () => {
     operator = await computer.open({ practiceSpeed: 60 });
     const spec = { ...PRACTICE_SPEC, prefix: 'fleet', installPlatform: false, openPorts: false } as const;
-    id = (await operator.create(spec, context())).id;
+    id = (await operator.clusters.create(spec, context())).id;
   });
   after(() => computer.dispose());
 
@@ -93,7 +93,7 @@ describe('etcd and fleet on nodes of the practice cloud', SUITE_LIMIT, () => {
   it('etcd without three of five members answers stale reads, and recovers when they are back', async () => {
     await shell('fleet-1', 'etcdctl set /lab 1');
     for (const node of ['fleet-3', 'fleet-4', 'fleet-5']) {
-      await operator.power(id, node, 'power_off', context(), { breakQuorum: true }).catch(() => undefined);
+      await operator.nodes.power(id, node, 'power_off', context(), { breakQuorum: true }).catch(() => undefined);
     }
     await until('fleet-1', 'curl -s http://127.0.0.1:2379/health', /"false"/);
     assert.equal(await shell('fleet-1', 'etcdctl get /lab'), '1\n');
@@ -101,7 +101,7 @@ describe('etcd and fleet on nodes of the practice cloud', SUITE_LIMIT, () => {
     await until('fleet-1', 'fleetctl list-machines', /Error 503: fleet server unable to communicate with etcd/);
 
     for (const node of ['fleet-3', 'fleet-4', 'fleet-5']) {
-      await operator.power(id, node, 'power_on', context()).catch(() => undefined);
+      await operator.nodes.power(id, node, 'power_on', context()).catch(() => undefined);
     }
 
     await until('fleet-1', 'fleetctl list-machines --no-legend | wc -l', /^5\n/);

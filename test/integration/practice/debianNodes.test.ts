@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/core/bases/shared/staticMembers';
-import { ETCD } from '../../../src/core/bases/sources';
+import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
+import { ETCD } from '../../../src/platforms/deis/bases/sources';
 import { removeFolder } from '../removeFolder';
 import { skipWithoutPackage } from '../../../practice/test/integration/programs';
 import { debianUserData } from './debianUserData';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, it } from 'node:test';
 import type { Operator } from '../../../src/core/operator';
-import type { Speed } from '../../../src/core/ports';
+import type { Speed } from '../../../src/core/ports/speed';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
@@ -35,7 +35,7 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
     const [first, second] = [ready.operator, await ready.computer.open()];
     assert.equal(first.speeds.current('practice'), 'max');
     assert.equal(second.speeds.current('practice'), undefined);
-    await second.choices('practice');
+    await second.clusters.choices('practice');
     assert.equal(second.speeds.current('practice'), 'max');
 
     await second.speeds.change('practice', 5);
@@ -93,7 +93,7 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
       void ready.operator.speeds.change('practice', speeds[changes++ % speeds.length]);
     };
     const spec = { ...PRACTICE_SPEC, prefix: 'swift', installPlatform: false, openPorts: false };
-    const cluster = await ready.operator.create(spec, { signal, report });
+    const cluster = await ready.operator.clusters.create(spec, { signal, report });
 
     assert.ok(changes > speeds.length);
     assert.equal(cluster.state, 'healthy');

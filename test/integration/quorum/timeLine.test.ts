@@ -4,9 +4,9 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import { formatDuration } from '../../../src/core/model/formatDuration';
-import type { Disposable } from '../../../src/core/ports';
+import type { Disposable } from '../../../src/core/ports/disposable';
 import type { Line } from '../../../src/core/quorum/lines';
-import { tokenSecret } from '../../../src/core/secretKeys';
+import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { at, listAt } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
@@ -85,7 +85,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
 
   /** The time of the last line in the journal of a unit that matches. */
   async function readJournal(nodeName: string, unit: string, words: RegExp): Promise<number> {
-    const node = await ready.operator.connect(ready.id, nodeName);
+    const node = await ready.operator.nodes.connect(ready.id, nodeName);
     const { stdout } = await node.exec(['journalctl', '-u', unit, '-o', 'short-iso', '--no-pager']);
     node.dispose();
     return Date.parse(`${(stdout.split('\n').findLast((line) => words.test(line)) ?? '').slice(0, 19)}Z`);
@@ -101,7 +101,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     const findHome = (): string => snapshot().units.find(({ name }) => name === 'deis-database.service')?.node ?? '';
     await until(() => findHome() !== '');
     const home = findHome();
-    await ready.operator.power(ready.id, home, 'power_off', context());
+    await ready.operator.nodes.power(ready.id, home, 'power_off', context());
 
     const off = await lineThat(new RegExp(`^${home} off$`));
     const offAt = await readActionEnd(home);
@@ -117,7 +117,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   it('The timeline tells who leads after the loss of the leader since the moment of its election', async () => {
     await until(() => snapshot().nodes.some(({ etcd }) => etcd === 'leader'));
     const leader = snapshot().nodes.find(({ etcd }) => etcd === 'leader')?.name ?? '';
-    await ready.operator.power(ready.id, leader, 'power_off', context());
+    await ready.operator.nodes.power(ready.id, leader, 'power_off', context());
 
     const { at: offAt } = await lineThat(new RegExp(`^${leader} off$`));
     await until(() => lines().some(({ text, at: leadsAt }) => text.endsWith(' leads') && leadsAt >= offAt));
@@ -130,7 +130,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     const before = lines();
     const [off = ''] = before.flatMap(({ text }) => /^(\S+) off$/.exec(text)?.[1] ?? []);
     recording.dispose();
-    await ready.operator.power(ready.id, off, 'power_on', context());
+    await ready.operator.nodes.power(ready.id, off, 'power_on', context());
 
     recording = ready.operator.quorum.record(ready.id);
 
@@ -143,12 +143,12 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   it('The timeline tells the loss of quorum with the third power-off, and its return with the election of a leader', async () => {
     const [first = '', third = ''] = namesOf(({ state }) => state === 'ready');
     for (const node of [first, third]) {
-      await ready.operator.power(ready.id, node, 'power_off', context(), { breakQuorum: true });
+      await ready.operator.nodes.power(ready.id, node, 'power_off', context(), { breakQuorum: true });
     }
 
     const lost = await lineThat(/^no quorum/);
     assertSame(lost, await readActionEnd(third));
-    await ready.operator.power(ready.id, third, 'power_on', context());
+    await ready.operator.nodes.power(ready.id, third, 'power_on', context());
     const again = await lineThat(/^quorum again$/);
     await until(() => namesOf(({ etcd }) => etcd === 'leader').length > 0);
     const [leader = ''] = namesOf(({ etcd }) => etcd === 'leader');
@@ -162,20 +162,20 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
 
   it('The timeline tells which nodes a network split cuts off since it began, and that they are back since they follow the leader', async () => {
     for (const node of namesOf(({ state }) => state === 'off')) {
-      await ready.operator.power(ready.id, node, 'power_on', context());
+      await ready.operator.nodes.power(ready.id, node, 'power_on', context());
     }
     await until(() => namesOf(({ etcd }) => etcd === 'follower').length === 4);
     const cut = namesOf(({ etcd }) => etcd === 'follower').slice(0, 2);
     const idsOf = (isCut: boolean): number[] =>
       snapshot().nodes.flatMap(({ name, dropletId }) => (cut.includes(name) === isCut ? [dropletId] : []));
     const groups = [idsOf(false), idsOf(true)];
-    const { id } = await ready.operator.startFailure('practice', { kind: 'network-split', groups });
+    const { id } = await ready.operator.faults.start('practice', { kind: 'network-split', groups });
 
     const [split] = listAt(await askCloud('/practice/faults'), 'faults');
     for (const node of cut) {
       assertSame(await lineThat(new RegExp(`^${node} cut off from the majority$`)), Number(at(split, 'since')));
     }
-    await ready.operator.repair('practice', id);
+    await ready.operator.faults.end('practice', id);
     for (const node of cut) {
       const back = await lineThat(new RegExp(`^${node} reaches the majority again$`));
       assertSame(back, await readJournal(node, 'etcd2', /elected leader|became leader/));

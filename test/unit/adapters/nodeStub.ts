@@ -1,4 +1,4 @@
-import type { HttpReply, HttpRequest, NodeConnection } from '../../../src/core/ports';
+import type { HttpReply, HttpRequest, NodeConnection } from '../../../src/core/ports/nodeConnection';
 
 export type Answer = (request: HttpRequest) => HttpReply | Error | Promise<HttpReply>;
 

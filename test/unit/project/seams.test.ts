@@ -10,9 +10,9 @@ const sources = (folder: string): string[] =>
 
 /** Where the practice cloud may be told from the real one: opening a provider, and asking the user which to use. */
 const MAY_KNOW = [
-  /^src\/adapters\/practice\//,
+  /^src\/providers\/practice\//,
   /^src\/adapters\/net\//,
-  /^src\/adapters\/providers\.ts$/,
+  /^src\/providers\/providers\.ts$/,
   /^src\/engine\.ts$/,
   /^src\/core\/model\/cluster\.ts$/, // Says which clouds are billed.
   /^src\/ui\//,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
-import { checkPrefix, isSwapSize } from '../../../src/core/guide/preflight/specRules';
+import { checkPrefix, isSwapSize } from '../../../src/core/preflight/specRules';
 
 const manifestSchema = v.object({
   contributes: v.object({

@@ -4,7 +4,7 @@ import net from 'node:net';
 import { describe, it } from 'node:test';
 import { createClock } from '../../../../src/adapters/net/clock';
 import { createDialer } from '../../../../src/adapters/net/dialer';
-import { createPracticeDialer } from '../../../../src/adapters/practice/dialer';
+import { createPracticeDialer } from '../../../../src/providers/practice/dialer';
 import { json, startLab } from '../labServer';
 
 const forever = new AbortController().signal;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createDiscoveryApi } from '../../../../src/adapters/net/discovery';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { startLab } from '../labServer';
 
 describe('Checking the discovery service', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
 import { pinnedKeys, strict } from '../../../../src/adapters/ssh/hostKeys';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { endpointOf, gatewayTo, makeKey, startSshd, type Behaviour, type KeyPair } from './labSshd';
 
 const [hostKey, otherHostKey, userKey, otherUserKey] = [makeKey(), makeKey(), makeKey(), makeKey()];

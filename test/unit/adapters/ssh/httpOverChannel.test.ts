@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import { describe, it } from 'node:test';
-import type { Clock, HttpRequest, NodeConnection } from '../../../../src/core/ports';
+import type { Clock } from '../../../../src/core/ports/clock';
+import type { HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { endpointOf, gatewayTo, heldDeadline, makeKey, startSshd, type Behaviour } from './labSshd';
 
 const [hostKey, userKey] = [makeKey(), makeKey()];

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import ssh2, { type Algorithms, type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2';
-import type { Clock, NodeEndpoint, NodeGateway } from '../../../../src/core/ports';
+import type { Clock } from '../../../../src/core/ports/clock';
+import type { NodeEndpoint } from '../../../../src/core/ports/nodeConnection';
+import type { NodeGateway } from '../../../../src/core/ports/nodeGateway';
 import { clockOf, createClock } from '../../../../src/adapters/net/clock';
 import { createDialer } from '../../../../src/adapters/net/dialer';
 import { createNodeGateway } from '../../../../src/adapters/ssh/gateway';

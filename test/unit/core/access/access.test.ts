@@ -3,10 +3,10 @@ import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../src/core/operator';
 import { acquireLock } from '../../../../src/core/plan/lock';
-import { adminSecret, clusterSecrets, privateKeySecret, tokenSecret } from '../../../../src/core/secretKeys';
+import { adminSecret, clusterSecrets, privateKeySecret, tokenSecret } from '../../../../src/core/model/secretKeys';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';
-import { code, context, Harness, OWN_KEY } from '../fakes/harness';
-import { FakeSecrets } from '../fakes/fakeWorld';
+import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
+import { FakeSecrets } from '../../fakes/fakeWorld';
 
 const BARE = { ...SPEC, installPlatform: false, openPorts: false };
 const PASSPHRASE = ' correct horse ';
@@ -25,7 +25,7 @@ describe('Access to a cluster', () => {
     secrets = new FakeSecrets();
     here = (await first.open()).operator;
     there = (await second.open(secrets)).operator;
-    ({ id } = await here.create(BARE, context(), OWN_KEY));
+    ({ id } = await here.clusters.create(BARE, context(), OWN_KEY));
     file = await here.access.export(id, PASSPHRASE);
   });
   afterEach(async () => {
@@ -36,16 +36,16 @@ describe('Access to a cluster', () => {
   it('an access file moves a cluster to another computer, which can log in, resume and destroy it', async () => {
     await secrets.store(tokenSecret('digitalocean'), 'dop_v1_second');
     await there.refresh();
-    assert.equal(there.unknownClusters().length, 1);
+    assert.equal(there.account.unknownClusters().length, 1);
 
     const cluster = await there.access.import(file, PASSPHRASE);
 
-    assert.deepEqual([cluster.id, cluster.nodes.length, there.unknownClusters()], [id, 5, []]);
+    assert.deepEqual([cluster.id, cluster.nodes.length, there.account.unknownClusters()], [id, 5, []]);
     for (const key of clusterSecrets(id)) assert.equal(secrets.values.get(key), first.world.secrets.values.get(key));
-    (await there.connect(id, 'deis-3')).dispose();
-    await there.resume(id, context());
+    (await there.nodes.connect(id, 'deis-3')).dispose();
+    await there.clusters.resume(id, context());
     assert.equal(first.world.cloud.count('createDroplets'), 1);
-    await there.destroy(id, context());
+    await there.clusters.destroy(id, context());
     assert.deepEqual([first.world.cloud.droplets, there.snapshots()], [[], []]);
   });
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { clusterTag } from '../../../../src/core/model/cluster';
 import type { Operator } from '../../../../src/core/operator';
-import { tokenSecret } from '../../../../src/core/secretKeys';
-import { code, context, Harness, OWN_KEY } from '../fakes/harness';
+import { tokenSecret } from '../../../../src/core/model/secretKeys';
+import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
 const BARE = { ...SPEC, provider: 'digitalocean' as const, installPlatform: false, openPorts: false };
@@ -18,7 +18,7 @@ describe('Clusters of other computers', () => {
     first = await Harness.create();
     second = await Harness.create(first.world);
     await first.world.secrets.store(TOKEN, 'dop_v1_x');
-    ({ id } = await (await first.open()).operator.create(BARE, context(), OWN_KEY));
+    ({ id } = await (await first.open()).operator.clusters.create(BARE, context(), OWN_KEY));
     ({ operator } = await second.open());
   });
   afterEach(async () => {
@@ -32,25 +32,25 @@ describe('Clusters of other computers', () => {
     await operator.refresh();
     await operator.refresh();
 
-    const [cluster, ...others] = operator.unknownClusters();
+    const [cluster, ...others] = operator.account.unknownClusters();
     assert.deepEqual([cluster?.clusterId, cluster?.droplets, cluster?.monthly, others], [id, 5, 25, []]);
     assert.deepEqual([cluster?.foundIn, cluster?.isWithinReach], ['the account someone@example.com', true]);
     assert.deepEqual([operator.snapshots(), changes], [[], 1]);
 
-    await operator.destroy(id, context());
-    assert.deepEqual([operator.unknownClusters(), first.world.cloud.droplets], [[], []]);
+    await operator.clusters.destroy(id, context());
+    assert.deepEqual([operator.account.unknownClusters(), first.world.cloud.droplets], [[], []]);
   });
 
   it('an unknown cluster is found while nothing is watched, and being offline is no error', async () => {
     const changed = new Promise<void>((resolve) => void operator.onDidChange(resolve));
 
-    await operator.findUnknownClusters();
+    await operator.account.findUnknownClusters();
     await changed;
     first.world.cloud.fail('getAccount', 'cloudUnavailable');
-    await operator.findUnknownClusters();
+    await operator.account.findUnknownClusters();
 
     assert.deepEqual(
-      operator.unknownClusters().map(({ clusterId, monthly }) => [clusterId, monthly]),
+      operator.account.unknownClusters().map(({ clusterId, monthly }) => [clusterId, monthly]),
       [[id, 25]],
     );
   });
@@ -61,7 +61,7 @@ describe('Clusters of other computers', () => {
 
     await operator.refresh();
 
-    assert.deepEqual([operator.unknownClusters(), first.world.cloud.calls.length], [[], before]);
+    assert.deepEqual([operator.account.unknownClusters(), first.world.cloud.calls.length], [[], before]);
   });
 
   it('an unknown cluster stays listed with the token of another team, and the error names its account', async () => {
@@ -70,17 +70,17 @@ describe('Clusters of other computers', () => {
     await operator.refresh();
 
     assert.deepEqual(
-      operator.unknownClusters().map(({ clusterId, isWithinReach }) => [clusterId, isWithinReach]),
+      operator.account.unknownClusters().map(({ clusterId, isWithinReach }) => [clusterId, isWithinReach]),
       [[id, false]],
     );
     await assert.rejects(
-      operator.destroy(id, context()),
+      operator.clusters.destroy(id, context()),
       /is in the account someone@example.com, but the stored token/,
     );
     assert.ok(first.world.cloud.count('deleteDroplet') === 0);
 
     back();
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(first.world.cloud.droplets, []);
   });
 
@@ -92,16 +92,16 @@ describe('Clusters of other computers', () => {
     let refreshed: Promise<void> | undefined;
     const changeToken = () => {
       back();
-      refreshed = operator.findUnknownClusters();
+      refreshed = operator.account.findUnknownClusters();
       return Promise.resolve(blue);
     };
     t.mock.method(cloud.api, 'getAccount', changeToken, { times: 1 });
 
-    await operator.findUnknownClusters();
+    await operator.account.findUnknownClusters();
     await refreshed;
 
     assert.deepEqual(
-      operator.unknownClusters().map(({ foundIn, isWithinReach }) => [foundIn, isWithinReach]),
+      operator.account.unknownClusters().map(({ foundIn, isWithinReach }) => [foundIn, isWithinReach]),
       [['the account someone@example.com', true]],
     );
   });
@@ -112,7 +112,7 @@ describe('Clusters of other computers', () => {
       cloud.accountUuid = accountUuid;
       cloud.team = team;
       await operator.refresh();
-      return operator.unknownClusters().map(({ clusterId, isWithinReach }) => [clusterId, isWithinReach]);
+      return operator.account.unknownClusters().map(({ clusterId, isWithinReach }) => [clusterId, isWithinReach]);
     };
     const blue = { uuid: 'uuid-of-blue', name: 'Blue' };
 
@@ -126,19 +126,19 @@ describe('Clusters of other computers', () => {
   });
 
   it('clusters that are being created or were just destroyed here are not listed as unknown', async () => {
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     const { cloud } = first.world;
     const window = await second.open();
     const seen: unknown[] = [];
     const looks: Promise<unknown>[] = [];
     cloud.onCall = (method) => {
       if (['createTag', 'createDroplets', 'deleteDroplet', 'deleteTag'].includes(method)) {
-        looks.push(window.operator.refresh().then(() => seen.push(...window.operator.unknownClusters())));
+        looks.push(window.operator.refresh().then(() => seen.push(...window.operator.account.unknownClusters())));
       }
     };
 
-    const { id: own } = await operator.create(BARE, context(), OWN_KEY);
-    await operator.destroy(own, context());
+    const { id: own } = await operator.clusters.create(BARE, context(), OWN_KEY);
+    await operator.clusters.destroy(own, context());
 
     await Promise.all(looks);
     assert.ok(looks.length >= 8);
@@ -150,10 +150,10 @@ describe('The list of billed clusters', () => {
   it('droplets are listed as billed after their tag was deleted', async () => {
     const harness = await Harness.create();
     const { operator } = await harness.open();
-    const { id } = await operator.create(BARE, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(BARE, context(), OWN_KEY);
     await harness.world.cloud.api.deleteTag(clusterTag(id));
 
-    const billed = await operator.listBilled('digitalocean');
+    const billed = await operator.account.listBilled('digitalocean');
 
     assert.deepEqual(
       billed.map(({ clusterId, droplets, monthly }) => [clusterId, droplets, monthly]),
@@ -168,7 +168,7 @@ describe('Destroying a cluster that does not exist', () => {
     const harness = await Harness.create();
     const { operator } = await harness.open();
 
-    await assert.rejects(operator.destroy('deis-nowhere', context()), (error: unknown) => {
+    await assert.rejects(operator.clusters.destroy('deis-nowhere', context()), (error: unknown) => {
       assert.ok(code('notFound')(error));
       assert.match(String(error), /nothing has the tag deis-cluster:deis-nowhere in the account someone@example.com/);
       return true;

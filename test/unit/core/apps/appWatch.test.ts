@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { AppWatch } from '../../../../src/core/apps/appWatch';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
-import type { Run } from '../../../../src/core/plan/step';
+import type { Run } from '../../../../src/core/ports/step';
 import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
-import { FakeController } from './fakeController';
+import { FakeController } from '../../platforms/deis/apps/fakeController';
 
 describe('The apps that the tree shows', () => {
   let time: FakeTime;

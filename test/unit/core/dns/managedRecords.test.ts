@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
 import { SPEC } from '../../../samples';
 import { areRecordsOutdated } from '../../../../src/core/dns/recordFollower';
-import { code, context, Harness, OWN_KEY } from '../fakes/harness';
+import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 
 const MAIL = { id: 1, type: 'MX', name: 'example.com', data: 'mail.example.com' };
 const SITE = { id: 2, type: 'A', name: 'www.example.com', data: '192.0.2.1' };
@@ -27,32 +27,32 @@ describe('DNS records at DigitalOcean', () => {
   const made = ['A apps.example.com', 'CNAME *.apps.example.com'];
 
   it('A create adds records for the nodes with a router and a wildcard, and a destroy deletes only those', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     assert.deepEqual(records(), [...before, ...made]);
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual(records(), before);
   });
 
   it('Without DigitalOcean records, a create makes no call about domains, and a destroy changes none', async () => {
     const { cloud } = harness.world;
-    const { id } = await operator.create({ ...SPEC, domain: 'apps.example.com' }, context(), OWN_KEY);
+    const { id } = await operator.clusters.create({ ...SPEC, domain: 'apps.example.com' }, context(), OWN_KEY);
     assert.ok(!cloud.calls.some((call) => call.includes('Domain')));
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual([records(), operator.dns.danglingRecords(id)], [before, []]);
   });
 
   it('A destroy names the records that another computer has created for the cluster', async () => {
-    const { id } = await operator.create(SPEC, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
     const exported = await readFile(harness.fileOf(id), 'utf8');
     await operator.platformConfig.change(id, { domain: 'apps.example.com', dnsZone: 'example.com' }, context());
     // The other computer's journal also has the addresses of nodes that were replaced since.
     await writeFile(harness.fileOf(id), exported.replace(/("publicAddress": )"[^"]*"/g, '$1"192.0.2.99"'));
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual(records(), [...before, ...made], 'the records may be of the user');
     assert.deepEqual(operator.dns.danglingRecords(id), ['apps.example.com']);
@@ -61,15 +61,15 @@ describe('DNS records at DigitalOcean', () => {
   it('A record whose reply was lost is found, not created again', async () => {
     harness.world.cloud.fail('createDomainRecord', 'outcomeUnknown', { isAfterEffect: true });
 
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     assert.deepEqual(records(), [...before, ...made]);
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(records(), before);
   });
 
   it('A name with records of the user is refused before anything is created, with a free name to use instead', async () => {
-    const create = operator.create({ ...WITH_RECORDS, domain: 'www.example.com' }, context(), OWN_KEY);
+    const create = operator.clusters.create({ ...WITH_RECORDS, domain: 'www.example.com' }, context(), OWN_KEY);
 
     await assert.rejects(create, (error: unknown) => {
       assert.ok(ClusterError.is(error, 'preflightFailed'));
@@ -82,13 +82,16 @@ describe('DNS records at DigitalOcean', () => {
   it('A domain that is not in the account is refused before anything is created', async () => {
     harness.world.cloud.domains.clear();
 
-    await assert.rejects(operator.create(WITH_RECORDS, context(), OWN_KEY), /has no domain example\.com\. Add it/);
+    await assert.rejects(
+      operator.clusters.create(WITH_RECORDS, context(), OWN_KEY),
+      /has no domain example\.com\. Add it/,
+    );
 
     assert.deepEqual(harness.world.cloud.droplets, []);
   });
 
   it('Configure Platform changes neither the domain nor a record if the new name is taken', async () => {
-    const { id } = await operator.create(SPEC, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
     const domain = harness.world.cluster.etcdKeys.get('/deis/platform/domain');
 
     const change = operator.platformConfig.change(id, { domain: 'www.example.com', dnsZone: 'example.com' }, context());
@@ -99,7 +102,7 @@ describe('DNS records at DigitalOcean', () => {
   });
 
   it('Configure Platform with the same domain keeps the records, unless the user chose to manage them', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
 
     await operator.platformConfig.change(id, { domain: 'apps.example.com' }, context());
     assert.deepEqual(records(), [...before, ...made]);
@@ -120,10 +123,10 @@ describe('DNS records at DigitalOcean', () => {
     );
 
   it('A destroy leaves a record that the owner has pointed elsewhere, with the wildcard that points to it', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     pointElsewhere('apps.example.com');
 
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual(records(), [...before, ...made]);
     assert.deepEqual(addresses(), ['198.51.100.7']);
@@ -131,7 +134,7 @@ describe('DNS records at DigitalOcean', () => {
   });
 
   it('Configure Platform neither deletes nor joins a record that the owner has pointed elsewhere', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     pointElsewhere('apps.example.com');
 
     await operator.platformConfig.change(id, { domain: 'apps.example.com', dnsZone: 'example.com' }, context());
@@ -144,21 +147,21 @@ describe('DNS records at DigitalOcean', () => {
   });
 
   it('After the owner has set another domain with deisctl, Resume Setup and Configure Platform leave all DNS records alone', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     harness.world.cluster.etcdKeys.set('/deis/platform/domain', 'www.example.com'); // This name has a record of the owner.
 
     await operator.platformConfig.change(id, { domain: 'www.example.com', dnsZone: null }, context());
     await operator.platformConfig.change(id, {}, context());
-    await operator.resume(id, context());
+    await operator.clusters.resume(id, context());
 
     assert.deepEqual(records(), [...before, ...made]);
     assert.equal((await harness.journal(id)).domain, 'www.example.com');
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(records(), before);
   });
 
   it('Configure Platform that failed to delete the old DNS records deletes them when it is repeated', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     const toOwn = { domain: 'apps.example.org', dnsZone: null };
     harness.world.cloud.fail('deleteDomainRecord', 'tokenForbidden');
 
@@ -171,7 +174,7 @@ describe('DNS records at DigitalOcean', () => {
   it('A destroy with the token of another team does not take the records for deleted', async () => {
     const { cloud } = harness.world;
     cloud.team = { uuid: 'team-1', name: 'Blue' };
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     const zones = new Map(cloud.domains);
     let back: (() => void) | undefined;
     cloud.onCall = (method) => {
@@ -181,16 +184,16 @@ describe('DNS records at DigitalOcean', () => {
       }
     };
 
-    await assert.rejects(operator.destroy(id, context()), code('wrongAccount'));
+    await assert.rejects(operator.clusters.destroy(id, context()), code('wrongAccount'));
     back?.();
     zones.forEach((kept, zone) => cloud.domains.set(zone, kept));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
 
     assert.deepEqual(records(), before);
   });
 
   it('The records no longer name a node whose router keeps crashing', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     const journal = await harness.journal(id);
     const [record = assert.fail('no record')] = journal.dnsRecords ?? [];
     const nodes = journal.nodes.slice(0, 2).map(({ name, dropletId = 0, publicAddress = '' }) => {
@@ -223,7 +226,7 @@ describe('DNS records at DigitalOcean', () => {
   });
 
   it('A cluster can be destroyed after an earlier version has dropped the DNS fields of its journal', async () => {
-    const { id } = await operator.create(WITH_RECORDS, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     const journal = JSON.parse(await readFile(harness.fileOf(id), 'utf8')) as Record<string, unknown>;
 
     assert.equal(journal['version'], 1);
@@ -231,7 +234,7 @@ describe('DNS records at DigitalOcean', () => {
     delete journal['dnsRecords'];
     delete (journal['spec'] as Record<string, unknown>)['dnsZone'];
     await writeFile(harness.fileOf(id), JSON.stringify(journal));
-    await operator.destroy(id, context());
+    await operator.clusters.destroy(id, context());
     assert.deepEqual(operator.snapshots(), []);
   });
 });

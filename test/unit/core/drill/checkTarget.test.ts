@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { checkTarget } from '../../../../src/core/drill/checkTarget';
 import { AdaptiveTimeout } from '../../../../src/core/drill/adaptiveTimeout';
 import type { WebTarget } from '../../../../src/core/drill/webProbe';
-import { FakeClock } from '../fakes/fakeClock';
-import { code } from '../fakes/harness';
+import { FakeClock } from '../../fakes/fakeClock';
+import { code } from '../../fakes/harness';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
 

@@ -5,7 +5,7 @@ import { checkChosenNodes, chooseWorstNodes } from '../../../../src/core/drill/c
 import { findMissing, findMoved, findWaiting, type Placement } from '../../../../src/core/drill/moves';
 import { placementOf } from '../../../../src/core/drill/prepareDrill';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
-import type { UnitInstance } from '../../../../src/core/model/units';
+import type { UnitInstance } from '../../../../src/platforms/deis/model/units';
 import { unitSeen } from '../../../samples';
 
 const node = (

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OwnConnection } from '../../../../src/core/drill/ownConnection';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { FakeWorld } from '../watch/fakeWorld';
 
 const { signal } = new AbortController();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { DrillMeasurement } from '../../../../src/core/drill/measurement';
-import { parseStartTime } from '../../../../src/core/units/readUnitStart';
+import { parseStartTime } from '../../../../src/platforms/deis/units/readUnitStart';
 import { createReport } from '../../../../src/core/drill/report';
 import type { Sample } from '../../../../src/core/drill/samples';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { DrillRecords } from '../../../../src/core/drill/drillRecord';
 import type { Operator } from '../../../../src/core/operator';
-import { context, Harness, OWN_KEY } from '../fakes/harness';
+import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
 describe('A fault drill whose window was killed', () => {
@@ -13,7 +13,11 @@ describe('A fault drill whose window was killed', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
     records = new DrillRecords(harness.folder);
   });
   afterEach(() => harness.dispose());
@@ -30,8 +34,8 @@ describe('A fault drill whose window was killed', () => {
   }
 
   it('A fault drill whose window was killed has its nodes powered on by the next window', async () => {
-    await operator.power(id, 'deis-2', 'power_off', context());
-    await operator.power(id, 'deis-4', 'power_off', context());
+    await operator.nodes.power(id, 'deis-2', 'power_off', context());
+    await operator.nodes.power(id, 'deis-4', 'power_off', context());
     await records.write(id, { nodes: ['deis-2', 'deis-4'], requestedAt: harness.world.cloud.clock.now() });
 
     const next = await openNextWindow();
@@ -70,7 +74,7 @@ describe('A fault drill whose window was killed', () => {
 
   it('A fault drill whose window was killed is over although one of its droplets was deleted, and Replace Node is recommended', async () => {
     const { cloud } = harness.world;
-    await operator.power(id, 'deis-2', 'power_off', context());
+    await operator.nodes.power(id, 'deis-2', 'power_off', context());
     cloud.droplets = cloud.droplets.filter(({ name }) => name !== 'deis-4');
     await records.write(id, { nodes: ['deis-2', 'deis-4'], requestedAt: cloud.clock.now() });
 
@@ -82,14 +86,14 @@ describe('A fault drill whose window was killed', () => {
 
   it('A node that a fault drill could not power on is not tried again at once, and its other node stays off when the owner powers it off', async () => {
     const { cloud } = harness.world;
-    await operator.power(id, 'deis-4', 'power_off', context());
+    await operator.nodes.power(id, 'deis-4', 'power_off', context());
     await records.write(id, { nodes: ['deis-2', 'deis-4'], requestedAt: cloud.clock.now() });
     cloud.fail('actOnDroplet', 'cloudRefused', { times: 2 });
     const next = (await harness.open()).operator;
     while ((await records.read(id))?.nodes.length !== 1) await new Promise((resolve) => setImmediate(resolve));
     await lookAgain(next);
 
-    await next.power(id, 'deis-2', 'power_off', context());
+    await next.nodes.power(id, 'deis-2', 'power_off', context());
     await lookAgain(next);
 
     assert.deepEqual((await records.read(id))?.nodes, ['deis-4']);

@@ -4,7 +4,7 @@ import { AdaptiveTimeout } from '../../../../src/core/drill/adaptiveTimeout';
 import { areRoutersUp, findRouterSites } from '../../../../src/core/drill/routerProbe';
 import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
 import { unitSeen } from '../../../samples';
-import { FakeClock } from '../fakes/fakeClock';
+import { FakeClock } from '../../fakes/fakeClock';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { DrillRecords } from '../../../../src/core/drill/drillRecord';
-import { isCancelledByDestroy } from '../../../../src/core/errors';
+import { isCancelledByDestroy } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
 import { unitSeen, SPEC } from '../../../samples';
-import { context, Harness, OWN_KEY } from '../fakes/harness';
+import { context, Harness, OWN_KEY } from '../../fakes/harness';
 
 /** A web server whose pages all have status 200. */
 const webServer = (): Duplex =>
@@ -30,7 +30,7 @@ describe('A fault drill', () => {
     const window = await harness.open();
     ({ operator } = window);
     const spec = { ...SPEC, instances, installPlatform: false, openPorts: false };
-    ({ id } = await operator.create(spec, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(spec, context(), OWN_KEY));
     const router = 'deis-router@1.service';
     cluster.units.set(router, { desiredState: 'launched', options: [] });
     const { observer } = window;
@@ -114,7 +114,7 @@ describe('A fault drill', () => {
       if (!message.startsWith('Everything answers')) return;
       isTimeStopped = true;
       beforeDestroy();
-      destroyed = operator.destroy(id, context());
+      destroyed = operator.clusters.destroy(id, context());
     };
 
     await assert.rejects(operator.drills.run(id, request, { signal: user.signal, report }), isCancelledByDestroy);

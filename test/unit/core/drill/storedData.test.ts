@@ -7,14 +7,14 @@ import { DrillRecords } from '../../../../src/core/drill/drillRecord';
 import { recordDrillEnd, recordDrillStart } from '../../../../src/core/drill/recordDrill';
 import { ensureAllowed, prepareDrill } from '../../../../src/core/drill/prepareDrill';
 import { checkStoredData, waitForData } from '../../../../src/core/drill/storedData';
-import { isCancelled } from '../../../../src/core/errors';
+import { isCancelled } from '../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
-import type { Run } from '../../../../src/core/plan/step';
+import type { Run } from '../../../../src/core/ports/step';
 import { disposeClusters } from '../../../../practice/test/unit/node/fakes';
 import { ceph, storeOnFourNodes, type Store } from '../../../../practice/test/unit/node/store';
 import { installed, type NodesRun } from '../../../nodesRun';
 import { unitSeen } from '../../../samples';
-import { runOnHosts } from '../members/hostsRun';
+import { runOnHosts } from '../../platforms/deis/members/hostsRun';
 
 const MINUTE = 60_000;
 const plan = { nodes: ['deis-4'], reason: '', quorum: '', moving: [], stopping: [], probed: '' };

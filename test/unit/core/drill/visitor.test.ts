@@ -4,9 +4,9 @@ import { describe, it } from 'node:test';
 import { unreachable } from '../../../../src/adapters/net/dialer';
 import { AdaptiveTimeout } from '../../../../src/core/drill/adaptiveTimeout';
 import { lookUp, Visitor } from '../../../../src/core/drill/visitor';
-import { ClusterError } from '../../../../src/core/errors';
-import type { Log } from '../../../../src/core/ports';
-import { FakeClock } from '../fakes/fakeClock';
+import { ClusterError } from '../../../../src/core/model/errors';
+import type { Log } from '../../../../src/core/ports/log';
+import { FakeClock } from '../../fakes/fakeClock';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
 

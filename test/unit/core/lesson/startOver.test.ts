@@ -9,7 +9,7 @@ import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
 import { removeFolder } from '../../../integration/removeFolder';
 import { PRACTICE_SPEC } from '../../../samples';
-import { context } from '../fakes/harness';
+import { context } from '../../fakes/harness';
 
 describe('A Start Over that was cancelled after the destroy', () => {
   let folder: string;
@@ -25,7 +25,7 @@ describe('A Start Over that was cancelled after the destroy', () => {
     const parts = {
       deps: { storageFolder: folder },
       clusterStore: store,
-      repair: () => Promise.resolve(),
+      endFaults: () => Promise.resolve(),
       destroy: (id: string) => {
         clusters = clusters.filter((cluster) => cluster.id !== id);
         return Promise.resolve();
@@ -73,7 +73,7 @@ describe('Start Over with two open windows', () => {
       deps: { storageFolder: folder, observer },
       clusterStore: { all: () => clusters, open: () => Promise.resolve({ data: clusters[0] }) },
       changed: () => undefined,
-      repair: () => Promise.resolve(),
+      endFaults: () => Promise.resolve(),
       destroy: () => {
         clusters = [];
         listeners.forEach((listener) => listener());

@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { ClusterError } from '../../../../src/core/errors';
-import { createDeisctlReader, parseDeisctl } from '../../../../src/core/parse/deisctl';
+import { ClusterError } from '../../../../src/core/model/errors';
+import { createDeisctlReader, parseDeisctl } from '../../../../src/platforms/deis/clients/deisctl';
 import { parseDf } from '../../../../src/core/parse/df';
-import { parseEtcdError, parseHealth, parseKeyValue, parseMembers, parseSelf } from '../../../../src/core/parse/etcd';
+import {
+  parseEtcdError,
+  parseHealth,
+  parseKeyValue,
+  parseMembers,
+  parseSelf,
+} from '../../../../src/platforms/deis/clients/etcd';
 import {
   parseFleetError,
   parseInstances,
   parseMachines,
   parseUnit,
   parseUnits,
-} from '../../../../src/core/parse/fleet';
+} from '../../../../src/platforms/deis/clients/fleet';
 import { parseJournal } from '../../../../src/core/parse/lines';
 import { parseLoadAverage, parseMeminfo, parseSwaps } from '../../../../src/core/parse/proc';
 import { trace } from './traces';

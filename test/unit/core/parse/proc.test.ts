@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { parseDf } from '../../../../src/core/parse/df';
 import { parseLoadAverage, parseMeminfo, parseSwaps } from '../../../../src/core/parse/proc';
 import { trace } from './traces';

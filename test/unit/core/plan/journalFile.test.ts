@@ -3,8 +3,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/errors';
-import { newJournal, type Journal } from '../../../../src/core/plan/journal';
+import { ClusterError } from '../../../../src/core/model/errors';
+import { newJournal, type Journal } from '../../../../src/core/model/journal';
 import { JournalFile, JournalFolder } from '../../../../src/core/plan/journalFile';
 import { SPEC } from '../../../samples';
 

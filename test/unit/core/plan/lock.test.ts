@@ -6,7 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it, type TestContext } from 'node:test';
 import { acquireLock } from '../../../../src/core/plan/lock';
-import { code } from '../fakes/harness';
+import { code } from '../../fakes/harness';
 
 describe('Lock of a cluster', () => {
   let folder: string;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { waitUntil } from '../../../../src/core/plan/poll';
 import { withRetry } from '../../../../src/core/plan/retry';
-import { FakeClock } from '../fakes/fakeClock';
-import { FakeLog } from '../fakes/fakeWorld';
-import { code } from '../fakes/harness';
+import { FakeClock } from '../../fakes/fakeClock';
+import { FakeLog } from '../../fakes/fakeWorld';
+import { code } from '../../fakes/harness';
 
 const never = new AbortController().signal;
 const onTimeout = (): { message: string } => ({ message: 'It did not come true.' });

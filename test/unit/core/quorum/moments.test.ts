@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Fault } from '../../../../practice/src/protocol';
 import type { DropletAction } from '../../../../src/core/model/cloud';
-import type { Run } from '../../../../src/core/plan/step';
+import type { Run } from '../../../../src/core/ports/step';
 import { readMoment, type Moment } from '../../../../src/core/quorum/moments';
 import { toScene } from '../../../../src/core/quorum/scene';
 import { FakeTime } from '../watch/fakeTime';

@@ -1,4 +1,4 @@
-import type { Clock, Deadline } from '../../../../src/core/ports';
+import type { Clock, Deadline } from '../../../../src/core/ports/clock';
 import type { UserTime } from '../../../../src/core/watch/pollInterval';
 
 interface Alarm {

@@ -1,14 +1,16 @@
-import { ClusterError } from '../../../../src/core/errors';
-import { firewallSpec } from '../../../../src/core/guide/firewall';
-import { DOMAIN_KEY } from '../../../../src/core/guide/names';
+import { ClusterError } from '../../../../src/core/model/errors';
+import { firewallSpec } from '../../../../src/core/machines/firewall';
+import { DOMAIN_KEY } from '../../../../src/core/model/names';
 import type { Account, Droplet, DropletAction, Firewall, Size } from '../../../../src/core/model/cloud';
-import type { FleetMachine, Unit, UnitInstance } from '../../../../src/core/model/units';
-import type { EtcdMember, ExecResult, Log, NodeConnection, Provider } from '../../../../src/core/ports';
+import type { FleetMachine, Unit, UnitInstance } from '../../../../src/platforms/deis/model/units';
+import type { Log } from '../../../../src/core/ports/log';
+import type { ExecResult, NodeConnection } from '../../../../src/core/ports/nodeConnection';
+import type { Provider } from '../../../../src/core/ports/provider';
+import type { EtcdMember } from '../../../../src/platforms/deis/clients/etcdApi';
 import type { TrackedCluster } from '../../../../src/core/watch/tracked';
-import type { CrashingUnit } from './crashingUnit';
+import type { CrashingUnit } from '../../platforms/deis/watch/crashingUnit';
 import { FakeTime } from './fakeTime';
 import { PRACTICE_SPEC } from '../../../samples';
-import { noController } from '../fakes/noController';
 
 export const machineId = (i: number): string => String(i).repeat(32);
 /** Of the member on a node: `deis-3` has 3333333333333333. */
@@ -179,7 +181,6 @@ export class FakeWorld {
         putUnit: missing,
         deleteUnit: missing,
       },
-      controllers: noController,
       etcd: {
         isHealthy: (node, signal) => this.#askEtcd(node, signal, ({ etcd }) => etcd === 'healthy'),
         listMembers: (node, signal) => {

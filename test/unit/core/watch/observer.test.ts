@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/errors';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { Bench } from './bench';
 import { silentLog } from './fakeWorld';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { platformUnits } from '../../../../src/core/model/platformUnits';
+import { platformUnits } from '../../../../src/platforms/deis/model/platformUnits';
 import { groupUnits, SUBSYSTEMS, subsystemOf } from '../../../../src/ui/tree/subsystems';
 import type { Instance } from '../../../../src/ui/tree/unitSummary';
 

@@ -1,0 +1,47 @@
+import { linesOf, parseDockerfile } from './dockerfile';
+import { portProblem } from './portRules';
+import { readStages } from '../../platforms/deis/deploy/stages';
+
+/** What a Dockerfile says about the port that the routers send requests to. */
+export interface ExposedPorts {
+  /** The different words of EXPOSE in the last stage and those that it starts from. */
+  readonly exposed: readonly string[];
+  /** Absent: there is no EXPOSE, or several, or one whose value is not known. */
+  readonly port?: number;
+  /** A guess for a question. */
+  readonly likely?: number;
+}
+
+/** `--port 80`, `-p 80`, `--bind 0.0.0.0:80`, also as a list. */
+const IN_COMMAND = /(?:--port|[\s"]-p)[=", ]+(\d+)|(?:0\.0\.0\.0|[\s"=*+]):(\d+)/;
+
+const toPort = (word: string | undefined): number | undefined =>
+  word !== undefined && portProblem(word) === undefined ? Number(word) : undefined;
+
+export function readPorts(dockerfile: string): ExposedPorts {
+  const stage = readStages(parseDockerfile(dockerfile)).at(-1);
+  const exposed = [...new Set(stage?.exposed.map((word) => word.replace(/\/tcp$/i, '')))];
+  const port = exposed.length === 1 ? toPort(exposed[0]) : undefined;
+  if (port !== undefined) return { exposed, port };
+  const commands = (stage?.instructions ?? []).filter(({ name }) => name === 'CMD' || name === 'ENTRYPOINT');
+  const [, byOption, byAddress] = IN_COMMAND.exec(commands.map(({ text }) => text).join(' ')) ?? [];
+  const likely = [byOption, byAddress, stage?.environment.get('PORT'), ...exposed].map(toPort).find(Boolean);
+  return { exposed, ...(likely === undefined ? {} : { likely }) };
+}
+
+/** Docker has let every user listen on every port since 20.10, and `rails new` counts on that. */
+export function lowPortWarning(dockerfile: string): string | undefined {
+  const { port } = readPorts(dockerfile);
+  const user = readStages(parseDockerfile(dockerfile)).at(-1)?.user ?? 'root';
+  if (port === undefined || port >= 1024 || /^(?:root|0)(?::|$)/.test(user)) return undefined;
+  return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, let it listen on a port from 1024, and expose that.`;
+}
+
+/** The Dockerfile with this port in each EXPOSE, and one more at its end. Each instruction stays on its line. */
+export function withPort(dockerfile: string, port: number): string {
+  const lines = linesOf(dockerfile);
+  for (const { name, line, lastLine } of parseDockerfile(dockerfile)) {
+    if (name === 'EXPOSE') lines.fill('', line, lastLine).fill(`EXPOSE ${port}`, line - 1, line);
+  }
+  return `${lines.join('\n')}\nEXPOSE ${port}\n`;
+}

@@ -1,0 +1,57 @@
+import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
+import { onAnyNode } from '../nodes/nodes';
+import { ClusterError, isCancelledByDestroy } from '../model/errors';
+import { HTTP_PORT } from '../model/portNumbers';
+import { waitUntil } from '../plan/poll';
+import type { Run } from '../ports/step';
+
+/** publisher looks for new processes every few seconds, and the routers reload after that. */
+const ANSWER_MS = 2 * 60_000;
+const REQUEST_MS = 5_000;
+
+/** Whether a router gets an answer from the app. False after a cancel, but Destroy Cluster rejects. */
+export async function waitForAnswer(run: Run, host: string): Promise<boolean> {
+  const askFor = (path: string): Promise<number | undefined> => ask(run, host, path);
+  const doesAnswer = async (): Promise<true | undefined> => {
+    const status = await askFor('/');
+    // A router itself answers with 502 to 504 while no process of the app does.
+    const isFromApp = status !== undefined && status < 502 && (status !== 404 || (await isKnownToRouter(askFor)));
+    return isFromApp ? true : undefined;
+  };
+  try {
+    return await waitUntil(doesAnswer, {
+      clock: run.provider.clock,
+      signal: run.signal,
+      timeoutMs: ANSWER_MS,
+      onTimeout: () => ({ message: `${host} does not answer.`, remedy: 'refresh' }),
+    });
+  } catch (error) {
+    const isGivenUp = run.signal.aborted && !isCancelledByDestroy(run.signal.reason);
+    if (isGivenUp || ClusterError.is(error, 'timedOut')) return false;
+    throw error;
+  }
+}
+
+/** The status from the first router that answers: one may run on each node or on a few only. */
+const ask = (run: Run, host: string, path: string): Promise<number | undefined> =>
+  onAnyNode(run, async (node) => {
+    for (const { privateAddress } of run.journal.data.nodes) {
+      if (privateAddress === undefined) continue;
+      const target = { address: privateAddress, port: HTTP_PORT };
+      try {
+        const { status } = await node.request({
+          target,
+          method: 'GET',
+          path,
+          headers: { host },
+          timeoutMs: REQUEST_MS,
+          signal: run.signal,
+        });
+        return status;
+      } catch (error) {
+        run.signal.throwIfAborted();
+        if (ClusterError.is(error, 'sshClosed', 'sshUnreachable')) throw error;
+      }
+    }
+    return undefined;
+  });

@@ -1,0 +1,70 @@
+import type { ClusterStore } from './clusterStore';
+import { destroyDamaged, type DestroyDeps } from './destroyDamaged';
+import { noteDangling } from '../dns/danglingRecords';
+import { ClusterError, DESTROYING } from '../model/errors';
+import { ensureSameAccount } from '../machines/account';
+import { Deletions } from '../machines/deletions';
+import { compareOwner, wrongOwner } from '../machines/owner';
+import { destroyPlan } from '../machines/destroySteps';
+import { beginDestroy, endFailedDestroy } from '../machines/partlyDeleted';
+import type { Jobs } from './jobs';
+import type { OperationContext } from '../model/requests';
+import type { Journal } from '../model/journal';
+import type { Operations } from '../plan/operations';
+import type { CloudApi } from '../ports/cloud';
+
+interface Parts {
+  readonly deps: DestroyDeps;
+  readonly clusterStore: ClusterStore;
+  readonly jobs: Jobs;
+  readonly operations: Operations;
+}
+
+/** Cancels a running operation, then deletes the cluster's resources in the account and its files on this computer. */
+export async function destroyCluster(parts: Parts, clusterId: string, context: OperationContext): Promise<void> {
+  const { deps, clusterStore, jobs, operations } = parts;
+  let journal: Journal;
+  try {
+    journal = (await clusterStore.open(clusterId)).data;
+  } catch (error) {
+    if (!ClusterError.is(error, 'journalDamaged', 'notFound')) {
+      throw error;
+    }
+    await operations.cancel(clusterId, DESTROYING);
+    await destroyDamaged({ deps, clusterStore }, clusterId, context, error);
+    return;
+  }
+  const cloud = await openOwnAccount(parts, journal, context.signal);
+  await operations.cancel(clusterId, DESTROYING);
+  const deletions = new Deletions();
+  const addresses = new Set(journal.nodes.flatMap(({ publicAddress }) => publicAddress ?? []));
+  let droplets: readonly number[] = [];
+  await jobs.run({
+    clusterId,
+    activity: 'destroying',
+    context,
+    steps: () => destroyPlan(deletions, addresses),
+    async before(run) {
+      // Checked before the journal records the destroy: it must not begin with the token of another team.
+      await ensureSameAccount(run);
+      droplets = await beginDestroy(run, deletions);
+    },
+    onFailure: (run, error) => endFailedDestroy(run, deletions, { droplets, error }),
+  });
+  await clusterStore.remove(clusterId);
+  // Another computer may have created records since this one imported the cluster.
+  await noteDangling(clusterId, [...addresses], { cloud, log: deps.log, signal: context.signal });
+}
+
+/** A destroy that can't begin must not cancel the running operation. That operation owns the journal, so this only reads. */
+async function openOwnAccount({ deps, clusterStore }: Parts, journal: Journal, signal: AbortSignal): Promise<CloudApi> {
+  const { cloud } = await deps.openProvider(journal.spec.provider);
+  const account = await cloud.getAccount(signal);
+  if (compareOwner(journal, account) === 'another') {
+    throw wrongOwner(journal.id, account, {
+      consequence: 'Nothing was changed.',
+      file: clusterStore.folder.fileOf(journal.id),
+    });
+  }
+  return cloud;
+}

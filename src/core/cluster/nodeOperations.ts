@@ -1,0 +1,35 @@
+import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
+import type { NodeConnection } from '../ports/nodeConnection';
+import { type NodeAccess, readNodeAccess } from './nodeAccess';
+import type { OperatorParts } from './operatorParts';
+import { Power } from './power';
+
+/** Power and login of one node. */
+export interface NodeOperations {
+  /** Asks every member, which takes up to ten seconds if one does not answer. */
+  forecastPowerOff(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast>;
+  /** Rejects with breaksQuorum before any change, unless `decision.breakQuorum` is true. */
+  power(
+    clusterId: string,
+    nodeName: string,
+    verb: PowerVerb,
+    context: OperationContext,
+    decision?: PowerDecision,
+  ): Promise<void>;
+  connect(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
+  /** What another SSH client needs to log in. Write the private key only to a file that the user alone can read. */
+  readAccess(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeAccess>;
+}
+
+export function createNodeOperations(parts: OperatorParts): NodeOperations {
+  const power = new Power(parts.jobs);
+  return {
+    forecastPowerOff: (clusterId, nodeName, signal) => power.forecast(clusterId, nodeName, signal),
+    async power(clusterId, nodeName, verb, context, decision) {
+      await power.change(clusterId, nodeName, verb, context, decision);
+      await parts.deps.observer.refresh(clusterId);
+    },
+    connect: (clusterId, nodeName, signal) => parts.clusterStore.connect(clusterId, nodeName, signal),
+    readAccess: (clusterId, nodeName, signal) => readNodeAccess(parts, clusterId, nodeName, signal),
+  };
+}

@@ -1,0 +1,47 @@
+import type { ClusterStore } from './clusterStore';
+import type { DeployTools } from '../ports/deployTools';
+import type { OpenSshReader } from '../keys/privateKey';
+import type { Jobs } from './jobs';
+import type { Account } from '../model/cloud';
+import type { ClusterSpec, ProviderName } from '../model/cluster';
+import type { ClusterSnapshot } from '../model/snapshot';
+import type { Operations } from '../plan/operations';
+import type { GuideSettings } from '../ports/step';
+import type { Log } from '../ports/log';
+import type { Provider } from '../ports/provider';
+import type { SecretStore } from '../ports/secrets';
+import type { SpeedApi } from '../ports/speed';
+import type { Observer } from '../watch/tracked';
+import type { Platform } from '../ports/platform';
+
+export interface OperatorDeps {
+  /** Opens the provider with the current settings. Rejects with tokenMissing, for example. */
+  openProvider(name: ProviderName): Promise<Provider>;
+  platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
+  /** The speed of a practice cloud, which is not opened for it. Undefined: the provider's time is real. */
+  speedOf?(name: ProviderName): SpeedApi | undefined;
+  /** Reads the account of a token that is not stored. */
+  accountOf(token: string, signal?: AbortSignal): Promise<Account>;
+  /** Reads a key in OpenSSH's own format. */
+  readonly readOpenSshKey?: OpenSshReader;
+  /** Reads folders and runs git for a deploy. */
+  readonly deployTools?: DeployTools;
+  /** Read again for each operation. */
+  settings(): GuideSettings;
+  readonly storageFolder: string;
+  readonly secrets: SecretStore;
+  readonly log: Log;
+  readonly observer: Observer;
+}
+
+/** Shared by the files that implement parts of `Operator`. */
+export interface OperatorParts {
+  readonly deps: OperatorDeps;
+  readonly clusterStore: ClusterStore;
+  readonly operations: Operations;
+  readonly jobs: Jobs;
+  /** Makes the tree read everything again. */
+  changed(): void;
+  /** @throws ClusterError notFound */
+  snapshotOf(clusterId: string): ClusterSnapshot;
+}

@@ -1,0 +1,50 @@
+import { rememberFinishedSetup } from './finishedSetup';
+import { hasOpenedPorts, rememberOpenedPorts } from '../machines/firewall';
+import { refusePartlyDeleted } from '../machines/partlyDeleted';
+import { createPlan } from '../../platforms/deis/setup/plans';
+import type { OperationContext } from '../model/requests';
+import type { OperatorParts } from './operatorParts';
+import type { Run } from '../ports/step';
+
+/** Work that Resume Setup finishes first. */
+export interface Interrupted {
+  readonly members: { finish(clusterId: string, context: OperationContext): Promise<boolean> };
+  readonly recovery: { recover(clusterId: string, context: OperationContext): Promise<unknown> };
+}
+
+/** Finishes an interrupted recovery or node change, then runs the create plan. */
+export async function resumeCluster(parts: OperatorParts & Interrupted, clusterId: string, context: OperationContext): Promise<void> {
+  const { deps, clusterStore, jobs, members, recovery } = parts;
+  if ((await clusterStore.open(clusterId)).data.recovery !== undefined) {
+    await recovery.recover(clusterId, context);
+  }
+  if (await members.finish(clusterId, context)) {
+    const isSetUp = parts.snapshotOf(clusterId).steps.every(({ state }) => state === 'done');
+    if (isSetUp) return;
+  }
+  await jobs.run({
+    clusterId,
+    activity: 'creating',
+    context,
+    needsQuorum: true,
+    changesNodes: true,
+    steps: (journal) => createPlan(journal.data.spec),
+    before: prepare,
+  });
+  await deps.observer.refresh(clusterId);
+}
+
+async function prepare(run: Run): Promise<void> {
+  await refusePartlyDeleted(run);
+  await rememberFinishedSetup(run);
+  const { journal } = run;
+  if (journal.data.problem !== undefined) {
+    await journal.change((data) => {
+      delete data.problem;
+    });
+  }
+  // Saved before the plan resets the states of its steps.
+  if (hasOpenedPorts(journal.data)) {
+    await rememberOpenedPorts(run);
+  }
+}

@@ -1,0 +1,85 @@
+import type { ClusterError } from '../model/errors';
+import { clusterTag, isBilled } from '../model/cluster';
+import type { Account } from '../model/cloud';
+import type { Run } from '../ports/step';
+import { firewallName } from '../model/names';
+import { compareOwner, ownerOf, wrongOwner } from './owner';
+
+/**
+ * With another team's token, running droplets would look deleted, and new ones would be created in the wrong account.
+ * @throws ClusterError wrongAccount
+ */
+export async function ensureSameAccount(run: Run): Promise<void> {
+  const account = await run.provider.cloud.getAccount(run.signal);
+  switch (compareOwner(run.journal.data, account)) {
+    case 'same':
+      return;
+    case 'another':
+      throw wrongAccount(run, account);
+    case 'unknown':
+      await saveOwner(run, account);
+  }
+}
+
+/** Runs a call that changes something in the cloud, after checking the account and the cancel signal. */
+export async function effect<T>(run: Run, act: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  await ensureSameAccount(run);
+  run.signal.throwIfAborted();
+  return await act(run.signal);
+}
+
+/** Saves the token's team in a journal without one, but only when the token shows a resource of the cluster. */
+async function saveOwner(run: Run, account: Account): Promise<void> {
+  const isOurs = (await isSeen(run)) || (!mayHaveDroplets(run) && account.uuid === run.journal.data.accountUuid);
+  const now = await run.provider.cloud.getAccount(run.signal);
+  if (now.uuid !== account.uuid || now.team?.uuid !== account.team?.uuid) {
+    // The token changed in between: the resources may belong to the other team.
+    await ensureSameAccount(run);
+    return;
+  }
+  if (!isOurs) {
+    throw unknownOwner(run, account);
+  }
+  await run.journal.change((journal) => {
+    delete journal.teamUuid;
+    Object.assign(journal, ownerOf(account));
+  });
+}
+
+/**
+ * Whether the token shows a droplet, the tag or the firewall. An SSH key is no proof: several teams may have the same
+ * one.
+ */
+async function isSeen(run: Run): Promise<boolean> {
+  const { cloud } = run.provider;
+  const { firewallId } = run.journal.data;
+  if (await cloud.hasTag(clusterTag(run.clusterId), run.signal)) {
+    return true;
+  }
+  const droplets = await Promise.all(dropletIds(run).map((id) => cloud.getDroplet(id, run.signal)));
+  if (droplets.some((droplet) => droplet !== undefined)) {
+    return true;
+  }
+  const firewalls = await cloud.listFirewalls(run.signal);
+  return firewalls.some(({ id, name }) => id === firewallId || name === firewallName(run.clusterId));
+}
+
+const dropletIds = (run: Run): number[] => run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
+
+const mayHaveDroplets = (run: Run): boolean =>
+  dropletIds(run).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
+
+function wrongAccount(run: Run, account: Account): ClusterError {
+  return wrongOwner(run.clusterId, account, { consequence: 'Nothing was changed.' });
+}
+
+function unknownOwner(run: Run, account: Account): ClusterError {
+  const ids = dropletIds(run);
+  const droplets = ids.length === 0 ? 'its droplets' : `its droplets ${ids.join(', ')}`;
+  return wrongOwner(run.clusterId, account, {
+    cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${droplets}.`,
+    consequence:
+      `They may still ${isBilled(run.journal.data.spec) ? 'be billed' : 'exist'}, so the cluster is kept. ` +
+      `If you deleted the droplets yourself, delete the file ${run.journal.file}.`,
+  });
+}

@@ -1,0 +1,182 @@
+import { deleteDnsSteps } from '../dns/dnsSteps';
+import { clusterTag, isBilled } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import type { Droplet } from '../model/cloud';
+import { waitUntil } from '../plan/poll';
+import type { Run, Step } from '../ports/step';
+import { clusterSecrets } from '../model/secretKeys';
+import { ensureSameAccount } from './account';
+import type { Deletions } from './deletions';
+import { mayStillAppear } from './droplets';
+import { findFirewall } from './firewall';
+
+const TIMEOUT_MS = 5 * 60_000;
+/** The API shows a delete or an earlier create after a moment. */
+const RECHECK_MS = 3_000;
+
+/** Existing droplets with the cluster's tag or with an id from the journal. */
+async function findRemaining(run: Run): Promise<Droplet[]> {
+  const { cloud } = run.provider;
+  const listed = await cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal);
+  const ids = new Set(listed.map(({ id }) => id));
+  const others = run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []).filter((id) => !ids.has(id));
+  const untagged = await Promise.all(others.map((id) => cloud.getDroplet(id, run.signal)));
+  // Checked last, because the token may have changed: in another account every droplet looks deleted.
+  await ensureSameAccount(run);
+  return [...listed, ...untagged.filter((droplet) => droplet !== undefined)];
+}
+
+/** Whether the resource is deleted, after checking that the token still belongs to the cluster's account. */
+async function isGone(run: Run, found: unknown): Promise<boolean> {
+  if (found !== undefined && found !== false) {
+    return false;
+  }
+  await ensureSameAccount(run);
+  return true;
+}
+
+/** Deletes the droplets by id. Done when the account shows none of them twice in a row. */
+const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => ({
+  id: 'deleteDroplets',
+  title: 'Delete the droplets',
+
+  observe: () => Promise.resolve(false),
+
+  async apply(run) {
+    let failures: unknown[] = [];
+    await waitUntil(
+      async () => {
+        const droplets = await findRemaining(run);
+        if (droplets.length === 0) {
+          return mayStillAppear(run) ? undefined : true;
+        }
+        run.report(`${droplets.length} left`);
+        for (const { publicAddress } of droplets) {
+          if (publicAddress !== undefined) addresses.add(publicAddress);
+        }
+        failures = await deleteAll(run, deletions, droplets);
+        return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'))
+          ? true
+          : undefined;
+      },
+      {
+        clock: run.provider.clock,
+        signal: run.signal,
+        timeoutMs: TIMEOUT_MS,
+        firstWaitMs: 500,
+        onTimeout: (error) => ({
+          message: `The droplets could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
+          remedy: 'destroyCluster',
+        }),
+      },
+    ).catch(async (error: unknown) => {
+      run.signal.throwIfAborted();
+      // When the API does not answer, the remaining droplets are unknown.
+      const isAnswered = ClusterError.is(error, 'timedOut') && error.cause === undefined;
+      throw isAnswered ? await stillBilled(run, failures[0] ?? error) : error;
+    });
+    if (failures.length > 0 && (await findRemaining(run)).length > 0) {
+      throw await stillBilled(run, failures[0]);
+    }
+  },
+
+  async verify(run) {
+    await run.provider.clock.sleep(RECHECK_MS, run.signal);
+    if ((await findRemaining(run)).length > 0) {
+      throw await stillBilled(run);
+    }
+  },
+});
+
+async function deleteAll(run: Run, deletions: Deletions, droplets: readonly Droplet[]): Promise<unknown[]> {
+  await ensureSameAccount(run);
+  const results = await Promise.allSettled(
+    droplets.map(({ id }) => deletions.make(run, (signal) => run.provider.cloud.deleteDroplet(id, signal))),
+  );
+  run.signal.throwIfAborted();
+  return results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+}
+
+const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${cause.message})` : '');
+
+/** The error that lists the remaining droplets and their price, as the account shows them. */
+async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
+  const droplets = await findRemaining(run);
+  const hourly = droplets.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
+  const names = droplets.map(({ name }) => name).join(', ');
+  const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;
+  if (!isBilled(run.journal.data.spec)) {
+    return new ClusterError(`${names} could not be deleted${reasonOf(cause)}. Run Destroy Cluster again.`, details);
+  }
+  return new ClusterError(
+    `${names} could not be deleted${reasonOf(cause)} and ${droplets.length === 1 ? 'is' : 'are'} still billed` +
+      `${hourly > 0 ? ` at $${hourly.toFixed(4)} an hour` : ''}. Run Destroy Cluster again, or delete them in DigitalOcean's control panel.`,
+    details,
+  );
+}
+
+const deleteFirewall = (deletions: Deletions): Step => ({
+  id: 'deleteFirewall',
+  title: 'Delete the cloud firewall',
+  observe: async (run) => await isGone(run, await findFirewall(run)),
+  async apply(run) {
+    const firewall = await findFirewall(run);
+    if (firewall !== undefined) {
+      await deletions.effect(run, (signal) => run.provider.cloud.deleteFirewall(firewall.id, signal));
+    }
+  },
+  verify: () => Promise.resolve(),
+});
+
+const deleteTag = (deletions: Deletions): Step => ({
+  id: 'deleteTag',
+  title: 'Delete the tag',
+  observe: async (run) => await isGone(run, await run.provider.cloud.hasTag(clusterTag(run.clusterId), run.signal)),
+  apply: (run) => deletions.effect(run, (signal) => run.provider.cloud.deleteTag(clusterTag(run.clusterId), signal)),
+  verify: () => Promise.resolve(),
+});
+
+const deleteSshKey = (deletions: Deletions): Step => ({
+  id: 'deleteSshKey',
+  title: 'Delete the SSH key from the account',
+  async observe(run) {
+    const { sshKey } = run.journal.data;
+    // A key that was in the account before is kept.
+    return (
+      sshKey?.isOurs !== true || (await isGone(run, await run.provider.cloud.getSshKey(sshKey.fingerprint, run.signal)))
+    );
+  },
+  async apply(run) {
+    const { sshKey } = run.journal.data;
+    const key = sshKey === undefined ? undefined : await run.provider.cloud.getSshKey(sshKey.fingerprint, run.signal);
+    if (key !== undefined) {
+      await deletions.effect(run, (signal) => run.provider.cloud.deleteSshKey(key.id, signal));
+    }
+  },
+  verify: () => Promise.resolve(),
+});
+
+const deleteSecrets: Step = {
+  id: 'forgetSecrets',
+  title: 'Delete the stored secrets',
+  observe: () => Promise.resolve(false),
+  async apply(run) {
+    for (const key of clusterSecrets(run.clusterId)) {
+      await run.secrets.delete(key);
+    }
+  },
+  verify: () => Promise.resolve(),
+};
+
+/**
+ * Works without the SSH key and while no node answers. The caller deletes the journal afterwards. `addresses` gets the public addresses
+ * of the droplets.
+ */
+export const destroyPlan = (deletions: Deletions, addresses: Set<string>): Step[] => [
+  deleteDroplets(deletions, addresses),
+  deleteFirewall(deletions),
+  deleteTag(deletions),
+  ...deleteDnsSteps(deletions),
+  deleteSshKey(deletions),
+  deleteSecrets,
+];

@@ -1,0 +1,133 @@
+import { clusterTag, isBilled } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import type { Droplet } from '../model/cloud';
+import type { Run, Step } from '../ports/step';
+import { effect } from './account';
+import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
+import { nodesInScope } from '../nodes/nodes';
+import { userDataOf } from '../../platforms/deis/setup/userData';
+
+const POLL_MS = 2_000;
+
+/** Creates all missing droplets in one call. Existing ones are adopted. */
+export const dropletsStep: Step = {
+  id: 'droplets',
+  title: 'Create the droplets',
+
+  async observe(run) {
+    return missing(run, await findDroplets(run)).length === 0;
+  },
+
+  async apply(run) {
+    let names = missing(run, await findDroplets(run));
+    // After a create call without a reply, its droplets may still appear.
+    while (names.length > 0 && mayStillAppear(run)) {
+      run.report('Checking whether an earlier request created the droplets');
+      await run.provider.clock.sleep(POLL_MS, run.signal);
+      names = missing(run, await findDroplets(run));
+    }
+    if (names.length > 0) {
+      refuseInFormedCluster(run, names);
+      await create(run, names);
+    }
+  },
+
+  async verify(run) {
+    const names = missing(run, await findDroplets(run));
+    if (names.length > 0) {
+      throw new ClusterError(`DigitalOcean accepted the droplets, but ${names.join(', ')} did not appear.`, {
+        code: 'cloudUnavailable',
+        remedy: 'resumeSetup',
+      });
+    }
+    // Only once all droplets are visible: until then, a missing one must not be created again.
+    await forgetRequest(run);
+    await deleteDuplicates(run);
+  },
+};
+
+const missing = (run: Run, found: ReadonlyMap<string, Droplet>): string[] =>
+  nodesInScope(run)
+    .map(({ name }) => name)
+    .filter((name) => !found.has(name));
+
+async function create(run: Run, names: readonly string[]): Promise<void> {
+  const { spec, sshKey } = run.journal.data;
+  if (sshKey?.id === undefined) {
+    throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
+  }
+  const vpcUuid = await findNetwork(run);
+  const request = {
+    names,
+    regionSlug: spec.regionSlug,
+    sizeSlug: spec.sizeSlug,
+    image: spec.image,
+    sshKeyIds: [sshKey.id],
+    tags: [clusterTag(run.clusterId)],
+    userData: await userDataOf(run),
+    ...(vpcUuid === undefined ? {} : { vpcUuid }),
+  };
+  await noteRequest(run);
+  let created: Droplet[];
+  try {
+    created = await effect(run, (signal) => run.provider.cloud.createDroplets(request, signal));
+  } catch (error) {
+    // The API refused the call, so no droplets will appear. After a cancel or a lost reply they may.
+    if (
+      ClusterError.is(
+        error,
+        'cloudRefused',
+        'tokenForbidden',
+        'tokenRejected',
+        'tokenMissing',
+        'wrongAccount',
+        'rateLimited',
+      )
+    ) {
+      await forgetRequest(run);
+    } else {
+      // The call that had no reply may have left minutes after the first note: the rate limit can delay it.
+      await noteRequest(run);
+    }
+    throw error;
+  }
+  // By name, because the reply may have another order than the request.
+  await adoptDroplets(run, new Map(created.map((droplet) => [droplet.name, droplet])));
+}
+
+/** The private network of the other droplets. The region's default may have changed since they were created. */
+async function findNetwork(run: Run): Promise<string | undefined> {
+  const ids = run.journal.data.nodes.map(({ dropletId }) => dropletId);
+  // The owner may have given the tag to another droplet.
+  const droplets = (await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal)).filter(
+    ({ id }) => ids.includes(id),
+  );
+  return droplets.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
+}
+
+const noteRequest = (run: Run): Promise<void> =>
+  run.journal.change((journal) => {
+    journal.dropletsRequestedAt = run.provider.clock.now();
+  });
+
+const forgetRequest = (run: Run): Promise<void> =>
+  run.journal.change((journal) => {
+    delete journal.dropletsRequestedAt;
+  });
+
+/** In a formed cluster, the dead member must leave etcd before a new droplet can join. Replace Node does both. */
+function refuseInFormedCluster(run: Run, names: readonly string[]): void {
+  const { isFormed, nodeChange, spec } = run.journal.data;
+  if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {
+    const [verb, them, each] =
+      names.length === 1 ? ['no longer exists', 'it', 'it'] : ['no longer exist', 'them', 'each of them'];
+    // A practice cluster exists on one computer only.
+    const advice = isBilled(spec)
+      ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`
+      : 'Run';
+    throw new ClusterError(`${names.join(', ')} ${verb}. ${advice} Replace Node on ${each}.`, {
+      code: 'notFound',
+      remedy: 'replaceNode',
+    });
+  }
+}

@@ -1,0 +1,150 @@
+import { OWN_HOST_KEYS_MARKER } from '../../platforms/deis/bases/shared/hostKeys';
+import { ClusterError, type Remedy } from '../model/errors';
+import { splitLines } from '../parse/lines';
+import { waitUntil, WHILE_BOOTING } from '../plan/poll';
+import type { Run, Step } from '../ports/step';
+import type { NodeConnection } from '../ports/nodeConnection';
+import { runCommand } from '../nodes/command';
+import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../nodes/nodes';
+import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
+
+/** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
+const TIMEOUT_MS = 10 * 60_000;
+
+/**
+ * The first login verifies the host key from the user data. Over this connection the node generates a new host key,
+ * which was never in any user data, and the journal pins it. The step can be interrupted at any point: until the marker
+ * file exists both keys are trusted, afterwards only the new one.
+ */
+export const hostKeyStep: Step = {
+  id: 'ssh',
+  title: 'Log in to the nodes',
+
+  // A node has its own key after an earlier login. Each connection verifies it.
+  observe: (run) => Promise.resolve(nodesInScope(run).every((node) => hasOwnKeys(run, node.name))),
+
+  async apply(run) {
+    let done = 0;
+    const names = nodesInScope(run).map(({ name }) => name);
+    run.report(`0 of ${names.length} answer`);
+    // After a failure, the other nodes still finish.
+    const results = await Promise.allSettled(
+      names.map(async (name) => {
+        await waitUntil(
+          noticeLostQuorum(run, () => tryLogin(run, name)),
+          {
+            ...WHILE_BOOTING,
+            clock: run.provider.clock,
+            signal: run.signal,
+            timeoutMs: TIMEOUT_MS,
+            onTimeout: (error) => describeFailure(name, error),
+          },
+        );
+        done += 1;
+        run.report(`${done} of ${names.length} answer`);
+      }),
+    );
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed !== undefined) {
+      throw failed.reason;
+    }
+  },
+
+  async verify(run) {
+    // New connections verify the new keys.
+    for (const { name } of nodesInScope(run)) {
+      run.provider.nodes.forget(run.clusterId, name);
+    }
+    await onAllNodes(run, (node) => runCommand(node, ['true'], { signal: run.signal }));
+  },
+};
+
+const hasOwnKeys = (run: Run, name: string): boolean => {
+  const { hostKeys } = nodeNamed(run, name);
+  return hostKeys.length > 0 && !hostKeys.includes(run.journal.data.bootstrapHostKey ?? '');
+};
+
+/** The error that `tryLogin` has wrapped as transient. */
+const unwrapError = (error: unknown): unknown =>
+  ClusterError.is(error, 'sshUnreachable') && ClusterError.is(error.cause, 'hostKeyChanged', 'sshAuthFailed')
+    ? error.cause
+    : error;
+
+function describeFailure(name: string, error: unknown): { message: string; remedy?: Remedy } {
+  const reason = unwrapError(error);
+  if (ClusterError.is(reason, 'hostKeyChanged')) {
+    return {
+      message:
+        `${name} has an unexpected host key, so the login was refused. Either its user data was not applied, or another ` +
+        'machine answers at its address. Destroy the cluster and create a new one.',
+      remedy: 'destroyCluster',
+    };
+  }
+  return {
+    message: `SSH login to ${name} failed for 10 minutes${error instanceof Error ? `: ${error.message}` : '.'} Run Resume Setup to keep waiting.`,
+  };
+}
+
+/** Undefined: try again later. */
+async function tryLogin(run: Run, name: string): Promise<true | undefined> {
+  if (hasOwnKeys(run, name)) {
+    return true;
+  }
+  try {
+    await withNode(run, name, (node) => makeOwnKeys(run, name, node));
+    return true;
+  } catch (error) {
+    // A node that reboots may drop its connections silently.
+    run.provider.nodes.forget(run.clusterId, name);
+    // Until the user data is applied, sshd has the image's host keys and refuses our key. The error is made transient,
+    // so that the login is tried again.
+    if (ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed')) {
+      throw new ClusterError(error.message, { code: 'sshUnreachable', cause: error });
+    }
+    throw error;
+  }
+}
+
+const HOST_KEY = '/etc/ssh/ssh_host_ed25519_key';
+
+/** Prints the node's own public key, or generates one beside the current key. Arguments: marker, key file, comment. */
+const PREPARE = `if test -e "$1"; then cat "$2.pub"; else
+  sudo rm -f "$2.new" "$2.new.pub" && sudo ssh-keygen -q -t ed25519 -N "" -C "$3" -f "$2.new" && cat "$2.new.pub"
+fi`;
+/**
+ * Activates the new key. The marker keeps the first key from being restored at the next boot. Debian's sshd must reload
+ * its keys; CoreOS starts a new sshd for each connection.
+ */
+const COMMIT = `{ test -e "$1" || {
+  sudo mv "$2.new" "$2" && sudo mv "$2.new.pub" "$2.pub" && sudo touch "$1"
+}; } && { sudo systemctl reload ssh.service 2>/dev/null || true; }`;
+
+/** Generates the key, pins it, then activates it, so that the node can be verified if this is interrupted. */
+async function makeOwnKeys(run: Run, name: string, node: NodeConnection): Promise<void> {
+  const { signal } = run;
+  const script = (text: string): string[] => ['sh', '-c', text, 'sh', OWN_HOST_KEYS_MARKER, HOST_KEY, name];
+  const lines = publicLines(await runCommand(node, script(PREPARE), { signal }));
+  // After an interruption, either key may be active.
+  await pin(run, name, [...lines, run.journal.data.bootstrapHostKey ?? '']);
+  await runCommand(node, script(COMMIT), { signal });
+  await pin(run, name, lines);
+}
+
+/** Type and key of each line, without the comment. */
+function publicLines(text: string): string[] {
+  const lines = splitLines(text).map((line) => line.split(/\s+/).slice(0, 2).join(' '));
+  if (lines.length === 0 || !lines.every((line) => /^(?:ssh-|ecdsa-)[\w-]+ [A-Za-z0-9+/]+=*$/.test(line))) {
+    throw new ClusterError('A node returned an invalid public host key. Run Resume Setup to try again.', {
+      code: 'badReply',
+      remedy: 'resumeSetup',
+    });
+  }
+  return lines;
+}
+
+async function pin(run: Run, name: string, hostKeys: readonly string[]): Promise<void> {
+  await run.journal.change((journal) => {
+    journal.nodes = journal.nodes.map((node) => (node.name === name ? { ...node, hostKeys: [...hostKeys] } : node));
+  });
+  run.log.debug(`${run.clusterId}: pinned ${hostKeys.length} host key(s) of ${name}`);
+}

@@ -1,0 +1,118 @@
+import { baseOf } from '../../platforms/deis/bases/base';
+import { ClusterError } from '../model/errors';
+import { Stopwatch } from '../plan/stopwatch';
+import type { Run } from '../ports/step';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
+import { memberOf } from '../watch/describeNodes';
+import { withNode } from '../nodes/nodes';
+import { clientsOf } from '../../platforms/deis/clients/clients';
+
+/** A node that takes longer counts as not answering. */
+const TIMEOUT_MS = 10_000;
+/** While a leader is elected, no member has quorum. Nodes that swap need some seconds more. */
+const MIN_ELECTION_MS = 6_000;
+const PAUSE_MS = 500;
+
+/** The current state of the etcd members, read from each of them. */
+export interface MemberStatus {
+  readonly clusterId: string;
+  /** Configured members, dead ones included. */
+  readonly members: number;
+  /** Nodes whose member answers. */
+  readonly answering: readonly string[];
+  /** Those of them whose member has quorum. */
+  readonly inQuorum: readonly string[];
+  /** Nodes that have left etcd or have not joined it yet. */
+  readonly outside?: readonly string[];
+  /** A single member waits for the second one to start. Until then it has no quorum. */
+  readonly isJoining?: boolean;
+  /** A member is missing in the journal: another computer has added it. */
+  readonly isJournalOutdated?: boolean;
+  /** No node could be reached by SSH: the cause may be on the way to them. */
+  readonly isSilent?: boolean;
+  /** Why a node did not answer. */
+  readonly problem?: string;
+}
+
+/**
+ * Asks every member itself, because the state in the tree may be older than the failure of a node. Asks again while a
+ * leader is being elected.
+ */
+export async function readMemberStatus(run: Run): Promise<MemberStatus> {
+  const stopwatch = new Stopwatch(run.provider.clock);
+  const electionMs = Math.max(MIN_ELECTION_MS, baseOf(run.journal.data.spec.image).electionMs);
+  for (;;) {
+    const status = await readOnce(run);
+    if (status.answering.length === 0 || status.inQuorum.length > 0 || stopwatch.elapsedMs >= electionMs) {
+      return status;
+    }
+    await run.provider.clock.sleep(PAUSE_MS, run.signal);
+  }
+}
+
+/** A member has no name until it has started. */
+export const isJoining = (members: readonly EtcdMember[]): boolean =>
+  members.length === 2 && members.some(({ name }) => name === '');
+
+function isRecorded({ journal }: Run, member: EtcdMember): boolean {
+  const { nodes, nodeChange } = journal.data;
+  const known = [...nodes, ...(nodeChange?.leaving === undefined ? [] : [nodeChange.leaving])];
+  return known.some(({ privateAddress }) => memberOf([member], privateAddress, undefined) !== undefined);
+}
+
+interface Answer {
+  readonly name: string;
+  readonly hasQuorum: boolean;
+  readonly members: readonly EtcdMember[];
+}
+
+async function readOnce(run: Run): Promise<MemberStatus> {
+  const { spec, nodes } = run.journal.data;
+  const deadline = run.provider.clock.deadline(TIMEOUT_MS, run.signal);
+  let problem: string | undefined;
+  let isSilent = true;
+  const ask = async (name: string): Promise<Answer | undefined> => {
+    try {
+      return await withNode({ ...run, signal: deadline.signal }, name, (node) => {
+        isSilent = false;
+        return askMember({ ...run, signal: deadline.signal }, node);
+      });
+    } catch (error) {
+      run.signal.throwIfAborted();
+      if (ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed')) isSilent = false;
+      run.log.debug(`${run.clusterId}: etcd on ${name} does not answer: ${String(error)}`);
+      problem ??= ClusterError.is(error) ? error.message : undefined;
+      return undefined;
+    }
+  };
+  try {
+    const answers = (await Promise.all(nodes.map(({ name }) => ask(name)))).filter((answer) => answer !== undefined);
+    // A member without quorum may have an outdated list.
+    const { members = [] } = answers.find(({ hasQuorum }) => hasQuorum) ?? answers[0] ?? {};
+    const outside = nodes
+      .filter(({ privateAddress }) => members.length > 0 && memberOf(members, privateAddress, undefined) === undefined)
+      .map(({ name }) => name);
+    // A proxy answers too, but has no vote.
+    const voting = answers.filter(({ name }) => !outside.includes(name));
+    return {
+      clusterId: run.clusterId,
+      members: members.length === 0 ? spec.instances : members.length,
+      answering: voting.map(({ name }) => name),
+      inQuorum: voting.filter(({ hasQuorum }) => hasQuorum).map(({ name }) => name),
+      outside,
+      isSilent,
+      isJoining: isJoining(members),
+      isJournalOutdated: members.some((member) => member.name !== '' && !isRecorded(run, member)),
+      ...(problem === undefined ? {} : { problem }),
+    };
+  } finally {
+    deadline.dispose();
+  }
+}
+
+async function askMember({ platform, signal }: Run, node: NodeConnection): Promise<Answer> {
+  const { etcd } = clientsOf({ platform });
+  const [hasQuorum, members] = await Promise.all([etcd.isHealthy(node, signal), etcd.listMembers(node, signal)]);
+  return { name: node.endpoint.name, hasQuorum, members };
+}

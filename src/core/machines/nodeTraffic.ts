@@ -1,0 +1,64 @@
+import { firewallName } from '../model/names';
+import type { Firewall, FirewallRule } from '../model/cloud';
+import { clusterTag } from '../model/cluster';
+import { coversDroplet, hasPort, isInternet, type Guarded } from '../model/exposure';
+
+/** The port on which etcd's members reach each other. */
+const PEER_PORT = 2380;
+export const PRIVATE_RANGE = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
+
+/** What the rules of a firewall may name a node by. A droplet that is created next has neither id nor address. */
+export interface Sender {
+  readonly tags: readonly string[];
+  readonly id?: number | undefined;
+  readonly privateAddress?: string | undefined;
+}
+
+/**
+ * Whether the cluster's firewall keeps nodes from reaching each other. Users may narrow the rules or allow the traffic in a
+ * firewall of their own. Repair Cluster changes only the cluster's firewall, so others are not judged.
+ */
+export function separatesNodes(
+  clusterId: string,
+  droplets: readonly (Guarded & Sender)[],
+  firewalls: readonly Firewall[],
+): boolean {
+  const own = firewalls.find(({ name }) => name === firewallName(clusterId));
+  // A lost tag is reported as such.
+  const senders = droplets.map((droplet) => ({ ...droplet, tags: [clusterTag(clusterId), ...droplet.tags] }));
+  const guarded = droplets.filter((droplet) => own !== undefined && coversDroplet(own, droplet));
+  return guarded.some((droplet) => {
+    const rules = firewalls.filter((each) => coversDroplet(each, droplet)).flatMap(({ inbound }) => inbound);
+    return ['tcp', 'udp'].some((protocol) => !isOpenToAll(protocol, rules) && !letNodesIn(protocol, rules, senders));
+  });
+}
+
+const rulesFor = (protocol: string, rules: readonly FirewallRule[]): FirewallRule[] =>
+  rules.filter((rule) => rule.protocol === protocol && (protocol !== 'tcp' || hasPort(rule, PEER_PORT)));
+
+/** A rule for the Internet is reported as such. */
+const isOpenToAll = (protocol: string, rules: readonly FirewallRule[]): boolean =>
+  rulesFor(protocol, rules).some(({ addresses = [] }) => addresses.some(isInternet));
+
+/** Whether etcd can be reached from every node. Of UDP, any rule counts. */
+export const letNodesIn = (protocol: string, rules: readonly FirewallRule[], nodes: readonly Sender[]): boolean =>
+  nodes.every((node) => rulesFor(protocol, rules).some((rule) => letsIn(rule, node)));
+
+const letsIn = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
+  rule.tags?.some((tag) => tags.includes(tag)) === true ||
+  (id !== undefined && rule.dropletIds?.includes(id) === true) ||
+  rule.addresses?.some(
+    (range) =>
+      PRIVATE_RANGE.test(range) &&
+      (privateAddress === undefined ? prefixOf(range) < 32 : isInRange(privateAddress, range)),
+  ) === true;
+
+const prefixOf = (range: string): number => Number(range.split('/')[1] ?? 32);
+
+/** IPv4 only. */
+function isInRange(address: string, range: string): boolean {
+  const size = 2 ** (32 - prefixOf(range));
+  const blockOf = (text: string): number =>
+    Math.floor(text.split('.').reduce((sum, part) => sum * 256 + Number.parseInt(part, 10), 0) / size);
+  return blockOf(address) === blockOf(range);
+}

@@ -1,0 +1,127 @@
+import { ClusterError, isCancelled } from '../model/errors';
+import { quorumSize } from '../model/quorum';
+import type { Journal } from '../model/journal';
+import type { Run } from '../ports/step';
+import { ensureSameAccount } from './account';
+import type { Deletions } from './deletions';
+import { findFirewall } from './firewall';
+
+/** The API may list a deleted droplet for a moment. */
+const RECHECK_MS = 3_000;
+/** After a cancel, the user waits for this check. */
+const CHECK_MS = 10_000;
+
+const describePartlyDeleted = (id: string, isCertain = true): string =>
+  `Cluster ${id} ${isCertain ? 'is' : 'may be'} partly deleted. Run Destroy Cluster again to finish.`;
+
+/**
+ * Saves the steps and the problem, to restore them when the destroy deletes nothing. Returns the ids of the droplets that
+ * must still exist then: the user may have deleted others before.
+ */
+export async function beginDestroy(run: Run, deletions: Deletions): Promise<readonly number[]> {
+  const { journal } = run;
+  const wasMarked = journal.data.isDestroying;
+  // An earlier destroy may have deleted something, whatever this one does.
+  if (wasMarked) deletions.result = 'unknown';
+  const ids = wasMarked ? knownDroplets(run) : await findDroplets(run).catch(() => knownDroplets(run));
+  run.signal.throwIfAborted();
+  await journal.change((data) => {
+    if (!data.isDestroying) {
+      data.beforeDestroy ??= { steps: data.steps, ...(data.problem === undefined ? {} : { problem: data.problem }) };
+    }
+    delete data.problem;
+  });
+  return ids;
+}
+
+/** After a failure or a cancel: restores the cluster if nothing was deleted, else marks it as partly deleted. */
+export async function endFailedDestroy(
+  run: Run,
+  { result }: Deletions,
+  { droplets, error }: { readonly droplets: readonly number[]; readonly error: unknown },
+): Promise<void> {
+  const { journal } = run;
+  const isIntact = result === 'unknown' ? await hasDeletedNothing(run, droplets) : result === 'none';
+  if (isIntact === true) {
+    await restore(run);
+    return;
+  }
+  const reason = isCancelled(error) ? '' : ` ${error instanceof Error ? error.message : String(error)}`;
+  await journal.change((data) => {
+    // The steps of an unfinished destroy would look like a stopped setup.
+    data.steps = [];
+    data.isDestroying = true;
+    data.problem = `${describePartlyDeleted(data.id, isIntact === false)}${reason}`;
+  });
+}
+
+/**
+ * A destroy deletes the droplets first. Without droplets, it begins with the firewall. Undefined if the account can't be
+ * read.
+ */
+async function hasDeletedNothing(run: Run, droplets: readonly number[]): Promise<boolean | undefined> {
+  // The signal of a cancelled destroy would end the check.
+  const check = { ...run, signal: AbortSignal.timeout(CHECK_MS) };
+  return await isSeenTwice(check, async () => {
+    const left = await findDroplets(check);
+    return droplets.length > 0 ? droplets.every((id) => left.includes(id)) : (await findFirewall(check)) !== undefined;
+  }).catch(() => undefined);
+}
+
+/**
+ * Refuses to set up a partly deleted cluster. If most of its droplets still exist, it can be used, and is restored instead:
+ * earlier versions marked clusters that had lost a droplet before the destroy.
+ * @throws ClusterError invalidInput
+ */
+export async function refusePartlyDeleted(run: Run): Promise<void> {
+  const { data } = run.journal;
+  const isUsable = async (): Promise<boolean> =>
+    (await findDroplets(run)).length >= quorumSize(run.journal.data.nodes.length);
+  if (data.isDestroying && !(await isSeenTwice(run, isUsable))) {
+    throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
+  }
+  if (data.isDestroying || data.beforeDestroy !== undefined) {
+    await restore(run);
+  }
+}
+
+async function restore({ journal }: Run): Promise<void> {
+  await journal.change((data) => {
+    const { steps, problem } = data.beforeDestroy ?? { steps: [] };
+    data.isDestroying = false;
+    data.steps = steps;
+    delete data.beforeDestroy;
+    delete data.problem;
+    if (problem !== undefined) data.problem = problem;
+  });
+}
+
+/** Checks the account first: with another team's token every droplet looks deleted. */
+async function isSeenTwice(run: Run, isSeen: () => Promise<boolean>): Promise<boolean> {
+  await ensureSameAccount(run);
+  if (!(await isSeen())) {
+    return false;
+  }
+  await run.provider.clock.sleep(RECHECK_MS, run.signal);
+  return await isSeen();
+}
+
+const knownDroplets = ({ journal }: Run): number[] => journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
+
+/** The ids of the cluster's droplets that exist. A droplet is locked while it is being deleted. */
+async function findDroplets(run: Run): Promise<number[]> {
+  const { cloud } = run.provider;
+  const droplets = await Promise.all(knownDroplets(run).map((id) => cloud.getDroplet(id, run.signal)));
+  return droplets.flatMap((droplet) => (droplet === undefined || droplet.isLocked ? [] : [droplet.id]));
+}
+
+/** The steps and the problem to show. Those of a destroy count only while it runs: its window may have been killed. */
+export function shownState(journal: Journal, isBeingDestroyed: boolean): Pick<Journal, 'steps' | 'problem'> {
+  if (isBeingDestroyed) {
+    return journal;
+  }
+  if (journal.isDestroying) {
+    return { steps: [], problem: journal.problem ?? describePartlyDeleted(journal.id) };
+  }
+  return journal.beforeDestroy ?? journal;
+}

@@ -1,0 +1,58 @@
+import { ClusterError } from '../model/errors';
+import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
+import type { PowerOffForecast } from '../model/requests';
+import type { MemberStatus } from './memberStatus';
+
+/**
+ * The quorum after this node is powered off. All configured members count, dead ones too; proxies don't. Members
+ * without quorum count as up only when no member has quorum. `leaving`: other nodes that are about to be powered off.
+ */
+export function forecastPowerOff(
+  status: MemberStatus,
+  nodeName: string,
+  leaving: readonly string[] = [],
+): PowerOffForecast {
+  const { members, answering, inQuorum } = status;
+  const hasQuorum = inQuorum.length > 0;
+  const up = hasQuorum ? inQuorum : answering;
+  const membersUpAfter = up.filter((name) => name !== nodeName && !leaving.includes(name)).length;
+  const tolerance = remainingTolerance(members, membersUpAfter);
+  const after = `After this ${membersUpAfter} of ${members} etcd members are up`;
+  return {
+    membersUpAfter,
+    members,
+    remainingTolerance: tolerance,
+    breaksQuorum: !hasQuorum || tolerance < 0,
+    sentence:
+      answering.length === 0
+        ? 'No etcd member answers, so the quorum is unknown.'
+        : hasQuorum
+          ? `${after}; ${describeQuorum(members, membersUpAfter)}.`
+          : `Quorum is already lost. ${after}; quorum needs ${quorumSize(members)} that can reach each other.`,
+    ...(answering.length === 0 ? { isUnknown: true } : {}),
+  };
+}
+
+const describeQuorum = (members: number, up: number): string =>
+  up < quorumSize(members)
+    ? `quorum needs ${quorumSize(members)}, so the cluster can't be changed until enough members are back`
+    : describeTolerance(members, up);
+
+/** The error for a caller that did not accept the loss of quorum. */
+export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, forecast: PowerOffForecast): ClusterError {
+  const { membersUpAfter, members, isUnknown } = forecast;
+  if (isUnknown === true) {
+    const reason = status.problem === undefined ? '' : ` ${status.problem}`;
+    return new ClusterError(
+      `No etcd member of ${status.clusterId} answers, so the quorum without ${nodeName} is unknown.${reason} ` +
+        'Power on the nodes that are off, or wait until one answers.',
+      { code: 'breaksQuorum', remedy: 'refresh' },
+    );
+  }
+  const state = status.inQuorum.length === 0 ? 'Quorum is already lost' : 'This would break the quorum';
+  return new ClusterError(
+    `${state}: without ${nodeName}, ${membersUpAfter} of ${members} etcd members are up, ${quorumSize(members)} needed. ` +
+      'Power on or repair another node first.',
+    { code: 'breaksQuorum', remedy: 'powerOnNode' },
+  );
+}

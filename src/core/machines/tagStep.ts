@@ -1,0 +1,64 @@
+import { clusterTag } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import type { Droplet } from '../model/cloud';
+import type { Run, Step } from '../ports/step';
+import { effect } from './account';
+import { tryAgain } from '../plan/tryAgain';
+
+/**
+ * Existing droplets of the journal that lack the cluster's tag. Deleting a tag removes it from every droplet. Lists by
+ * tag and the cloud firewall then miss them.
+ */
+export async function findUntagged(run: Run): Promise<Droplet[]> {
+  const { cloud } = run.provider;
+  const tag = clusterTag(run.clusterId);
+  const known = run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
+  if (known.length === 0) {
+    return [];
+  }
+  const tagged = new Set((await cloud.listDropletsByTag(tag, run.signal)).map(({ id }) => id));
+  const others = known.filter((id) => !tagged.has(id));
+  const droplets = await Promise.all(others.map((id) => cloud.getDroplet(id, run.signal)));
+  // The list may be outdated.
+  return droplets.filter((droplet) => droplet !== undefined).filter(({ tags }) => !tags.includes(tag));
+}
+
+/** Creates the tag if it is missing and adds it to the cluster's droplets. Returns the droplets that lacked it. */
+export async function restoreTag(run: Run): Promise<Droplet[]> {
+  const { cloud } = run.provider;
+  const tag = clusterTag(run.clusterId);
+  const untagged = await findUntagged(run);
+  if (!(await cloud.hasTag(tag, run.signal))) {
+    await effect(run, (signal) => cloud.createTag(tag, signal));
+  }
+  if (untagged.length > 0) {
+    const ids = untagged.map(({ id }) => id);
+    await effect(run, (signal) => cloud.tagDroplets(tag, ids, signal));
+  }
+  return untagged;
+}
+
+/** Runs before the firewall and the droplets are created, because both use the tag. */
+export const tagStep: Step = {
+  id: 'tag',
+  title: 'Create the tag',
+
+  async observe(run) {
+    return (
+      (await run.provider.cloud.hasTag(clusterTag(run.clusterId), run.signal)) && (await findUntagged(run)).length === 0
+    );
+  },
+
+  async apply(run) {
+    await restoreTag(run);
+  },
+
+  async verify(run) {
+    if (!(await this.observe(run))) {
+      throw new ClusterError(
+        `DigitalOcean accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
+        { code: 'badReply', remedy: 'resumeSetup' },
+      );
+    }
+  },
+};

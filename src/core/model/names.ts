@@ -1,0 +1,58 @@
+import { randomInt } from 'node:crypto';
+import { clusterTag, type ClusterSpec } from './cluster';
+
+/** Where etcd has the platform's domain, which `deisctl config platform set` may change at any time. */
+export const DOMAIN_KEY = '/deis/platform/domain';
+
+const TAG_PREFIX = clusterTag('');
+
+/** The cluster id in a tag; undefined for other tags. */
+export const clusterIdOfTag = (tag: string): string | undefined =>
+  tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : undefined;
+
+/** The name of a droplet, and of the node that runs on it. */
+export const nodeName = (prefix: string, number: number): string => `${prefix}-${number}`;
+
+/** The names of the nodes of a new cluster. Later the journal's list of nodes is authoritative. */
+export const nodeNames = ({ prefix, instances }: Pick<ClusterSpec, 'prefix' | 'instances'>): string[] =>
+  Array.from({ length: instances }, (_, i) => nodeName(prefix, i + 1));
+
+/** SSH keys and firewalls are found by name: SSH keys can't have tags. */
+export const sshKeyName = (clusterId: string): string => `deis-cluster-${clusterId}`;
+export const firewallName = (clusterId: string): string => `deis-cluster-${clusterId}`;
+
+/** `deis` for `deis-3`. Undefined for names that no node has. */
+const prefixOf = (name: string): string | undefined => /^(.+)-\d+$/.exec(name.toLowerCase())?.[1];
+/** DigitalOcean allows letters, digits, `:`, `-` and `_` in tags. */
+const toTagText = (prefix: string): string => prefix.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '-');
+
+const LETTERS = 'abcdefghjkmnpqrstuvwxyz';
+const CHARACTERS = `${LETTERS}23456789`;
+const randomCharacter = (from: string): string => from.charAt(randomInt(from.length));
+
+/** The prefix and five random characters. The first one is a letter, because `deis-3xk2p` looks like the node `deis-3`. */
+export function newClusterId(prefix: string): string {
+  const suffix = randomCharacter(LETTERS) + Array.from({ length: 4 }, () => randomCharacter(CHARACTERS)).join('');
+  return `${toTagText(prefix)}-${suffix}`;
+}
+
+/** Whether a node of the cluster can have this name: `deis-3` fits the cluster `deis-abcde`. */
+export function isNodeName(clusterId: string, name: string): boolean {
+  const prefix = prefixOf(name);
+  return prefix !== undefined && toTagText(prefix) === clusterId.replace(/-[^-]+$/, '');
+}
+
+/**
+ * A domain that needs no DNS setup: sslip.io resolves every name below it to the node. It has dashes because Deis
+ * refuses a label of digits only. It is not fault-tolerant, since all traffic goes to one node.
+ */
+export const wildcardDomain = (publicAddress: string): string => `${publicAddress.replaceAll('.', '-')}.sslip.io`;
+
+/** The first of `deis`, `deis2`, `deis3` … that is not the prefix of an existing droplet. */
+export function freePrefix(wanted: string, dropletNames: readonly string[]): string {
+  const taken = new Set(dropletNames.map(prefixOf));
+  const [, stem = '', digits = ''] = /^(.*?)(\d{0,4})$/.exec(wanted) ?? [];
+  for (let n = Number(digits) || 1, prefix = wanted; ; prefix = `${stem}${++n}`) {
+    if (!taken.has(prefix)) return prefix;
+  }
+}

@@ -1,0 +1,81 @@
+import type { Log } from '../ports/log';
+
+const HIDDEN = '[hidden]';
+
+/** Patterns of secrets. */
+const PATTERNS: readonly (readonly [RegExp, string])[] = [
+  // DigitalOcean's tokens: personal, OAuth and refresh (openapi, securitySchemes).
+  [/\bdo[opr]_v1_[0-9a-zA-Z]+/g, HIDDEN],
+  [/\bbearer\s+[\w.~+/=-]{8,}/gi, `Bearer ${HIDDEN}`],
+  [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, HIDDEN],
+  // The same in base64, as `deisctl config platform set sshPrivateKey=` prints it: it begins with "-----BEGIN".
+  [/LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, HIDDEN],
+  // A discovery URL ends in 32 hex digits, or in a UUID for a private discovery service.
+  [/(https?:\/\/[^\s"'<>]*\/)[0-9a-f]{32}(?![0-9a-f])/g, `$1${HIDDEN}`],
+  [/(_etcd\/registry\/)[0-9a-f-]{32,36}/g, `$1${HIDDEN}`],
+];
+
+/** Shorter secrets would hide ordinary words. */
+const MIN_SECRET_LENGTH = 6;
+
+/** Removes secrets from text: known patterns, and secrets that were added at run time. */
+export class Redactor {
+  readonly #exact = new Set<string>();
+
+  /** Hides this text, each of its lines, and its base64 and URL-encoded forms. */
+  add(secret: string): void {
+    for (const form of [
+      secret,
+      ...secret.split(/\r?\n/),
+      Buffer.from(secret).toString('base64'),
+      encodeURIComponent(secret),
+    ]) {
+      if (form.trim().length >= MIN_SECRET_LENGTH && !form.startsWith('-----')) {
+        this.#exact.add(form);
+      }
+    }
+  }
+
+  redact(text: string): string {
+    let clean = text;
+    for (const [pattern, replacement] of PATTERNS) {
+      clean = clean.replace(pattern, replacement);
+    }
+    for (const secret of this.#exact) {
+      clean = clean.replaceAll(secret, HIDDEN);
+    }
+    return clean;
+  }
+}
+
+/** Wraps a log. Secrets are removed from messages and from all causes of an error. */
+export function redactingLog(log: Log, redactor: Redactor): Log {
+  return {
+    debug: (message) => log.debug(redactor.redact(message)),
+    info: (message) => log.info(redactor.redact(message)),
+    warn: (message) => log.warn(redactor.redact(message)),
+    error: (message, error) => log.error(redactor.redact([message, ...describeCauses(error)].join('\n  caused by '))),
+  };
+}
+
+/** The chain of causes as text, with stack traces for unexpected errors only. */
+function describeCauses(error: unknown): string[] {
+  const lines: string[] = [];
+  for (let cause = error, depth = 0; cause !== undefined && depth < 8; depth++) {
+    if (!(cause instanceof Error)) {
+      lines.push(typeof cause === 'string' ? cause : typeof cause);
+      break;
+    }
+    lines.push(cause.name === 'ClusterError' ? `${cause.name}: ${cause.message}` : (cause.stack ?? cause.message));
+    cause = cause.cause;
+  }
+  return lines;
+}
+
+/** Adds a secret to the redactor and returns it. */
+export function rememberSecret<T extends string | undefined>(redactor: Redactor, secret: T): T {
+  if (secret !== undefined) {
+    redactor.add(secret);
+  }
+  return secret;
+}

@@ -1,0 +1,100 @@
+import type { Account, Region, Size } from './cloud';
+import type { ClusterSpec, ProviderName } from './cluster';
+import type { ActiveFault } from '../../../practice/src/protocol';
+import type { Remedy } from './errors';
+
+/** Cancellation and progress of a long operation. */
+export interface OperationContext {
+  readonly signal: AbortSignal;
+  /** `message` is one short sentence. `fraction` is the part that is done, 0 to 1, if known. */
+  report(message: string, fraction?: number): void;
+  /** A create calls it with the id of the new cluster, before there are droplets. */
+  readonly onCreated?: (clusterId: string) => void;
+}
+
+export interface Obstacle {
+  readonly message: string;
+  readonly remedy?: Remedy;
+  /** The user may accept a warning. Any other obstacle stops the plan. */
+  readonly isWarning: boolean;
+}
+
+/** What the account offers for a new cluster, without what the guide can't use. */
+export interface Choices {
+  readonly account: Account;
+  /** Names of all droplets in the account; empty if the token may not list them. */
+  readonly dropletNames: readonly string[];
+  /** Available regions that support user data (`metadata`). */
+  readonly regions: readonly Region[];
+  /** Available sizes, cheapest first. */
+  readonly sizes: readonly Size[];
+  /** The default image: `coreos-stable` where it is sold, else `debian-13-x64`. */
+  readonly image: string;
+}
+
+/** Values for a new cluster that come from an argument, a changed setting or an answer. */
+export type Preferences = Partial<Pick<ClusterSpec, 'image' | 'regionSlug' | 'sizeSlug' | 'bootstrap'>>;
+
+export interface Suggestion {
+  readonly chosen: Required<Preferences>;
+  /** Display name: "CoreOS", "Debian 13". */
+  readonly baseTitle: string;
+}
+
+/** Droplets of one cluster that are billed, as the account lists them. */
+export interface Billed {
+  readonly clusterId: string;
+  readonly droplets: number;
+  readonly hourly: number;
+  readonly monthly: number;
+}
+
+/** A billed cluster without records on this computer: it was created on another one. */
+export interface UnknownCluster extends Billed {
+  /** `the account ann@example.com in the team Blue`. */
+  readonly foundIn: string;
+  /** False if the stored token is for another account or team. The cluster can't be destroyed from here then. */
+  readonly isWithinReach: boolean;
+}
+
+/** The user's own SSH key: RSA, in PEM or OpenSSH format. Without one, a new key is generated. */
+export interface OwnKey {
+  readonly privateKey: string;
+  readonly passphrase?: string;
+}
+
+/** A preview of a create. Making it changes nothing. `markdown` is the document shown to the user. */
+export interface PlanPreview {
+  readonly obstacles: readonly Obstacle[];
+  readonly markdown: string;
+  readonly hourly: number;
+  readonly monthly: number;
+}
+
+/** A simulated failure and its provider: two practice clouds may use the same droplet ids. */
+export interface SimulatedFailure extends ActiveFault {
+  readonly provider: ProviderName;
+}
+
+/** The effect of a power-off on the quorum. */
+export interface PowerOffForecast {
+  readonly membersUpAfter: number;
+  readonly members: number;
+  /** How many more members may fail afterwards. Negative: the quorum would be lost. */
+  readonly remainingTolerance: number;
+  /** Also true if the quorum is already lost or its state is unknown. */
+  readonly breaksQuorum: boolean;
+  /** No member answers. */
+  readonly isUnknown?: true;
+  readonly sentence: string;
+}
+
+/** Options of a power-off or reboot. */
+export interface PowerDecision {
+  /** Continue even if the cluster may lose its quorum. */
+  readonly breakQuorum: boolean;
+}
+
+export type PlatformVerb = 'configure' | 'install' | 'start' | 'stop' | 'uninstall';
+
+export type PowerVerb = 'power_off' | 'power_on' | 'reboot';

@@ -1,0 +1,17 @@
+import type { PlatformVerb } from '../model/requests';
+import type { Run } from '../ports/step';
+import type { GuideCommand } from '../model/guideCommand';
+
+export const PLATFORM_COMMANDS: Readonly<Record<PlatformVerb, GuideCommand>> = {
+  configure: { title: 'Configure Platform', remedy: 'configurePlatform' },
+  install: { title: 'Install Platform', remedy: 'installPlatform' },
+  start: { title: 'Start Platform', remedy: 'startPlatform' },
+  stop: { title: 'Stop Platform', remedy: 'stopPlatform' },
+  uninstall: { title: 'Uninstall Platform', remedy: 'uninstallPlatform' },
+};
+export const SWAP_COMMAND: GuideCommand = { title: 'Register swapon.service', remedy: 'registerSwap' };
+export const REPAIR_COMMAND: GuideCommand = { title: 'Repair Cluster', remedy: 'repairCluster' };
+
+/** The last sentence of an error: "Run Start Platform to try again." */
+export const tryAgain = ({ command }: Pick<Run, 'command'>): string =>
+  command === undefined ? 'Run Resume Setup to try again.' : `Run ${command.title} to try again.`;

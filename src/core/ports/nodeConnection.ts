@@ -1,0 +1,71 @@
+import type { Readable } from 'node:stream';
+import type { Disposable } from './disposable';
+
+/** How to log in to a node. Keys are OpenSSH public key lines without comment: `ssh-ed25519 AAAA…`. */
+export interface NodeEndpoint {
+  readonly clusterId: string;
+  readonly name: string;
+  readonly address: string;
+  /** Must not be empty: the adapter refuses to connect to a node without a known host key. */
+  readonly trustedHostKeys: readonly string[];
+  /** PEM. */
+  readonly privateKey: string;
+  readonly passphrase?: string;
+}
+
+export interface ExecOptions {
+  readonly stdin?: string;
+  /** Long or binary input, instead of `stdin`. */
+  readonly stdinStream?: Readable;
+  readonly signal?: AbortSignal;
+  /** Timeout in provider milliseconds; default 30 000. `Infinity` for a command that follows a log. */
+  readonly timeoutMs?: number;
+  readonly onStdout?: (text: string) => void;
+}
+
+export interface ExecResult {
+  readonly exitCode: number | null;
+  readonly signal: string | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export interface HttpRequest {
+  /** A unix socket, a port on the node's own loopback, or a port of another node at its private address. */
+  readonly target: { readonly socketPath: string } | { readonly port: number; readonly address?: string };
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
+  readonly path: string;
+  /** In addition to those for the body. */
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: { readonly contentType: string; readonly text: string };
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface HttpReply {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export interface ShellChannel extends Disposable {
+  write(text: string): void;
+  resize(columns: number, rows: number): void;
+  onData(listener: (text: string) => void): void;
+  /** Called once, with the exit code, or with undefined if the connection was lost. */
+  onExit(listener: (exitCode: number | undefined, reason?: string) => void): void;
+}
+
+/** One verified SSH connection with up to 8 parallel channels (OpenSSH allows 10). */
+export interface NodeConnection extends Disposable {
+  readonly endpoint: NodeEndpoint;
+  /** The host key the node showed, as an OpenSSH public key line. */
+  readonly hostKey: string;
+  readonly isOpen: boolean;
+  /** Runs a command. The adapter quotes each argument, so callers never build shell strings. */
+  exec(command: readonly string[], options?: ExecOptions): Promise<ExecResult>;
+  request(request: HttpRequest): Promise<HttpReply>;
+  /** Opens a login shell, or runs only `command` in a terminal. */
+  openShell(size: { columns: number; rows: number }, command?: readonly string[]): Promise<ShellChannel>;
+  onClose(listener: () => void): Disposable;
+}

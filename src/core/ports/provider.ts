@@ -1,0 +1,27 @@
+import type { Clock } from './clock';
+import type { CloudApi } from './cloud';
+import type { Dialer } from './dialer';
+import type { DiscoveryApi } from './discovery';
+import type { FaultApi } from './faults';
+import type { NameApi } from './names';
+import type { NodeGateway } from './nodeGateway';
+import type { OutsideApi } from './outside';
+import type { SpeedApi } from './speed';
+import type { EtcdApi } from '../../platforms/deis/clients/etcdApi';
+import type { FleetApi } from '../../platforms/deis/clients/fleetApi';
+
+/** The services of one provider account, opened once and shared. */
+export interface Provider {
+  readonly clock: Clock;
+  /** Steps also use it to check which ports are open to the Internet. */
+  readonly dialer: Dialer;
+  readonly cloud: CloudApi;
+  readonly discovery: DiscoveryApi;
+  readonly outside: OutsideApi;
+  readonly nodes: NodeGateway;
+  readonly fleet: FleetApi;
+  readonly etcd: EtcdApi;
+  readonly names: NameApi;
+  readonly faults?: FaultApi;
+  readonly speed?: SpeedApi;
+}

@@ -1,0 +1,61 @@
+import type { Account } from '../model/cloud';
+import { MIN_NODES, type ClusterSpec } from '../model/cluster';
+import type { Obstacle } from '../model/requests';
+import { freePrefix, nodeNames } from '../model/names';
+import { obstacle } from './specRules';
+import type { Survey } from './survey';
+import { evaluate, type Verdict } from './verdict';
+
+/** `Blue (ann@example.com)`, or only the address when the API names no team. */
+export const describeTeam = ({ team, email }: Account): string =>
+  team === undefined ? email : `${team.name} (${email})`;
+
+export function checkAccount(account: Account): Obstacle[] {
+  const reason = account.statusMessage === '' ? '' : ` (${account.statusMessage})`;
+  const found: Obstacle[] = [];
+  if (account.status !== 'active') {
+    const status = account.status === 'locked' ? 'locked' : 'under a warning';
+    found.push(obstacle(`The account ${account.email} is ${status}${reason} and can't create droplets.`));
+  }
+  if (!account.isEmailVerified) {
+    found.push(obstacle(`The email address ${account.email} is not verified. Verify it to create droplets.`));
+  }
+  return found;
+}
+
+/** The limit counts every droplet in the account, powered-off ones too. */
+export function evaluateLimit(
+  { account, dropletCount }: Pick<Survey, 'account' | 'dropletCount'>,
+  { instances }: Pick<ClusterSpec, 'instances'>,
+): Verdict {
+  const subject = 'Droplet limit';
+  const needed = `${instances} more needed`;
+  const limit = 'value' in account ? account.value.dropletLimit : undefined;
+  if ('value' in account && limit === undefined) {
+    return { subject, name: needed, state: 'unknown', detail: 'the token has no access to it', obstacles: [] };
+  }
+  // The account could not be read, and the limit neither.
+  if (limit === undefined) return evaluate({ subject, name: needed }, account, () => []);
+  const use = 'value' in dropletCount ? `${dropletCount.value} of ${limit} in use, ${needed}` : needed;
+  return evaluate({ subject, name: use }, dropletCount, (count) =>
+    count + instances > limit
+      ? [obstacle(`Droplet limit reached: ${use}. Ask DigitalOcean for a higher limit${describeOthers(count, limit)}.`)]
+      : [],
+  );
+}
+
+/** What else the user can do. */
+function describeOthers(count: number, limit: number): string {
+  const left = limit - count;
+  const ways = [...(count > 0 ? ['destroy droplets'] : []), ...(left >= MIN_NODES ? [`choose ${left} nodes`] : [])];
+  return ways.map((way, i) => (i === ways.length - 1 ? `, or ${way}` : `, ${way}`)).join('');
+}
+
+/** `taken`: names of the droplets in the account and of the nodes in this computer's journals. */
+export function checkNames(taken: readonly string[], spec: ClusterSpec): Obstacle[] {
+  const names = new Set(taken.map((name) => name.toLowerCase()));
+  const clashes = nodeNames(spec).filter((name) => names.has(name));
+  if (clashes.length === 0) return [];
+  const free = freePrefix(spec.prefix, taken);
+  return [obstacle(`These droplet names are already in use: ${clashes.join(', ')}. The prefix "${free}" is free.`)];
+}

@@ -1,0 +1,100 @@
+import { readAdminAccount } from '../apps/adminAccount';
+import type { Controller } from '../clients/controllerApi';
+import { withController } from '../apps/withController';
+import { ClusterError } from '../../../core/model/errors';
+import { readPlatformConfig } from '../setup/configureStep';
+import type { Run } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { generatePassword, parseEmail, parseNewPassword, parseUsername } from './credentials';
+import { readRegistrationMode } from './registration';
+import { clientsOf } from '../clients/clients';
+
+export interface UserRequest {
+  readonly username: string;
+  readonly email: string;
+  /** Absent: generated. */
+  readonly password?: string;
+}
+
+/** What a new user needs to log in. */
+export interface Invitation {
+  readonly username: string;
+  readonly password: string;
+  /** `http://deis.example.com`. Absent while the platform has no domain. */
+  readonly address?: string;
+  /** For a terminal. It asks for the password. */
+  readonly command?: string;
+}
+
+/** Registers a user as the administrator. */
+export async function addUser(run: Run, request: UserRequest): Promise<Invitation> {
+  const user = {
+    username: read(parseUsername(request.username)),
+    email: read(parseEmail(request.email)),
+    password: request.password === undefined ? generatePassword() : read(parseNewPassword(request.password)),
+  };
+  await withController(run, async (controller, node) => {
+    const token = (await readAdminAccount(run))?.token;
+    try {
+      await clientsOf(run).controllers.register(node, user, {
+        signal: run.signal,
+        ...(token === undefined ? {} : { token }),
+      });
+    } catch (error) {
+      if (!(await isRegistered(run, node, user))) throw await explainRefusal(run, { controller, error, ...user });
+    }
+  });
+  // The user exists now, so a failure to read the domain must not fail the command.
+  const { domain = run.journal.data.domain } = await readPlatformConfig(run).catch(() => run.journal.data);
+  const address = domain === undefined ? undefined : `http://deis.${domain}`;
+  return {
+    username: user.username,
+    password: user.password,
+    ...(address === undefined ? {} : { address, command: `deis login ${address} --username=${user.username}` }),
+  };
+}
+
+function read(parsed: { readonly value: string } | { readonly problem: string }): string {
+  if ('problem' in parsed) throw new ClusterError(parsed.problem, { code: 'invalidInput' });
+  return parsed.value;
+}
+
+/** The registration may have taken effect although its reply was lost. */
+async function isRegistered(
+  { platform, signal }: Run,
+  node: NodeConnection,
+  { username, password }: { readonly username: string; readonly password: string },
+): Promise<boolean> {
+  const { controllers } = clientsOf({ platform });
+  try {
+    await controllers.login(node, username, password, signal);
+    return true;
+  } catch {
+    signal.throwIfAborted();
+    return false;
+  }
+}
+
+async function explainRefusal(
+  run: Run,
+  {
+    controller,
+    username,
+    error,
+  }: { readonly controller: Controller; readonly username: string; readonly error: unknown },
+): Promise<unknown> {
+  if (!ClusterError.is(error, 'controllerRefused')) return error;
+  const facts = { code: 'invalidInput', cause: error } as const;
+  if ((await controller.listUsers()).some((user) => user.username === username)) {
+    return new ClusterError(
+      `The user "${username}" exists already. Choose another name. To give this user a new password, run deis auth:passwd --username=${username} as administrator.`,
+      facts,
+    );
+  }
+  return (await readRegistrationMode(run)) === 'disabled'
+    ? new ClusterError(
+        'Registration is closed for everyone, including administrators. Run Change Registration, then add the user.',
+        facts,
+      )
+    : error;
+}

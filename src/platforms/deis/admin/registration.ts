@@ -1,0 +1,54 @@
+import { readAdminAccount } from '../apps/adminAccount';
+import { ignoreUnavailable } from '../apps/ignoreUnavailable';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitUntil } from '../../../core/plan/poll';
+import type { Run } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { logIn } from './registerAdmin';
+import type { RegistrationMode } from './registrationModes';
+import { clientsOf } from '../clients/clients';
+
+const MODE_KEY = '/deis/controller/registrationMode';
+/** What the controller sets when it finds no mode. */
+const DEFAULT_MODE = 'enabled';
+/** The controller checks etcd every five seconds, then restarts its workers. */
+const TIMEOUT_MS = 5 * 60_000;
+
+/** As set in etcd, where the user may have written anything. */
+export const readRegistrationMode = async (run: Run): Promise<string> =>
+  (await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, MODE_KEY, run.signal))) ?? DEFAULT_MODE;
+
+/** Resolves when the controller follows the new mode. */
+export async function changeRegistrationMode(run: Run, mode: RegistrationMode): Promise<void> {
+  await onAnyNode(run, (node) => clientsOf(run).etcd.setKey(node, MODE_KEY, mode, run.signal));
+  await waitForRegistrationMode(run, mode);
+}
+
+/** Waits until registrations are accepted and refused by this mode, whatever etcd says. */
+export async function waitForRegistrationMode(run: Run, mode: string): Promise<void> {
+  const check = async (): Promise<true | undefined> =>
+    (await onAnyNode(run, (node) => isFollowed(run, node, mode))) ? true : undefined;
+  await waitUntil(() => ignoreUnavailable(check), {
+    clock: run.provider.clock,
+    signal: run.signal,
+    timeoutMs: TIMEOUT_MS,
+    onTimeout: () => ({
+      message: `The Deis controller did not read the new registration mode, ${mode}, for 5 minutes. ${tryAgain(run)}`,
+    }),
+  });
+}
+
+async function isFollowed(run: Run, node: NodeConnection, mode: string): Promise<boolean> {
+  const { signal } = run;
+  const { controllers } = clientsOf(run);
+  const isOpen = await controllers.isRegistrationOpen(node, { signal });
+  if (mode === 'enabled') return isOpen;
+  if (isOpen) return false;
+  // Only administrators notice the difference between the other modes.
+  const account = await readAdminAccount(run);
+  const token = account === undefined ? undefined : await logIn(run, node, account);
+  return (
+    token === undefined || (await controllers.isRegistrationOpen(node, { token, signal })) === (mode !== 'disabled')
+  );
+}

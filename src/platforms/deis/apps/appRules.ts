@@ -1,0 +1,168 @@
+import { parseEnvFile } from '../../../core/parse/envFile';
+import { cleanText } from '../../../core/model/typedText';
+
+/** The controller's rules for what users type, checked before a call. Each function returns the problem, or undefined. */
+
+/** The name is a part of the app's address. Such a part has 63 characters at most; the controller would accept one more. */
+const MAX_NAME_LENGTH = 63;
+const MAX_DOMAIN_LENGTH = 255;
+const MAX_LABEL_LENGTH = 63;
+const MAX_KEY_LENGTH = 200;
+const MAX_VALUE_LENGTH = 32_768;
+const MAX_TYPE_LENGTH = 128;
+const MAX_COMMAND_LENGTH = 8_192;
+export const MAX_PROCESSES = 100;
+
+/** Names whose address the routers use for the platform itself. */
+export const PLATFORM_ADDRESSES: readonly string[] = ['deis', 'deis-store'];
+/** nginx knows an app by its name, and the platform by these. With a name twice, it refuses every new configuration. */
+const ROUTER_NAMES = ['deis-controller', 'deis-store-gateway'];
+
+const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
+
+export function appNameProblem(name: string): string | undefined {
+  if (name === '') return 'The app needs a name, such as my-app.';
+  if (PLATFORM_ADDRESSES.includes(name)) return `${name} is the address of the platform. Choose another name.`;
+  if (ROUTER_NAMES.includes(name)) return `The routers use the name ${name} for the platform. Choose another name.`;
+  if (name.length > MAX_NAME_LENGTH)
+    return `The name has ${name.length} characters, at most ${MAX_NAME_LENGTH} allowed.`;
+  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${shorten(name.toLowerCase())}.`;
+  const wrong = /[^a-z0-9-]/.exec(name)?.[0];
+  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
+  return /^-|-$/.test(name) ? 'The name must begin and end with a letter or a digit.' : undefined;
+}
+
+/** Makes a valid name of a folder's name. Undefined if nothing of it is left. */
+export function suggestAppName(text: string): string | undefined {
+  const name = text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, MAX_NAME_LENGTH)
+    .replace(/^-|-$/g, '');
+  return appNameProblem(name) === undefined ? name : undefined;
+}
+
+export function configKeyProblem(key: string): string | undefined {
+  if (key === '') return 'Enter a name, such as DATABASE_URL.';
+  if (key.length > MAX_KEY_LENGTH) return `The name has ${key.length} characters, at most ${MAX_KEY_LENGTH} allowed.`;
+  if (/^\d/.test(key)) return `${shorten(key)} begins with a digit. Begin with a letter or an underscore.`;
+  const wrong = /\W/.exec(key)?.[0];
+  return wrong === undefined
+    ? undefined
+    : `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
+}
+
+export const configValueProblem = (value: string, name = 'The value'): string | undefined =>
+  value.length > MAX_VALUE_LENGTH
+    ? `${name} has ${value.length} characters, at most ${MAX_VALUE_LENGTH} allowed.`
+    : configTextProblem(value, name);
+
+/**
+ * The controller writes each value into a Dockerfile, in double quotes and with Python's escapes, which Docker does not undo: `é`
+ * arrives as `\xe9`. There Docker replaces `$NAME` by a variable. deis-builder writes the values in single quotes into a shell command.
+ */
+export function configTextProblem(value: string, name: string): string | undefined {
+  if (looksLikeTime(value))
+    return `${name} looks like a date or a time, which would make every later release fail. Write it ${OTHER_TIME_FORMATS}.`;
+  const wrong = /[^ -~]|['\\]|\$(?=[\w{])/.exec(value)?.[0];
+  return wrong === undefined
+    ? undefined
+    : `${name} has ${describeCharacter(wrong)}, which Deis can't pass to an app unchanged. Encode the value with base64, and decode it in the app.`;
+}
+
+export const OTHER_TIME_FORMATS = 'in another way, such as 20240620, 12:30 or 2024-06-20T12:30:00Z';
+
+const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
+const TIME = new RegExp(String.raw`^(?:${CLOCK}|(\d{4}-\d\d-\d\d)(?:T${CLOCK}(?:[+-]\d\d:\d\d)?)?)\n?$`);
+
+/** Whether the controller's database field (django-json-field 0.5.7) turns the text into an object. */
+export function looksLikeTime(value: string): boolean {
+  const [whole, day] = TIME.exec(value) ?? [];
+  if (day === undefined) return whole !== undefined;
+  const time = Date.parse(day);
+  return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
+}
+
+/** Does not show it: the value may be a secret. */
+function describeCharacter(character: string): string {
+  if (character === "'") return "a single quote (')";
+  if (character === '\\') return 'a backslash';
+  if (character === '$') return 'a $ before a letter, a digit, _ or {';
+  if (/[\r\n]/.test(character)) return 'a line break';
+  return character <= '\u007F' ? 'a tab or another control character' : 'a character outside of ASCII, such as é';
+}
+
+export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
+
+/** Reads the lines of an .env file, and checks that Deis can pass each value to an app. */
+export function parseConfigLines(text: string): ParsedConfig {
+  const parsed = parseEnvFile(text);
+  if ('problem' in parsed) return parsed;
+  const { values } = parsed;
+  for (const [key, value] of values) {
+    const problem = configKeyProblem(key) ?? configValueProblem(value, key);
+    if (problem !== undefined) return { problem };
+  }
+  return values.size === 0 ? { problem: 'Enter NAME=value.' } : { values: Object.fromEntries(values) };
+}
+
+export type ParsedAppDomain = { readonly domain: string } | { readonly problem: string };
+
+/** `https://WWW.Example.com/` means www.example.com. */
+export function parseAppDomain(given: string): ParsedAppDomain {
+  const domain = cleanText(given)
+    .replace(/^[a-z]+:\/+/i, '')
+    .replace(/\/+$/, '')
+    .replace(/\.$/, '')
+    .toLowerCase();
+  const problem = findDomainProblem(domain);
+  return problem === undefined ? { domain } : { problem };
+}
+
+export function appDomainProblem(given: string): string | undefined {
+  const parsed = parseAppDomain(given);
+  return 'problem' in parsed ? parsed.problem : undefined;
+}
+
+function findDomainProblem(domain: string): string | undefined {
+  if (domain === '') return 'Enter a domain, such as www.example.com.';
+  if (domain.length > MAX_DOMAIN_LENGTH)
+    return `The domain has ${domain.length} characters, at most ${MAX_DOMAIN_LENGTH} allowed.`;
+  if (/[/:?#@]/.test(domain)) return 'Enter only the domain, without port, path or user.';
+  const labels = domain.split('.');
+  if (labels[0] === '*') return 'The controller does not support wildcards. Add each domain by its full name.';
+  if (labels.length === 1) return `${shorten(domain)} has no dot. Enter the full domain, such as www.example.com.`;
+  for (const label of labels) {
+    if (label === '') return 'The domain has two dots in a row. Remove one.';
+    if (label.length > MAX_LABEL_LENGTH)
+      return `${shorten(label)} has ${label.length} characters, at most ${MAX_LABEL_LENGTH} allowed between two dots.`;
+    const wrong = /[^a-z0-9-]/.exec(label)?.[0];
+    if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use letters, digits, dashes and dots.`;
+    if (/^-|-$/.test(label)) return `${shorten(label)} begins or ends with a dash, which is not allowed.`;
+    if (label.includes('--')) return `${shorten(label)} has two dashes in a row, which the controller refuses.`;
+    if (/^\d+$/.test(label))
+      return `${shorten(label)} has digits only, which the controller refuses. For an address, write 1-2-3-4.sslip.io.`;
+  }
+  return undefined;
+}
+
+export function processTypeProblem(type: string): string | undefined {
+  if (type === '') return 'Enter a process type, such as web.';
+  if (type.length > MAX_TYPE_LENGTH)
+    return `The type has ${type.length} characters, at most ${MAX_TYPE_LENGTH} allowed.`;
+  return /^[\w-]+$/.test(type)
+    ? undefined
+    : `${shorten(type)} is not a process type. Use letters, digits, dashes and underscores, such as web or send-mail.`;
+}
+
+export const processCountProblem = (text: string): string | undefined =>
+  /^\d{1,3}$/.test(text.trim()) && Number(text) <= MAX_PROCESSES
+    ? undefined
+    : `Enter a whole number from 0 to ${MAX_PROCESSES}.`;
+
+export function commandProblem(command: string): string | undefined {
+  if (command.trim() === '') return 'Enter a command, such as env.';
+  return command.length > MAX_COMMAND_LENGTH
+    ? `The command has ${command.length} characters, at most ${MAX_COMMAND_LENGTH} allowed.`
+    : undefined;
+}

@@ -1,0 +1,34 @@
+import { ensureQuorum } from '../../../core/machines/explain';
+import { waitUntil } from '../../../core/plan/poll';
+import type { Run } from '../../../core/ports/step';
+import { ignoreUnavailable } from './ignoreUnavailable';
+
+/** After its node has failed, the controller starts on another one, and its database may have to be restored first. */
+const TIMEOUT_MS = 5 * 60_000;
+
+/**
+ * Repeats a question until the controller has answered. For commands: the user would otherwise have to try again.
+ * @throws ClusterError quorumLost, timedOut
+ */
+export async function askController<T>(run: Run, ask: () => Promise<T | undefined>): Promise<T> {
+  return await waitUntil(
+    async () => {
+      const answer = await ignoreUnavailable(ask);
+      if (answer === undefined) run.report('waiting for the Deis controller');
+      return answer;
+    },
+    {
+      clock: run.provider.clock,
+      signal: run.signal,
+      timeoutMs: TIMEOUT_MS,
+      onTimeout: async () => {
+        await ensureQuorum(run);
+        return {
+          message:
+            'The Deis controller did not answer for 5 minutes. Check the units under Platform, and run Start Platform if it is stopped.',
+          remedy: 'startPlatform',
+        };
+      },
+    },
+  );
+}

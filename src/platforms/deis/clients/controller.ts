@@ -1,0 +1,89 @@
+import * as v from 'valibot';
+import type { App, AppKey, AppProcess, AppRelease, ControllerUser } from '../../../core/model/apps';
+import { parseReply } from '../../../core/parse/reply';
+
+/** Replies of the Deis controller's REST API. */
+
+const page = <const S extends v.GenericSchema>(entry: S) => v.object({ results: v.array(entry) });
+
+const user = v.pipe(
+  v.object({ username: v.string(), email: v.optional(v.string(), ''), is_superuser: v.boolean() }),
+  v.transform(({ username, email, is_superuser }): ControllerUser => ({ username, email, isAdmin: is_superuser })),
+);
+const app = v.object({ id: v.string(), owner: v.string(), structure: v.record(v.string(), v.number()) });
+const process = v.pipe(
+  v.object({ type: v.string(), num: v.number(), release: v.string(), state: v.string() }),
+  v.transform(({ num, ...rest }): AppProcess => ({ ...rest, number: num })),
+);
+const release = v.pipe(
+  v.object({ version: v.number(), summary: v.optional(v.nullable(v.string()), ''), created: v.string() }),
+  v.transform(({ version, summary, created }): AppRelease => {
+    // The controller writes 2016-05-20T11:22:33UTC.
+    const createdAt = Date.parse(created.replace(/UTC$/, 'Z'));
+    return { version, summary: summary ?? '', ...(Number.isNaN(createdAt) ? {} : { createdAt }) };
+  }),
+);
+const key = v.pipe(
+  v.object({ id: v.string(), public: v.string() }),
+  v.transform((entry): AppKey => ({ id: entry.id, publicKey: entry.public })),
+);
+/** Values that look like numbers are numbers. */
+const config = v.object({ values: v.record(v.string(), v.union([v.string(), v.number(), v.boolean()])) });
+
+export const parseUser = (text: string): ControllerUser => parseReply(user, text, "the controller's user");
+export const parseUsers = (text: string): ControllerUser[] =>
+  parseReply(page(user), text, "the controller's list of users").results;
+export const parseLogin = (text: string): string =>
+  parseReply(v.object({ token: v.string() }), text, "the controller's login").token;
+export const parseApp = (text: string): App => parseReply(app, text, "the controller's app");
+export const parseApps = (text: string): App[] => parseReply(page(app), text, "the controller's list of apps").results;
+export const parseProcesses = (text: string): AppProcess[] =>
+  parseReply(page(process), text, "the controller's list of processes").results;
+export const parseReleases = (text: string): AppRelease[] =>
+  parseReply(page(release), text, "the controller's list of releases").results.sort((a, b) => b.version - a.version);
+export const parseKeys = (text: string): AppKey[] =>
+  parseReply(page(key), text, "the controller's list of keys").results;
+export const parseDomains = (text: string): string[] =>
+  parseReply(page(v.object({ domain: v.string() })), text, "the controller's list of domains").results.map(
+    ({ domain }) => domain,
+  );
+export const parseConfig = (text: string): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(parseReply(config, text, "the app's configuration").values).map(([name, value]) => [
+      name,
+      String(value),
+    ]),
+  );
+
+/** The reason in an error reply: `{"detail": …}`, or messages by field. Undefined: there is none. */
+export function parseControllerError(text: string): string | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined; // A page of nginx or Django.
+  }
+  const messages = collectMessages(value);
+  return messages.length === 0 ? undefined : messages.join(' ').slice(0, 500);
+}
+
+function collectMessages(value: unknown): string[] {
+  if (typeof value === 'string') return value.trim() === '' ? [] : [value.trim()];
+  if (Array.isArray(value)) return value.flatMap(collectMessages);
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([field, inner]) =>
+    collectMessages(inner).map((text) => withField(text, field)),
+  );
+}
+
+const TAKEN: Readonly<Record<string, string>> = {
+  id: 'An app with this name already exists. Choose another name.',
+  domain: 'Another app has this domain. Remove it there first.',
+  username: 'A user with this name already exists. Choose another name.',
+  public: 'This SSH key is already registered.',
+};
+
+/** Django's messages say "this field", and only their place in the reply tells which. */
+const withField = (text: string, field: string): string =>
+  (text === 'This field must be unique.' ? TAKEN[field] : undefined) ??
+  text.replace(/\b(t)his field\b/i, `$1he field "${field}"`);

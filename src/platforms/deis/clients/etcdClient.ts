@@ -1,0 +1,115 @@
+import { ClusterError } from '../../../core/model/errors';
+import {
+  parseCopy,
+  parseEtcdError,
+  parseHealth,
+  parseKeyValue,
+  parseMember,
+  parseMembers,
+  parseSelf,
+} from './etcd';
+import type { HttpReply, NodeConnection } from '../../../core/ports/nodeConnection';
+import type { EtcdApi } from './etcdApi';
+import { createEtcdRequest, type EtcdRequest } from './etcdRequest';
+
+const isNoQuorum = (reply: HttpReply): boolean =>
+  reply.status === 503 || (reply.status === 500 && parseEtcdError(reply.body)?.code === 300);
+
+/** Throws a ClusterError for every status except 200 and 201. */
+function expectSuccess(node: NodeConnection, reply: HttpReply): HttpReply {
+  if (reply.status === 200 || reply.status === 201) {
+    return reply;
+  }
+  if (isNoQuorum(reply)) {
+    throw new ClusterError(`etcd on ${node.endpoint.name} has lost quorum. It can't write until more members are up.`, {
+      code: 'quorumLost',
+      remedy: 'powerOnNode',
+    });
+  }
+  const reason = parseEtcdError(reply.body)?.message ?? 'no reason given';
+  throw new ClusterError(`etcd on ${node.endpoint.name} refused (${reply.status}): ${reason}.`, {
+    code: 'etcdUnavailable',
+  });
+}
+
+/** `/deis/platform/domain` → the path below /v2/keys, each part escaped. */
+function keyPath(key: string): string {
+  const parts = key.split('/').slice(1);
+  if (!key.startsWith('/') || parts.some((part) => part === '' || part === '.' || part === '..')) {
+    throw new ClusterError(`Invalid etcd key: "${key.slice(0, 80)}".`, { code: 'invalidInput' });
+  }
+  return `/v2/keys/${parts.map(encodeURIComponent).join('/')}`;
+}
+
+/** etcd's v2 API on a node's loopback. */
+export function createEtcdApi(): EtcdApi {
+  const request = createEtcdRequest();
+  /**
+   * A call that waits for a leader that has just failed ends like one without quorum, although the others have elected a new
+   * leader meanwhile. So it is sent again, once. That does no harm, because it only reads, sets or deletes a key.
+   */
+  const requestKey: EtcdRequest = async (node, call, signal) => {
+    const reply = await request(node, call, signal);
+    return isNoQuorum(reply) ? await request(node, call, signal) : reply;
+  };
+  return {
+    async isHealthy(node, signal) {
+      const reply = await request(node, { method: 'GET', path: '/health' }, signal);
+      // Without a leader the page has status 503, whatever its text is.
+      return reply.status === 503 ? false : parseHealth(expectSuccess(node, reply).body);
+    },
+
+    async listMembers(node, signal) {
+      return parseMembers(
+        expectSuccess(node, await request(node, { method: 'GET', path: '/v2/members' }, signal)).body,
+      );
+    },
+
+    async addMember(node, peerUrl, signal) {
+      const body = { contentType: 'application/json', text: JSON.stringify({ peerURLs: [peerUrl] }) };
+      return parseMember(
+        expectSuccess(node, await request(node, { method: 'POST', path: '/v2/members', body }, signal)).body,
+      );
+    },
+
+    async removeMember(node, id, signal) {
+      const reply = await request(node, { method: 'DELETE', path: `/v2/members/${encodeURIComponent(id)}` }, signal);
+      // 410 and 404: the member has already been removed.
+      if (![204, 404, 410].includes(reply.status)) expectSuccess(node, reply);
+    },
+
+    async getCopy(node, signal) {
+      const { headers } = expectSuccess(node, await request(node, { method: 'GET', path: '/v2/keys/' }, signal));
+      const path = '/v2/keys/_coreos.com/fleet/machines?recursive=true';
+      const machines = await request(node, { method: 'GET', path }, signal);
+      return parseCopy(headers['x-raft-index'], machines.status === 404 ? '' : expectSuccess(node, machines).body);
+    },
+
+    async getSelf(node, signal) {
+      return parseSelf(
+        expectSuccess(node, await request(node, { method: 'GET', path: '/v2/stats/self' }, signal)).body,
+      );
+    },
+
+    async getKey(node, key, signal) {
+      // Without `quorum=true` the member would answer from its own data, which may be old.
+      const reply = await requestKey(node, { method: 'GET', path: `${keyPath(key)}?quorum=true` }, signal);
+      return reply.status === 404 ? undefined : parseKeyValue(expectSuccess(node, reply).body);
+    },
+
+    async setKey(node, key, value, signal) {
+      const body = {
+        contentType: 'application/x-www-form-urlencoded',
+        text: new URLSearchParams({ value }).toString(),
+      };
+      expectSuccess(node, await requestKey(node, { method: 'PUT', path: keyPath(key), body }, signal));
+    },
+
+    async deleteKey(node, key, signal) {
+      const reply = await requestKey(node, { method: 'DELETE', path: keyPath(key) }, signal);
+      if (reply.status !== 404) {
+        expectSuccess(node, reply);
+      }
+    },
+  };
+}

@@ -1,0 +1,83 @@
+import { ClusterError } from '../../../core/model/errors';
+import { nodeNamed, onAnyNode } from '../../../core/nodes/nodes';
+import { parseMonitors } from '../clients/ceph';
+import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import type { Run, Step } from '../../../core/ports/step';
+import { ceph, hasCeph, isMonitorLaunched } from './cephClient';
+import { withQuorum } from './etcdMembers';
+import { clientsOf } from '../clients/clients';
+
+/**
+ * The host name of the first monitor. Deis writes it into ceph.conf as the only initial member, so an empty monitor with this name
+ * elects itself and founds a second, empty Ceph (deis/deis#2914). New nodes reuse names.
+ */
+const FOUNDER_KEY = '/deis/store/monSetupLock';
+/** The monitor runs by now, unless its image is still being pulled. */
+const JOIN_MS = 10 * 60_000;
+
+const getKey = (run: Run, key: string): Promise<string | undefined> =>
+  onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, key, run.signal));
+
+/** Runs before a node gets a new droplet, and after nodes have left. `changing`: the node that leaves or joins. */
+export const keepFounderStep = (changing?: string): Step => ({
+  id: `${changing ?? 'recover'}.cephFounder`,
+  title: 'Point new Ceph monitors to one that stays',
+
+  // Ceph's keys and data also outlast Uninstall Platform.
+  observe: async (run) => (await getKey(run, '/deis/store/monSetupComplete')) === undefined,
+
+  async apply(run) {
+    const staying = await findStaying(run, changing);
+    const [first] = staying;
+    if (first === undefined || staying.includes((await getKey(run, FOUNDER_KEY)) ?? '')) return;
+    await onAnyNode(run, (node) => clientsOf(run).etcd.setKey(node, FOUNDER_KEY, first, run.signal));
+  },
+
+  verify: () => Promise.resolve(),
+});
+
+/** The names of the monitors on the other nodes: those in the quorum, or all that have started once if Ceph does not answer. */
+async function findStaying(run: Run, changing: string | undefined): Promise<string[]> {
+  const addresses = run.journal.data.nodes.flatMap(({ name, privateAddress }) =>
+    name === changing || privateAddress === undefined ? [] : [privateAddress],
+  );
+  try {
+    const monitors = parseMonitors(await ceph(run, ['quorum_status'], changing));
+    const up = monitors.filter(({ isUp, address }) => isUp && addresses.includes(address));
+    if (up.length > 0) return up.map(({ name }) => name);
+  } catch (error) {
+    if (!ClusterError.is(error, 'quorumLost', 'unitFailed')) throw error;
+  }
+  const names = await Promise.all(addresses.map((address) => getKey(run, `/deis/store/hosts/${address}`)));
+  return names.filter((name) => name !== undefined);
+}
+
+/** A monitor that runs proves nothing: an old monitor must have it in its quorum. */
+export const joinCephStep = (name: string): Step => ({
+  id: `${name}.joinCeph`,
+  title: `Check that ${name} has joined Ceph`,
+
+  observe: async (run) => !(await hasCeph(run)) || !(await isMonitorLaunched(run)),
+
+  async apply(run) {
+    const { privateAddress } = nodeNamed(run, name);
+    const hasJoined = async (): Promise<true | undefined> => {
+      const up = parseMonitors(await ceph(run, ['quorum_status'], name)).filter(({ isUp }) => isUp);
+      // Ceph's client asks any monitor, so the answer may come from the new one.
+      return up.length > 1 && up.some(({ address }) => address === privateAddress) ? true : undefined;
+    };
+    await waitUntil(() => withQuorum(run, hasJoined), {
+      clock: run.provider.clock,
+      signal: run.signal,
+      timeoutMs: JOIN_MS,
+      maxSilenceMs: SILENCE_MS,
+      onTimeout: () => ({
+        message:
+          `The Ceph monitor on ${name} has not joined the others within ${JOIN_MS / 60_000} minutes. Check the journal of deis-store-monitor there. ` +
+          `If it has "won leader election with quorum 0", it runs a second Ceph: delete the droplet and run Replace Node on ${name}. Otherwise run Resume Setup.`,
+      }),
+    });
+  },
+
+  verify: () => Promise.resolve(),
+});

@@ -1,0 +1,134 @@
+import { renderStaticMembers } from '../bases/shared/staticMembers';
+import { ClusterError } from '../../../core/model/errors';
+import { describeLog, lastJournalLines, runCommand } from '../../../core/nodes/command';
+import { nodeNamed, withNode } from '../../../core/nodes/nodes';
+import { startEtcd, writeMembers } from '../setup/staticMembersStart';
+import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import type { Run, Step } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { EtcdMember } from '../clients/etcdApi';
+import { hostOf, listForJoin, memberAt, onHealthyMember, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
+import { clientsOf } from '../clients/clients';
+
+/** A new member loads all data of etcd, which is slow on a node that swaps. */
+const TIMEOUT_MS = 10 * 60_000;
+
+/** Adds the node as a member, then starts its etcd, which joins the existing cluster. */
+export const joinEtcdStep = (name: string): Step => ({
+  id: `${name}.joinEtcd`,
+  title: `Add ${name} to etcd`,
+
+  observe: (run) => isMember(run, name),
+
+  async apply(run) {
+    await ensureAdded(run, name);
+    await startMember(run, name);
+    await waitUntil(async () => ((await isMember(run, name)) ? true : undefined), {
+      clock: run.provider.clock,
+      signal: run.signal,
+      timeoutMs: TIMEOUT_MS,
+      maxSilenceMs: SILENCE_MS,
+      onTimeout: async () => ({
+        message: `etcd on ${name} did not join the cluster within 10 minutes.${await readEtcdLog(run, name)} Run Resume Setup to keep waiting.`,
+      }),
+    });
+  },
+
+  verify: () => Promise.resolve(),
+});
+
+/** True if the node's etcd is healthy and the others know its name, which they learn when it starts. */
+async function isMember(run: Run, name: string): Promise<boolean> {
+  const own = memberAt(await listForJoin(run), addressOf(run, name));
+  return (
+    own !== undefined &&
+    own.name !== '' &&
+    (await withNode(run, name, async (node) => {
+      const { etcd } = clientsOf(run);
+      return (await etcd.isHealthy(node, run.signal)) && (await etcd.getSelf(node, run.signal)).id === own.id;
+    }).catch((error: unknown) => {
+      if (ClusterError.is(error, 'etcdUnavailable')) return false; // Its etcd has not started yet.
+      throw error;
+    }))
+  );
+}
+
+function addressOf(run: Run, name: string): string {
+  const { privateAddress } = nodeNamed(run, name);
+  if (privateAddress === undefined) {
+    throw new ClusterError(`${name} has no private address yet.`, { code: 'notFound', remedy: 'resumeSetup' });
+  }
+  return privateAddress;
+}
+
+/** Adds the member only once, and not while another new member has not started: each counts for the quorum at once. */
+async function ensureAdded(run: Run, name: string): Promise<void> {
+  const privateAddress = addressOf(run, name);
+  const members = await listForJoin(run);
+  if (memberAt(members, privateAddress) !== undefined) {
+    return;
+  }
+  await removeAbandoned(run, members);
+  await refuseToBreakQuorum(run, 'add', { name }, adviceOnJoin(run, name));
+  // Deletes data of a removed member, with which etcd would stop: "permanently removed".
+  await withNode(run, name, async (node) => {
+    const { signal } = run;
+    await runCommand(node, ['sudo', 'systemctl', 'stop', 'etcd2'], { signal, timeoutMs: 120_000 });
+    await runCommand(node, ['sudo', 'rm', '-rf', `${DATA}/member`, `${DATA}/proxy`], { signal });
+  });
+  await onHealthyMember(run, (node) => clientsOf(run).etcd.addMember(node, peerUrlOf(privateAddress), run.signal));
+}
+
+/** Another node can't be replaced before the change of this one has ended. Remove Node ends it. */
+const adviceOnJoin = ({ journal }: Run, name: string): string | undefined =>
+  journal.data.nodeChange?.node === name
+    ? 'Power on the other nodes, then run Resume Setup. ' +
+      `If one of them was deleted, run Remove Node on ${name} instead, then Replace Node on the deleted one.`
+    : undefined;
+
+const DATA = '/var/lib/etcd2';
+
+/** Removes members whose droplet was deleted before their etcd had started. */
+async function removeAbandoned(run: Run, members: readonly EtcdMember[]): Promise<void> {
+  const addresses = run.journal.data.nodes.map(({ privateAddress }) => privateAddress);
+  for (const member of members.filter(({ name }) => name === '')) {
+    if (addresses.some((address) => memberAt([member], address) !== undefined)) {
+      throw new ClusterError(
+        `etcd can't add a member until the one at ${member.peerUrls.join(', ')} has started. Wait for it, then try again.`,
+        { code: 'etcdUnavailable', remedy: 'refresh' },
+      );
+    }
+    await onHealthyMember(run, (node) => clientsOf(run).etcd.removeMember(node, member.id, run.signal));
+  }
+}
+
+async function startMember(run: Run, name: string): Promise<void> {
+  const members = await listForJoin(run);
+  await withNode(run, name, async (node) => {
+    const { signal } = run;
+    const machineId = (await runCommand(node, ['cat', '/etc/machine-id'], { signal })).trim();
+    const text = renderStaticMembers(run.clusterId, namedMembers(members, addressOf(run, name), machineId), 'existing');
+    await writeMembers(node, text, signal);
+    await startEtcd(node, signal);
+  });
+}
+
+/**
+ * All configured members, including dead ones, as `etcdctl member add` prints them. etcd refuses the new member without one
+ * of them.
+ */
+const namedMembers = (
+  members: readonly EtcdMember[],
+  privateAddress: string,
+  machineId: string,
+): { machineId: string; privateAddress: string }[] =>
+  members.map((member) =>
+    memberAt([member], privateAddress) === undefined
+      ? { machineId: member.name, privateAddress: hostOf(member) }
+      : { machineId, privateAddress },
+  );
+
+async function readEtcdLog(run: Run, name: string): Promise<string> {
+  const read = (node: NodeConnection): Promise<string[]> => lastJournalLines(node, 'etcd2');
+  return describeLog(await withNode(run, name, read).catch(() => []));
+}

@@ -1,0 +1,45 @@
+import { ClusterError } from '../../../core/model/errors';
+import { runCommand, succeeds } from '../../../core/nodes/command';
+import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import type { Run } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { clientsOf } from '../clients/clients';
+
+/** Stopping a container, and until Ceph notices it. */
+export const MAX_STOPPING_MS = 2 * 60_000;
+
+/** A node that is being removed from Ceph. */
+export interface LeavingNode {
+  readonly name: string;
+  readonly privateAddress: string;
+  /** Powers off the droplet. Called if Ceph runs on the node but its containers can't be stopped, because SSH fails. */
+  readonly powerOff?: () => Promise<void>;
+  /** Called once a minute while data is copied. Rejects if the node has to stay. */
+  readonly check?: () => Promise<void>;
+}
+
+export async function stopContainer(run: Run, { name, powerOff }: LeavingNode, container: string): Promise<void> {
+  const { signal } = run;
+  const stop = async (own: NodeConnection): Promise<void> => {
+    try {
+      await runCommand(own, ['docker', 'stop', container], { signal, timeoutMs: MAX_STOPPING_MS });
+    } catch (error) {
+      // fleet removes the container when it stops on the node.
+      const isGone =
+        ClusterError.is(error, 'commandFailed') && !(await succeeds(own, ['docker', 'inspect', container], signal));
+      if (!isGone) throw error;
+    }
+  };
+  try {
+    await withNode(run, name, stop);
+  } catch (error) {
+    run.signal.throwIfAborted();
+    const isLoginFailure = ClusterError.is(error, 'sshUnreachable', 'sshClosed', 'sshAuthFailed', 'hostKeyChanged');
+    if (!isLoginFailure || powerOff === undefined) throw error;
+    run.log.warn(`${run.clusterId}: ${name} is powered off, because ${container} can't be stopped: ${error.message}`);
+    await powerOff();
+  }
+}
+
+export const deleteKey = (run: Run, key: string): Promise<void> =>
+  onAnyNode(run, (any) => clientsOf(run).etcd.deleteKey(any, key, run.signal));

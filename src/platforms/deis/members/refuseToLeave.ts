@@ -1,0 +1,74 @@
+import { ClusterError } from '../../../core/model/errors';
+import { ensureSameAccount } from '../../../core/machines/account';
+import { runCommand } from '../../../core/nodes/command';
+import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { quorumSize } from '../../../core/model/quorum';
+import type { Run } from '../../../core/ports/step';
+import { refuseToLeaveCeph, returnData } from './ceph';
+import { refuseToBreakQuorum } from './etcdMembers';
+import { findDroplet } from './quorumLoss';
+
+const ADVICE =
+  'Power on the other nodes, or delete the droplet of a node that is lost for good. Then run Resume Setup.';
+
+/**
+ * The majority was checked when the change of the node began, and another node may have been lost since. If that one was deleted or
+ * rebuilt, only a new node can take its place, so the change ends and this node goes back to work.
+ * @throws ClusterError quorumLost or notFound if etcd or Ceph would lose its majority or data without the node
+ */
+export async function refuseToLeave(run: Run, name: string): Promise<void> {
+  const { verb = 'remove', leaving } = run.journal.data.nodeChange ?? {};
+  const { privateAddress } = leaving ?? {};
+  try {
+    await refuseToBreakQuorum(run, verb, { name, privateAddress }, ADVICE);
+    if (privateAddress !== undefined) await refuseToLeaveCeph(run, { name, privateAddress });
+  } catch (error) {
+    const others = run.journal.data.nodes.length - 1;
+    const lostNodes = ClusterError.is(error, 'quorumLost') ? await findLost(run, name) : [];
+    // Otherwise the cause is a node that is off or slow, and the change can go on later.
+    if (lostNodes.length === 0 || others - lostNodes.length >= quorumSize(others + 1)) throw error;
+    const lost = lostNodes.join(', ');
+    const cause = `Deleted or rebuilt: ${lost}. Without ${name} too, the cluster would lose its majority or data.`;
+    if (!(await returnToWork(run, name, privateAddress))) {
+      throw new ClusterError(
+        `${cause} ${name} does not answer. Reboot it, then run Resume Setup. If it stays silent, power it off and run Recover Quorum.`,
+        { code: 'quorumLost', remedy: 'refresh', cause: error },
+      );
+    }
+    await run.journal.change((journal) => {
+      delete journal.nodeChange;
+    });
+    throw new ClusterError(`${cause} ${name} stays in the cluster. Run Replace Node on ${lost} first.`, {
+      code: 'notFound',
+      remedy: 'refresh', // The button would run Replace Node on the node that stays.
+      cause: error,
+    });
+  }
+}
+
+/** The other nodes whose droplet was deleted or rebuilt. */
+async function findLost(run: Run, leaving: string): Promise<string[]> {
+  await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  const outcomes = await onEachNode(run, () => Promise.resolve());
+  const isLost = await Promise.all(
+    outcomes.map(
+      async (outcome) => 'error' in outcome && (await findDroplet(run, outcome.name, outcome.error)) === 'gone',
+    ),
+  );
+  return outcomes.filter(({ name }, i) => name !== leaving && isLost[i]).map(({ name }) => name);
+}
+
+/** False if the node does not answer. */
+async function returnToWork(run: Run, name: string, privateAddress = ''): Promise<boolean> {
+  try {
+    await withNode(run, name, (node) =>
+      runCommand(node, ['sudo', 'systemctl', 'start', 'fleet'], { signal: run.signal }),
+    );
+  } catch (error) {
+    run.signal.throwIfAborted();
+    if (!isNodeFailure(error)) throw error;
+    return false;
+  }
+  await returnData(run, { name, privateAddress });
+  return true;
+}

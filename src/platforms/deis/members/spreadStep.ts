@@ -1,0 +1,179 @@
+import { ClusterError } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { isUnavailable, nodeOfMachine } from '../units/platformState';
+import { DeadStarts, refuseDead } from '../setup/deadStarts';
+import { StartWatchdog } from '../setup/startWatchdog';
+import { BUILDER } from '../model/platformUnits';
+import { hasStopped, isRunning } from '../../../core/model/unitHealth';
+import { withoutSuffix, type DesiredState, type FleetMachine, type Unit, type UnitInstance } from '../model/units';
+import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import type { Run, Step } from '../../../core/ports/step';
+import { COMPONENTS, CONTROLLER, nextToMove } from './nextToMove';
+import { listMembers, memberAt } from './etcdMembers';
+import { clientsOf } from '../clients/clients';
+
+const SETTLE_MS = 5 * 60_000;
+/** A component may first have to pull its image. */
+const MOVE_MS = 10 * 60_000;
+const UNDO_MS = 30_000;
+
+interface Fleet {
+  readonly units: readonly Unit[];
+  readonly rows: readonly UnitInstance[];
+  readonly machines: readonly FleetMachine[];
+}
+
+/**
+ * After a forced start of etcd, fleet puts every single component on the first node and leaves it there. This step moves them, one at a
+ * time: at the end of Recover Quorum, and again after each change of nodes until no lost node is left.
+ */
+export const spreadStep: Step = {
+  id: 'spread',
+  title: "Spread the platform's components over the nodes",
+
+  observe: ({ journal: { data } }) => Promise.resolve(data.recovery === undefined && data.spreading === undefined),
+
+  async apply(run) {
+    await launchMoving(run);
+    const controller = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, CONTROLLER, run.signal));
+    try {
+      if (controller?.desiredState === 'launched') await spread(run);
+    } catch (error) {
+      // The recovery must be able to end. The tree reports a component that does not run.
+      if (!ClusterError.is(error, 'timedOut', 'unitFailed')) throw error;
+      run.log.warn(`${run.clusterId}: no further component is moved. ${error.message}`);
+    }
+    await launchMoving(run);
+    const members = await listMembers(run);
+    await run.journal.change((journal) => {
+      const removed = journal.nodeChange?.verb === 'remove' ? journal.nodeChange.node : undefined;
+      const isWhole = journal.nodes.every(
+        ({ name, privateAddress }) => name === removed || memberAt(members, privateAddress) !== undefined,
+      );
+      if (isWhole) delete journal.spreading;
+    });
+  },
+
+  verify: () => Promise.resolve(),
+};
+
+async function spread(run: Run): Promise<void> {
+  const moved = new Set<string>();
+  for (;;) {
+    const fleet = await waitForMachines(run);
+    const isMovable = (name: string): boolean => !moved.has(name) && !isUnavailable(run, name);
+    const unit = nextToMove(fleet, isMovable);
+    if (unit === undefined) return;
+    if (moved.size === 0) await waitForComponents(run, SETTLE_MS);
+    moved.add(unit);
+    // The builder takes minutes to start.
+    if (unit === BUILDER && !fleet.rows.some((row) => row.name === unit && isRunning(row))) continue;
+    await move(run, unit);
+    await waitForComponents(run, MOVE_MS, unit);
+  }
+}
+
+const readFleet = (run: Run): Promise<Fleet> =>
+  onAnyNode(run, async (node) => {
+    const { fleet } = clientsOf(run);
+    const [units, rows, machines] = await Promise.all([
+      fleet.listUnits(node, run.signal),
+      fleet.listInstances(node, run.signal),
+      fleet.listMachines(node, run.signal),
+    ]);
+    return { units, rows, machines };
+  });
+
+const waitFor = (
+  run: Run,
+  what: string,
+  timeoutMs: number,
+  holds: (fleet: Fleet) => boolean | Promise<boolean>,
+): Promise<Fleet> =>
+  waitUntil(
+    async () => {
+      const fleet = await readFleet(run);
+      return (await holds(fleet)) ? fleet : undefined;
+    },
+    {
+      clock: run.provider.clock,
+      signal: run.signal,
+      timeoutMs,
+      maxSilenceMs: SILENCE_MS,
+      frequentForMs: timeoutMs, // A crash is visible for five seconds.
+      onTimeout: () => ({ message: `${what} within ${timeoutMs / 60_000} minutes.` }),
+    },
+  );
+
+/** fleet lists a node some time after etcd, and a deleted one for up to 30 s. */
+const waitForMachines = (run: Run): Promise<Fleet> =>
+  waitFor(run, 'Not every node was back in fleet', SETTLE_MS, async ({ machines }) => {
+    const members = await listMembers(run);
+    return (
+      machines.length === members.length &&
+      machines.every(({ primaryIp }) => memberAt(members, primaryIp) !== undefined)
+    );
+  });
+
+/** Waits until the component that has moved stays up. Without one: all launched components but the builder. */
+async function waitForComponents(run: Run, timeoutMs: number, moved?: string): Promise<void> {
+  const watchdog = new StartWatchdog(run.provider.clock);
+  const deadStarts = new DeadStarts(run);
+  const wanted = moved === undefined ? COMPONENTS.filter((name) => name !== BUILDER) : [moved];
+  await waitFor(run, `${moved ?? 'The components'} did not start`, timeoutMs, async (fleet) => {
+    const units = fleet.units.filter(({ name, desiredState }) => wanted.includes(name) && desiredState === 'launched');
+    const rows = fleet.rows.filter((row) => units.some(({ name }) => name === row.name));
+    const state = { ...fleet, units, rows, expected: [] };
+    watchdog.check(state);
+    refuseDead(await deadStarts.find(state), 'Run Show Journal on the unit.', 'refresh');
+    const node = moved === undefined ? undefined : nodeOfMachine(run, state, rows[0]?.machineId);
+    const what = moved === undefined ? 'the components' : withoutSuffix(moved);
+    run.report(`waiting for ${what}${node === undefined ? '' : ` on ${node}`}`);
+    return (
+      units.every(({ name }) => rows.some((row) => row.name === name && isRunning(row))) && watchdog.isSteady(rows)
+    );
+  });
+}
+
+/** fleet has no move. A unit that is inactive has no machine, and gets the one with the fewest units when it is launched. */
+async function move(run: Run, name: string): Promise<void> {
+  const rowsOf = ({ rows }: Fleet): UnitInstance[] => rows.filter((row) => row.name === name);
+  run.report(`moving ${withoutSuffix(name)}`);
+  await noteMoving(run, name);
+  try {
+    // Stopped first: without its unit file, systemd would leave the container running.
+    await setState(run, name, 'loaded');
+    await waitFor(run, `${name} did not stop`, SETTLE_MS, (fleet) => rowsOf(fleet).every(hasStopped));
+    await setState(run, name, 'inactive');
+    await waitFor(
+      run,
+      `${name} did not leave its node`,
+      SETTLE_MS,
+      (fleet) => rowsOf(fleet).length === 0 && fleet.units.find((unit) => unit.name === name)?.machineId === undefined,
+    );
+    await launchMoving(run);
+  } catch (error) {
+    // Also after a cancel. If this fails too, the journal has the unit for the next run.
+    const deadline = run.provider.clock.deadline(UNDO_MS, run.destroyed);
+    await launchMoving({ ...run, signal: deadline.signal }).catch(() => undefined);
+    deadline.dispose();
+    throw error;
+  }
+}
+
+/** Launches the unit of an unfinished move, and notes that the components are being spread. */
+async function launchMoving(run: Run): Promise<void> {
+  const name = run.journal.data.spreading?.moving;
+  const unit =
+    name === undefined ? undefined : await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
+  if (unit !== undefined) await setState(run, unit.name, 'launched');
+  await noteMoving(run);
+}
+
+const noteMoving = (run: Run, moving?: string): Promise<void> =>
+  run.journal.change((journal) => {
+    journal.spreading = moving === undefined ? {} : { moving };
+  });
+
+const setState = (run: Run, name: string, desiredState: DesiredState): Promise<void> =>
+  onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, { name, desiredState }, run.signal));

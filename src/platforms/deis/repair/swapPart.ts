@@ -1,0 +1,104 @@
+import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
+import { onEachNode } from '../../../core/nodes/nodes';
+import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
+import { waitUntil } from '../../../core/plan/poll';
+import type { Run } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Part } from '../../../core/repair/part';
+import { verifyStep } from '../../../core/ports/step';
+
+/** Without fallocate, creating the swap file takes a minute or two. */
+const TIMEOUT_MS = 5 * 60_000;
+
+/** Checks swapon.service in fleet, and the swap on each node that answers. */
+export const swapPart: Part = {
+  id: 'swap',
+  title: 'Restore swap',
+  needsQuorum: true,
+
+  async find(run) {
+    if (!hasSwapUnit(run.journal.data.spec)) {
+      return { missing: [], left: [] };
+    }
+    const isLaunched = await isSwapLaunched(run);
+    const { problems, unreachable } = await checkNodes(run);
+    return {
+      missing: [
+        ...(isLaunched ? [] : [`${SWAP_UNIT} in fleet`]),
+        // If the unit is missing in fleet, it runs on no node: that is reported once.
+        ...problems.flatMap(({ node, kind }) =>
+          kind === 'swap'
+            ? [`swap on ${node}`]
+            : isLaunched
+              ? [`${SWAP_UNIT} on ${node}, which was stopped there`]
+              : [],
+        ),
+      ],
+      left: unreachable.map((node) => `Can't check swap on ${node}: it does not answer.`),
+    };
+  },
+
+  async restore(run) {
+    if (!(await swapStep.observe(run))) {
+      await swapStep.apply(run);
+      await verifyStep(swapStep, run);
+    }
+    let missing: readonly string[] = [];
+    await waitUntil(
+      async () => {
+        missing = (await checkNodes(run)).problems.map(({ node }) => node);
+        if (missing.length === 0) {
+          return true;
+        }
+        run.report(`no swap on ${missing.join(', ')}`);
+        await onEachNode(run, async (node, name) => {
+          if (missing.includes(name)) await restartSwapUnit(run, node);
+        });
+        return undefined;
+      },
+      {
+        clock: run.provider.clock,
+        signal: run.signal,
+        timeoutMs: TIMEOUT_MS,
+        firstWaitMs: 2_000,
+        onTimeout: () => ({
+          message: `${SWAP_UNIT} did not activate swap on ${missing.join(', ')}. Check its journal there: the disk may be full.`,
+          remedy: 'showLog',
+        }),
+      },
+    );
+  },
+};
+
+interface MissingSwap {
+  readonly node: string;
+  /** `swap`: the kernel has no swap. `unit`: it has, but the unit that activates swap at boot is stopped. */
+  readonly kind: 'swap' | 'unit';
+}
+
+async function checkNodes(
+  run: Run,
+): Promise<{ readonly problems: readonly MissingSwap[]; readonly unreachable: readonly string[] }> {
+  const outcomes = await onEachNode(run, async (node): Promise<MissingSwap['kind'] | undefined> => {
+    if (!(await hasSwap(run, node))) return 'swap';
+    return (await activeState(run, node)) === 'active' ? undefined : 'unit';
+  });
+  return {
+    problems: outcomes.flatMap((outcome) =>
+      'value' in outcome && outcome.value !== undefined ? [{ node: outcome.name, kind: outcome.value }] : [],
+    ),
+    unreachable: outcomes.flatMap((outcome) => ('error' in outcome ? [outcome.name] : [])),
+  };
+}
+
+async function activeState(run: Run, node: NodeConnection): Promise<string> {
+  const { stdout } = await node.exec(['systemctl', 'show', SWAP_UNIT, '-p', 'ActiveState'], { signal: run.signal });
+  return stdout.trim().replace('ActiveState=', '');
+}
+
+/** Restarts the unit, which stays `active` after `swapoff`. A unit that is just starting is left alone. */
+async function restartSwapUnit(run: Run, node: NodeConnection): Promise<void> {
+  if ((await activeState(run, node)) !== 'activating') {
+    await node.exec(['sudo', 'systemctl', 'restart', '--no-block', SWAP_UNIT], { signal: run.signal });
+  }
+}

@@ -1,0 +1,125 @@
+import { randomBytes } from 'node:crypto';
+import { ClusterError } from '../../../core/model/errors';
+import type { Run, Step } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { runCommand } from '../../../core/nodes/command';
+import { DEISCTL } from '../bases/shared/installDeisctl';
+import { onNodeWithDeisctl } from './deisctlStep';
+import { areImagesSet, setImages } from './imageSettings';
+import { DOMAIN_KEY, wildcardDomain } from '../../../core/model/names';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { readPrivateKey } from '../../../core/keys/privateKey';
+import { clientsOf } from '../clients/clients';
+
+const SSH_KEY_KEY = '/deis/platform/sshPrivateKey';
+
+/** The platform's settings in etcd. Absent: not set. */
+export interface PlatformConfig {
+  readonly domain?: string;
+  /** PEM. `deis run` uses it to log in to the nodes. */
+  readonly privateKey?: string;
+}
+
+/** Reads the settings from etcd, where a user may have changed them. */
+export async function readPlatformConfig(run: Run): Promise<PlatformConfig> {
+  const { etcd } = clientsOf(run);
+  const [domain, key] = await onAnyNode(run, (node) =>
+    Promise.all([etcd.getKey(node, DOMAIN_KEY, run.signal), etcd.getKey(node, SSH_KEY_KEY, run.signal)]),
+  );
+  return {
+    ...(domain === undefined || domain === '' ? {} : { domain }),
+    ...(key === undefined || key === '' ? {} : { privateKey: Buffer.from(key, 'base64').toString() }),
+  };
+}
+
+/**
+ * Sets the domain and the SSH key with `deisctl config platform set` when they are missing. Existing values are kept.
+ */
+export const configureStep: Step = createConfigureStep({});
+
+/** The same, but `changes` replace existing values. */
+export function createConfigureStep(changes: PlatformConfig): Step {
+  return {
+    id: 'configure',
+    title: 'Configure the platform',
+
+    async observe(run) {
+      const found = await readPlatformConfig(run);
+      if (found.domain !== undefined && found.domain !== run.journal.data.domain) {
+        const { domain } = found;
+        await run.journal.change((journal) => {
+          const isOwners = journal.domain !== undefined && !journal.dnsRecords?.some(({ name }) => name === domain);
+          if (isOwners) journal.ownersDomain = domain;
+          journal.domain = domain;
+        });
+      }
+      const isSet = (name: keyof PlatformConfig): boolean =>
+        found[name] !== undefined && (changes[name] ?? found[name]) === found[name];
+      return isSet('domain') && isSet('privateKey') && (await areImagesSet(run));
+    },
+
+    async apply(run) {
+      const found = await readPlatformConfig(run);
+      const domain = changes.domain ?? (found.domain === undefined ? domainOf(run) : undefined);
+      const key = changes.privateKey ?? (found.privateKey === undefined ? await readPrivateKey(run) : undefined);
+      await onNodeWithDeisctl(run, async (node) => {
+        if (domain !== undefined) {
+          await runCommand(node, [DEISCTL, 'config', 'platform', 'set', `domain=${domain}`], { signal: run.signal });
+          // At once: after an interruption, an unknown domain would look like the owner's.
+          await run.journal.change((journal) => void (journal.domain = domain));
+        }
+        if (key !== undefined) await setPrivateKey(run, node, key);
+      });
+      await setImages(run);
+    },
+
+    async verify(run) {
+      if (!(await this.observe(run))) {
+        throw new ClusterError(
+          'deisctl accepted the platform configuration but did not store it in etcd. Run Configure Platform to try again.',
+          { code: 'commandFailed', remedy: 'configurePlatform' },
+        );
+      }
+    },
+  };
+}
+
+/** The domain for a platform without one: its last domain, the one in the spec, or one that needs no DNS setup. */
+export function domainOf(run: Run): string {
+  const { spec, nodes, domain } = run.journal.data;
+  const address = nodes[0]?.publicAddress;
+  const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
+  if (chosen === undefined) {
+    throw new ClusterError(
+      'The platform has no domain, and the first node has no address to derive one from. Set a domain with Configure Platform.',
+      { code: 'invalidInput', remedy: 'configurePlatform' },
+    );
+  }
+  return chosen;
+}
+
+/**
+ * deisctl reads the key from a file on the node. The output is dropped, because the original deisctl prints the stored
+ * key in base64.
+ */
+async function setPrivateKey(run: Run, node: NodeConnection, key: string): Promise<void> {
+  const file = `/home/core/.deis-key-${randomBytes(6).toString('hex')}`;
+  try {
+    const write = ['sh', '-c', 'umask 077 && cat > "$1"', 'sh', file];
+    await runCommand(node, write, { signal: run.signal, stdin: key });
+    const { exitCode } = await node.exec([DEISCTL, 'config', 'platform', 'set', `sshPrivateKey=${file}`], {
+      signal: run.signal,
+    });
+    if (exitCode !== 0) {
+      throw new ClusterError(
+        `deisctl on ${node.endpoint.name} failed to store the platform's SSH key. Run Configure Platform to try again.`,
+        { code: 'commandFailed', remedy: 'configurePlatform' },
+      );
+    }
+  } finally {
+    // Without the run's signal: a cancel must not leave a private key behind.
+    await node.exec(['rm', '-f', file], { timeoutMs: 10_000 }).catch(() => {
+      run.log.warn(`${run.clusterId}: could not delete the temporary key file on ${node.endpoint.name}`);
+    });
+  }
+}

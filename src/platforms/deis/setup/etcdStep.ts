@@ -1,0 +1,147 @@
+import { ClusterError, type Remedy } from '../../../core/model/errors';
+import { quorumSize } from '../../../core/model/quorum';
+import { waitUntil } from '../../../core/plan/poll';
+import type { Run, Step } from '../../../core/ports/step';
+import type { EtcdMember } from '../clients/etcdApi';
+import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { memberOf } from '../../../core/watch/describeNodes';
+import { outdatedRecords } from '../../../core/machines/explain';
+import { lastJournalLines } from '../../../core/nodes/command';
+import { describeFullDisk } from '../../../core/nodes/freeDisk';
+import { onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
+import { startStaticMembers } from './staticMembersStart';
+import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { clientsOf } from '../clients/clients';
+
+/**
+ * Members form a cluster within seconds once all are up. An etcd that fails to start is restarted every ten seconds.
+ */
+const TIMEOUT_MS = 10 * 60_000;
+
+/** Waits until every node has a healthy etcd member. Proxies don't count. */
+export const etcdStep: Step = {
+  id: 'etcd',
+  title: 'Wait for etcd',
+
+  observe: async (run) => (await unhealthyNodes(run)).length === 0,
+
+  async apply(run) {
+    if (run.journal.data.spec.bootstrap === 'static') {
+      await startStaticMembers(run);
+    }
+    let missing: readonly string[] = [];
+    await waitUntil(
+      noticeLostQuorum(run, async () => {
+        missing = await unhealthyNodes(run);
+        return missing.length === 0 ? true : undefined;
+      }),
+      {
+        clock: run.provider.clock,
+        signal: run.signal,
+        timeoutMs: TIMEOUT_MS,
+        onTimeout: () => describe(run, missing),
+      },
+    );
+  },
+
+  verify: () => Promise.resolve(),
+};
+
+/**
+ * Names of the nodes without a healthy etcd member.
+ * @throws ClusterError quorumLost when etcd has too few or too many members
+ */
+async function unhealthyNodes(run: Run): Promise<string[]> {
+  const wanted = run.journal.data.spec.instances;
+  const outcomes = await onEachNode(run, async (node, name) => {
+    if (!(await clientsOf(run).etcd.isHealthy(node, run.signal))) {
+      return false;
+    }
+    const members = await clientsOf(run).etcd.listMembers(node, run.signal);
+    if (members.length > wanted || (members.length < wanted && members.every((member) => member.name !== ''))) {
+      throw wrongSize(run, name, members);
+    }
+    const self = await clientsOf(run).etcd.getSelf(node, run.signal);
+    return members.some((member) => member.id === self.id || member.name === self.name);
+  });
+  throwPermanentError(outcomes);
+  const missing = outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
+  await report(run, wanted - missing.length, wanted);
+  // A majority is enough: from then on, a new droplet joins only as the replacement of a member.
+  if (wanted - missing.length >= quorumSize(wanted) && run.journal.data.isFormed !== true) {
+    await run.journal.change((journal) => {
+      journal.isFormed = true;
+    });
+  }
+  return missing;
+}
+
+async function report(run: Run, healthy: number, wanted: number): Promise<void> {
+  if (healthy === 0 && run.journal.data.spec.bootstrap === 'discovery') {
+    const url = await run.secrets.get(discoveryUrlSecret(run.clusterId));
+    const registered =
+      url === undefined ? [] : await run.provider.discovery.listMembers(url, run.signal).catch(() => []);
+    run.report(`${registered.length} of ${wanted} members registered with the discovery service`);
+    return;
+  }
+  run.report(`${healthy} of ${wanted} members are healthy`);
+}
+
+function wrongSize({ journal }: Run, name: string, members: readonly EtcdMember[]): ClusterError {
+  const { isFormed, nodes, spec } = journal.data;
+  const size = members.length;
+  if (isFormed === true && size > spec.instances) {
+    return outdatedRecords();
+  }
+  const has = `etcd on ${name} has ${size} member${size === 1 ? '' : 's'} instead of ${spec.instances}.`;
+  if (isFormed === true) {
+    const missing = nodes.filter(({ privateAddress }) => memberOf(members, privateAddress, undefined) === undefined);
+    const names = missing.map((node) => node.name).join(' and ');
+    return new ClusterError(
+      `${has} Power off ${names}, then run Replace Node on ${missing.length === 1 ? 'it' : 'each'}.`,
+      { code: 'quorumLost', remedy: 'replaceNode' },
+    );
+  }
+  return new ClusterError(
+    `${has} The other nodes are proxies, which do not vote, so only ` +
+      `${Math.max(0, size - quorumSize(size))} may fail. Destroy the cluster and create a new one.`,
+    { code: 'quorumLost', remedy: 'destroyCluster' },
+  );
+}
+
+/** Undefined if the node does not answer on SSH. */
+async function readLogs(run: Run, name: string): Promise<string | undefined> {
+  try {
+    return await withNode(run, name, async (node) => {
+      const lines = await lastJournalLines(node, 'etcd2');
+      const log = lines.length > 0 ? `Last log lines of etcd on ${name}: ${lines.join(' | ')} ` : '';
+      return `${await describeFullDisk(node)}${log}`;
+    });
+  } catch {
+    return undefined;
+  }
+}
+
+async function describe(run: Run, missing: readonly string[]): Promise<{ message: string; remedy: Remedy }> {
+  const { spec, isFormed } = run.journal.data;
+  const first = missing[0];
+  const logs = first === undefined ? '' : await readLogs(run, first);
+  const reason = logs ?? `${first ?? ''} does not answer on SSH. `;
+  const what = `etcd did not become healthy on ${missing.join(', ') || 'any node'} within 10 minutes. ${reason}`;
+  if (isFormed === true) {
+    const each = missing.length === 1 ? 'it' : 'each of them';
+    // Replace Node is offered for nodes that are off or do not answer.
+    return logs !== undefined
+      ? {
+          message: `${what}Power off ${missing.join(' and ')}, run Replace Node, then Resume Setup.`,
+          remedy: 'refresh',
+        }
+      : { message: `${what}Run Replace Node on ${each}, then Resume Setup.`, remedy: 'replaceNode' };
+  }
+  return {
+    message:
+      `${what}All ${spec.instances} nodes must be up at the same time to form the cluster. ` +
+      'Run Resume Setup to keep waiting, or Destroy Cluster.',
+    remedy: 'resumeSetup',
+  };
+}

@@ -1,0 +1,53 @@
+import { waitUntil } from '../../../core/plan/poll';
+import type { Run, Step } from '../../../core/ports/step';
+import { describeFullDisk } from '../../../core/nodes/freeDisk';
+import { nodesInScope, onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { clientsOf } from '../clients/clients';
+
+/** fleet may need another minute after etcd is back, because it doubles the pauses between its attempts. */
+const TIMEOUT_MS = 5 * 60_000;
+
+/** Waits until fleet lists every node as a machine. */
+export const fleetStep: Step = {
+  id: 'fleet',
+  title: 'Wait for the fleet machines',
+
+  observe: async (run) => (await missingMachines(run)).length === 0,
+
+  async apply(run) {
+    let missing: readonly string[] = [];
+    await waitUntil(
+      async () => {
+        missing = await missingMachines(run);
+        return missing.length === 0 ? true : undefined;
+      },
+      {
+        clock: run.provider.clock,
+        signal: run.signal,
+        timeoutMs: TIMEOUT_MS,
+        onTimeout: async (error) => ({
+          message: `fleet did not list ${missing.join(', ') || 'any machine'} within 5 minutes${
+            error instanceof Error ? `: ${error.message}` : '.'
+          } ${await describeFullDisks(run, missing)}${tryAgain(run)}`,
+        }),
+      },
+    );
+  },
+
+  verify: () => Promise.resolve(),
+};
+
+async function describeFullDisks(run: Run, names: readonly string[]): Promise<string> {
+  const all = names.map((name) => withNode(run, name, describeFullDisk).catch(() => ''));
+  return (await Promise.all(all)).join('');
+}
+
+async function missingMachines(run: Run): Promise<string[]> {
+  const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
+  const addresses = new Set(machines.map(({ primaryIp }) => primaryIp));
+  const nodes = nodesInScope(run);
+  const missing = nodes.filter(({ privateAddress }) => !addresses.has(privateAddress ?? '')).map(({ name }) => name);
+  run.report(`${nodes.length - missing.length} of ${nodes.length} nodes have joined fleet`);
+  return missing;
+}

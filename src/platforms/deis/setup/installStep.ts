@@ -1,0 +1,130 @@
+import { ClusterError } from '../../../core/model/errors';
+import { isTransient } from '../../../core/plan/retry';
+import type { Run, Step } from '../../../core/ports/step';
+import { Stopwatch } from '../../../core/plan/stopwatch';
+import { describeLog, lastJournalLines } from '../../../core/nodes/command';
+import { JobFollower } from '../../../core/nodes/jobFollower';
+import { withNode } from '../../../core/nodes/nodes';
+import {
+  countRouters,
+  INSTALL_JOB,
+  notInstalled,
+  notLaunched,
+  readPlatform,
+  type PlatformState,
+} from '../units/platformState';
+import { jobState, startJob } from '../../../core/nodes/remoteJob';
+import { storeRouterCount } from '../units/storedRouterCount';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { noticeLostQuorum } from '../units/noticeLostQuorum';
+
+/** An installation usually takes 20 seconds. */
+const TIMEOUT_MS = 10 * 60_000;
+const ATTEMPTS = 3;
+/** The cause of a failure may be temporary, such as a busy node. */
+const RETRY_PAUSE_MS = 20_000;
+const POLL_MS = 1_000;
+
+/** `deisctl install platform`: submits every unit to fleet and loads it. */
+export const installStep: Step = {
+  id: 'install',
+  title: 'Install the platform',
+
+  observe: async (run) => notInstalled(await readPlatform(run)).length === 0,
+
+  apply: (run) => installUnits(run),
+
+  async verify(run) {
+    const missing = notInstalled(await readPlatform(run));
+    if (missing.length > 0) {
+      throw new ClusterError(
+        `Units missing from fleet after the installation: ${missing.map(({ name }) => name).join(', ')}. ${tryAgain(run)}`,
+        { code: 'unitFailed', remedy: 'resumeSetup' },
+      );
+    }
+  },
+};
+
+/** Installs those of `wanted` that are missing: by default the platform, with as many routers as it has. */
+export async function installUnits(run: Run, wanted?: PlatformState['expected']): Promise<void> {
+  const follower = new JobFollower(run, INSTALL_JOB);
+  try {
+    await install(run, follower, wanted);
+  } finally {
+    follower.dispose();
+  }
+}
+
+async function install(run: Run, follower: JobFollower, wanted?: PlatformState['expected']): Promise<void> {
+  const stopwatch = new Stopwatch(run.provider.clock);
+  const sinceAttempt = new Stopwatch(run.provider.clock);
+  let reason: string | undefined;
+  let missing: readonly string[] = [];
+  /** Read only once: a partly installed router mesh would look like one that a user has scaled down. */
+  let expected = wanted;
+  const read = noticeLostQuorum(run, () => readPlatform(run));
+  for (let attempts = 0; ;) {
+    try {
+      const current = await read();
+      expected ??= current.expected;
+      const state = { ...current, expected };
+      missing = notInstalled(state).map(({ name }) => name);
+      const done = `${state.expected.length - missing.length} of ${state.expected.length} units`;
+      run.report(reason === undefined ? done : `${done}: ${reason}`);
+      const job = await jobState(run, INSTALL_JOB, state.machines);
+      // deisctl must end first: it sets units to `loaded`, which would stop what the next step starts.
+      if (missing.length === 0 && job !== 'running') {
+        return;
+      }
+      if (job === 'ended' && attempts > 0 && reason === undefined) {
+        [reason = 'deisctl ended without output'] = await lastJobLines(run, 1);
+        continue; // Report the reason before the pause.
+      }
+      if (job === 'ended' && attempts < ATTEMPTS && (attempts === 0 || sinceAttempt.elapsedMs > RETRY_PAUSE_MS)) {
+        // The original deisctl would leave the number of an earlier installation.
+        if (state.units.length === 0) await storeRouterCount(run, countRouters(expected));
+        attempts += 1;
+        sinceAttempt.reset();
+        await startJob(run, { unit: INSTALL_JOB, args: installArgs(state) });
+        follower.follow(true);
+      }
+      follower.follow();
+    } catch (error) {
+      run.signal.throwIfAborted();
+      if (!isTransient(error)) {
+        throw error;
+      }
+      run.report('The cluster does not answer. Still trying.');
+    }
+    if (stopwatch.elapsedMs > TIMEOUT_MS) {
+      throw await notInstalledError(run, missing);
+    }
+    await follower.pause(POLL_MS);
+  }
+}
+
+async function lastJobLines(run: Run, count: number): Promise<string[]> {
+  const { job } = run.journal.data;
+  return job === undefined
+    ? []
+    : await withNode(run, job.node, (node) => lastJournalLines(node, INSTALL_JOB, count)).catch(() => []);
+}
+
+async function notInstalledError(run: Run, missing: readonly string[]): Promise<ClusterError> {
+  const lines = await lastJobLines(run, 3);
+  return new ClusterError(
+    `deisctl did not install ${missing.join(', ') || 'the platform'}.` + `${describeLog(lines)} ${tryAgain(run)}`,
+    { code: 'timedOut', remedy: 'resumeSetup' },
+  );
+}
+
+/**
+ * `install platform` sets every unit to `loaded`, which stops running units. So if any unit runs, only the missing ones
+ * are installed. The option must follow the target: before the verb, it makes deisctl print its usage and do nothing.
+ */
+function installArgs(state: PlatformState): string[] {
+  const isAnythingLaunched = notLaunched(state).length < state.expected.length;
+  return isAnythingLaunched
+    ? ['install', ...notInstalled(state).map(({ target }) => target)]
+    : ['install', 'platform', `--router-mesh-size=${countRouters(state.expected)}`];
+}

@@ -1,0 +1,77 @@
+import { isBilled, type ClusterSpec } from '../../../core/model/cluster';
+import type { Obstacle } from '../../../core/model/requests';
+import type { Finding } from '../../../core/ports/outside';
+import { BUILDER_BASE_IMAGE } from '../model/platformImages';
+import { neededArchives, neededImages, neededUnitFiles } from './needs';
+import { obstacle, warning } from '../../../core/preflight/specRules';
+import type { Survey } from '../../../core/preflight/survey';
+import type { Verdict } from '../../../core/preflight/verdict';
+
+const NOT_CHECKED: Finding = { state: 'unknown', reason: 'not checked' };
+
+/** One verdict for each image of the platform. */
+export function evaluateImages({ images }: Survey, spec: ClusterSpec): Verdict[] {
+  const wanted = neededImages(spec).map(({ name }) => ({ name, finding: images.get(name) ?? NOT_CHECKED }));
+  const missing = wanted.filter(({ finding, name }) => finding.state === 'missing' && name !== BUILDER_BASE_IMAGE);
+  const stop = obstacle(
+    `Not found on Docker Hub or quay.io: ${joinNames(missing.map(({ name }) => name))}. The platform can't run without these images.`,
+    isBilled(spec) ? 'tryPractice' : undefined,
+  );
+  return wanted.map(({ name, finding }) =>
+    verdictOf({ subject: 'Container image', name }, finding, name === BUILDER_BASE_IMAGE ? BUILDER_WARNING : stop),
+  );
+}
+
+const BUILDER_WARNING = warning(
+  `Not found on Docker Hub: ${BUILDER_BASE_IMAGE}. The builder can't run without it, so "git push" can't deploy apps. "deis pull" still works.`,
+);
+
+/** One verdict for each archive that the nodes download, and one for all unit files. */
+export function evaluateFiles({ files }: Survey, spec: ClusterSpec): Verdict[] {
+  const findingOf = ({ name }: { readonly name: string }): Finding => files.get(name) ?? NOT_CHECKED;
+  const units = neededUnitFiles();
+  const worst =
+    units.map(findingOf).find(({ state }) => state === 'missing') ??
+    units.map(findingOf).find(({ state }) => state === 'unknown');
+  const missing = [...neededArchives(spec), ...units].filter((file) => findingOf(file).state === 'missing');
+  const stop = obstacle(
+    `Download not found: ${joinNames(missing.map(({ name }) => name))}. The nodes can't be set up without it. If you have a copy, put it on a web server and set deis.mirrorUrl.`,
+    'openSettings',
+  );
+  return [
+    ...neededArchives(spec).map((file) => verdictOf({ subject: 'Download', name: file.name }, findingOf(file), stop)),
+    verdictOf({ subject: 'Download', name: `${units.length} unit files` }, worst ?? { state: 'available' }, stop),
+  ];
+}
+
+function verdictOf(item: Pick<Verdict, 'subject' | 'name'>, finding: Finding, ifMissing: Obstacle): Verdict {
+  switch (finding.state) {
+    case 'available': {
+      const detail = finding.where === undefined ? {} : { detail: `used from ${finding.where}` };
+      return { ...item, state: 'available', ...detail, obstacles: [] };
+    }
+    case 'missing':
+      return { ...item, state: 'missing', obstacles: [ifMissing] };
+    case 'unknown':
+      return { ...item, state: 'unknown', detail: finding.reason, obstacles: [] };
+  }
+}
+
+const MAX_NAMES = 4;
+
+/** `a, b, c, d and 10 more`. */
+export function joinNames(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return more > 1 ? `${names.slice(0, MAX_NAMES).join(', ')} and ${more} more` : names.join(', ');
+}
+
+/** For each component whose image is not on Docker Hub: the image at another registry. */
+export function imagesElsewhere({ images }: Survey, spec: ClusterSpec): Record<string, string> {
+  const elsewhere = neededImages(spec).flatMap(({ name, component }) => {
+    const finding = images.get(name);
+    return component !== undefined && finding?.state === 'available' && finding.where !== undefined
+      ? [[component, finding.where] as const]
+      : [];
+  });
+  return Object.fromEntries(elsewhere);
+}

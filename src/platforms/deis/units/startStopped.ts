@@ -1,0 +1,17 @@
+import { withNode } from '../../../core/nodes/nodes';
+import type { Run } from '../../../core/ports/step';
+
+/** A unit that does not run on a node although fleet has launched it. */
+export interface StoppedUnit {
+  readonly unit: string;
+  readonly node: string;
+}
+
+/** fleet does not start a unit again that was stopped on its node with systemctl. So systemctl starts it. */
+export async function startStopped(run: Run, stopped: readonly StoppedUnit[]): Promise<void> {
+  for (const { unit, node } of stopped) {
+    await withNode(run, node, (connection) =>
+      connection.exec(['sudo', 'systemctl', 'start', '--no-block', unit], { signal: run.signal }),
+    );
+  }
+}

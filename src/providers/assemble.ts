@@ -1,0 +1,33 @@
+import type { Clock } from '../core/ports/clock';
+import type { CloudApi } from '../core/ports/cloud';
+import type { Dialer } from '../core/ports/dialer';
+import type { DiscoveryApi } from '../core/ports/discovery';
+import type { FaultApi } from '../core/ports/faults';
+import type { OutsideApi } from '../core/ports/outside';
+import type { Provider } from '../core/ports/provider';
+import { createNameApi } from '../adapters/dns/nameApi';
+import { createEtcdApi } from '../platforms/deis/clients/etcdClient';
+import { createFleetApi } from '../platforms/deis/clients/fleetClient';
+import { createNodeGateway } from '../adapters/ssh/gateway';
+
+/** Interval of SSH keepalives, in real milliseconds. */
+export const KEEPALIVE_MS = 10_000;
+
+interface Parts {
+  readonly clock: Clock;
+  readonly cloud: CloudApi;
+  readonly discovery: DiscoveryApi;
+  readonly outside: OutsideApi;
+  readonly dialer: Dialer;
+  readonly faults?: FaultApi;
+  /** The addresses of a name. Empty: it does not exist. */
+  readonly resolve: (name: string, signal: AbortSignal) => Promise<readonly string[]>;
+}
+
+/** Builds a provider: `parts` differ between DigitalOcean and a practice cloud, the rest is the same. */
+export function assemble({ resolve, ...parts }: Parts, keepaliveMs: () => number): Provider {
+  const nodes = createNodeGateway({ dialer: parts.dialer, clock: parts.clock, keepaliveMs });
+  const etcd = createEtcdApi();
+  const names = createNameApi({ ...parts, resolve });
+  return { ...parts, nodes, fleet: createFleetApi(), etcd, names };
+}

@@ -1,0 +1,149 @@
+import type { Droplet, DropletActionType, DropletRequest } from '../../core/model/cloud';
+import type { CloudApi } from '../../core/ports/cloud';
+import { ClusterError } from '../../core/model/errors';
+import { call, callUnlessMissing, type Access, type CallSpec } from './call';
+import { callAllPages } from './pages';
+import { ActionReply, ActionsReply, DropletNamesReply, DropletReply, DropletsReply, PageReply } from './replies';
+import type { Library } from './session';
+import { checkId, checkedTag, invalid } from './identifiers';
+
+/** DigitalOcean's limit for one call (OpenAPI description, `droplets_create`). */
+const MAX_NAMES = 10;
+const MAX_USER_DATA_BYTES = 64 * 1024;
+
+type DropletCalls = Pick<
+  CloudApi,
+  | 'countDroplets'
+  | 'listDropletsByTag'
+  | 'listDropletsByName'
+  | 'listDropletNames'
+  | 'getDroplet'
+  | 'createDroplets'
+  | 'deleteDroplet'
+  | 'actOnDroplet'
+  | 'getAction'
+  | 'listActions'
+  | 'listDropletActions'
+>;
+
+export function droplets(access: Access): DropletCalls {
+  const list = async (spec: CallSpec): Promise<Droplet[]> =>
+    (await callAllPages(access, spec, DropletsReply)).flatMap((page) => page.droplets);
+  return {
+    async countDroplets(signal) {
+      const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
+      const reply = await call(access, { what: 'counting the droplets', query: { per_page: '1' }, request, signal });
+      const total = reply.parse(PageReply).meta?.total;
+      if (total === undefined) {
+        throw new ClusterError('The reply of DigitalOcean has no number of droplets.', { code: 'badReply' });
+      }
+      return total;
+    },
+    async listDropletsByTag(tag, signal) {
+      const checked = checkedTag(tag);
+      return await list({
+        what: `listing the droplets of ${tag}`,
+        // Repeated in the query, so that the next pages are filtered too.
+        query: { tag_name: checked },
+        request: (library) => library.droplets.getDropletsByTag(checked),
+        signal,
+      });
+    },
+    async listDropletsByName(name, signal) {
+      if (name === '') {
+        throw invalid('An empty name would mean every droplet of the account.');
+      }
+      const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
+      return await list({ what: `looking for droplets called ${name}`, query: { name }, request, signal });
+    },
+    async listDropletNames(signal) {
+      const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
+      const spec: CallSpec = { what: 'listing the droplets', request, signal };
+      const pages = await callAllPages(access, spec, DropletNamesReply);
+      return pages.flatMap((page) => page.droplets.map(({ name }) => name));
+    },
+    async getDroplet(id, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.droplets.getExistingDroplet(id);
+      const reply = await callUnlessMissing(access, { what: `reading the droplet ${id}`, request, signal });
+      return reply?.parse(DropletReply).droplet;
+    },
+    async createDroplets(request, signal) {
+      const body = toBody(request);
+      const reply = await call(access, {
+        what: `creating the droplets ${request.names.join(', ')}`,
+        isPost: true,
+        request: (library) => library.droplets.createMultipleDroplets(body),
+        signal,
+      });
+      return reply.parse(DropletsReply).droplets;
+    },
+    async deleteDroplet(id, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.droplets.deleteDroplet(id);
+      await callUnlessMissing(access, { what: `deleting the droplet ${id}`, request, signal });
+    },
+    async actOnDroplet(id, type, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => startAction(library, id, type);
+      const what = `running ${type} on the droplet ${id}`;
+      return (await call(access, { what, isPost: true, request, signal })).parse(ActionReply).action;
+    },
+    async getAction(id, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.actions.getExistingAction(id);
+      const reply = await callUnlessMissing(access, { what: `reading the action ${id}`, request, signal });
+      return reply?.parse(ActionReply).action;
+    },
+    async listActions(signal) {
+      const request = (library: Library): Promise<unknown> => library.actions.getAllActions();
+      const spec: CallSpec = { what: 'listing the latest actions', query: { per_page: '200' }, request, signal };
+      return (await call(access, spec)).parse(ActionsReply).actions;
+    },
+    async listDropletActions(id, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.droplets.getDropletActions(id);
+      const spec: CallSpec = { what: `listing the actions of the droplet ${id}`, request, signal };
+      return (await callAllPages(access, spec, ActionsReply)).flatMap((page) => page.actions);
+    },
+  };
+}
+
+function startAction({ dropletActions }: Library, id: number, type: DropletActionType): Promise<unknown> {
+  switch (type) {
+    case 'power_off':
+      return dropletActions.powerOffDroplet(id);
+    case 'power_on':
+      return dropletActions.powerOnDroplet(id);
+    case 'reboot':
+      return dropletActions.rebootDroplet(id);
+    case 'power_cycle':
+      return dropletActions.powerCycleDroplet(id);
+    case 'shutdown':
+      return dropletActions.shutdownDroplet(id);
+  }
+}
+
+function toBody(request: DropletRequest): Parameters<Library['droplets']['createMultipleDroplets']>[0] {
+  if (request.names.length === 0 || request.names.length > MAX_NAMES) {
+    throw invalid(`DigitalOcean creates 1 to ${MAX_NAMES} droplets in one call, not ${request.names.length}.`);
+  }
+  if (Buffer.byteLength(request.userData) > MAX_USER_DATA_BYTES) {
+    throw invalid("The user data is larger than DigitalOcean's limit of 64 KiB.");
+  }
+  return {
+    names: [...request.names],
+    region: request.regionSlug,
+    size: request.sizeSlug,
+    image: request.image,
+    ssh_keys: [...request.sshKeyIds],
+    tags: [...request.tags],
+    user_data: request.userData,
+    // Needed in 2016. The current API ignores it (OpenAPI description: deprecated).
+    private_networking: true,
+    backups: false,
+    ipv6: false,
+    monitoring: false,
+    ...(request.vpcUuid === undefined ? {} : { vpc_uuid: request.vpcUuid }),
+  };
+}

@@ -1,0 +1,86 @@
+import type { PracticeTime } from '../../../practice/src/protocol';
+import type { Clock } from '../../core/ports/clock';
+import type { Speed } from '../../core/ports/speed';
+import { clockOf, type Timer } from '../../adapters/net/clock';
+import { TimeEstimate } from './timeEstimate';
+
+/**
+ * Minimum deadline of a network call, in real milliseconds, however fast the provider's time runs. Only time in which the
+ * provider could answer counts.
+ */
+const MIN_DEADLINE_MS = 4_000;
+/** At speed `max` the provider's time jumps to the next event, so waits are only this long. */
+const WAIT_AT_MAX_SPEED_MS = 20;
+/** The provider's time may run slower or faster than estimated, so timers are checked again after this time. */
+const CHECK_MS = 1_000;
+
+/** The time of a provider that runs faster than real time, such as a practice cloud. */
+export interface ScaledClock extends Clock {
+  readonly speed: Speed;
+  waitForAnswer(ms: number, signal: AbortSignal): Promise<void>;
+  isHung(): boolean;
+  /** Sets speed and time. The time may be an earlier one: it stands still while the provider's process is stopped. */
+  sync(announced: PracticeTime): void;
+  /** Applies what a running provider announces each second. `now()` never goes back. Undefined: it has ended. */
+  follow(announced: PracticeTime | undefined): void;
+}
+
+export function createScaledClock(monotonicMs: () => number = () => performance.now()): ScaledClock {
+  const estimate = new TimeEstimate(monotonicMs);
+  const running = new Set<() => void>();
+
+  /** Runs when no real milliseconds are left. How many there are is asked again after each announcement. */
+  const start = (msLeft: () => number, run: () => void): Timer => {
+    let timer: NodeJS.Timeout | undefined;
+    const wait = (): void => {
+      clearTimeout(timer);
+      timer = setTimeout(check, Math.ceil(Math.min(msLeft(), CHECK_MS)));
+    };
+    const cancel = (): void => {
+      clearTimeout(timer);
+      running.delete(wait);
+    };
+    const check = (): void => {
+      if (msLeft() > 0) {
+        wait();
+        return;
+      }
+      cancel();
+      run();
+    };
+    running.add(wait);
+    wait();
+    return { cancel };
+  };
+  const startSleep = (ms: number, run: () => void): Timer => {
+    const end = monotonicMs() + Math.min(ms, WAIT_AT_MAX_SPEED_MS);
+    const until = estimate.after(ms);
+    return start(() => (estimate.speed === 'max' ? end - monotonicMs() : until()), run);
+  };
+  const startDeadline = (ms: number, run: () => void): Timer => {
+    if (ms === Infinity) return { cancel: () => undefined };
+    const earliest = estimate.afterAnswerTime(MIN_DEADLINE_MS);
+    const until = estimate.after(ms);
+    return start(() => Math.max(earliest(), estimate.speed === 'max' ? 0 : until()), run);
+  };
+  const timers = { now: () => estimate.now(), startSleep, startDeadline };
+  const answerTime = clockOf({ ...timers, startSleep: (ms, run) => start(estimate.afterAnswerTime(ms), run) });
+
+  return {
+    ...clockOf(timers),
+    waitForAnswer: (ms, signal) => answerTime.sleep(ms, signal).catch(() => undefined),
+    isHung: () => estimate.isHung,
+    get speed() {
+      return estimate.speed;
+    },
+    sync(announced) {
+      estimate.set(announced);
+      running.forEach((wait) => wait());
+    },
+    follow(announced) {
+      if (announced === undefined) estimate.release();
+      else estimate.correct(announced);
+      running.forEach((wait) => wait());
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import { TimeReply, type PracticeTime } from '../../../practice/src/protocol';
+import { ClusterError } from '../../core/model/errors';
+import type { Disposable } from '../../core/ports/disposable';
+import type { Speed, SpeedApi } from '../../core/ports/speed';
+import { ask, parse } from './ask';
+import type { Attached } from './attach';
+import type { PracticeAddress } from './get';
+import type { ScaledClock } from './scaledClock';
+import { Slowdown } from './slowdown';
+
+const PATH = '/practice/speed';
+
+/** Keeps a clock at the time and speed of the practice cloud, which every window may change. */
+export class PracticeSpeed implements SpeedApi {
+  readonly #clock: ScaledClock;
+  readonly #open: () => Promise<PracticeAddress>;
+  readonly #listeners = new Set<() => void>();
+  readonly #slowdown = new Slowdown(() => this.#tell());
+  #practice: Attached | undefined;
+  /** What the listeners know. */
+  #told = '';
+
+  constructor(clock: ScaledClock, open: () => Promise<PracticeAddress>) {
+    this.#clock = clock;
+    this.#open = open;
+  }
+
+  current(): Speed | undefined {
+    return this.#practice && this.#clock.speed;
+  }
+
+  slowedTo(): number | undefined {
+    return this.#slowdown.reached;
+  }
+
+  async change(speed: Speed, signal?: AbortSignal): Promise<void> {
+    const reply = await ask(this.#open, { method: 'PUT', path: PATH, body: { speed } }, signal);
+    if (reply.status === 404) {
+      const message =
+        "The practice cloud was started by an older version and can't change its speed. Close all windows that use it, then try again.";
+      throw new ClusterError(message, { code: 'practiceUnavailable' });
+    }
+    this.#hear(parse(TimeReply, reply, PATH));
+  }
+
+  onDidChange(listener: () => void): Disposable {
+    this.#listeners.add(listener);
+    return { dispose: () => this.#listeners.delete(listener) };
+  }
+
+  /** Called when the practice cloud was found or started. Its time stood still while its process was stopped. */
+  follow(practice: Attached): void {
+    this.#practice = practice;
+    this.#slowdown.reset();
+    this.#clock.follow(undefined);
+    this.#clock.sync(practice.info);
+    this.#tell();
+    practice.follow({
+      onTime: (time) => {
+        if (this.#practice === practice) this.#hear(time);
+      },
+      onEnd: () => {
+        if (this.#practice !== practice) return;
+        this.#practice = undefined;
+        this.#slowdown.reset();
+        this.#clock.follow(undefined);
+        this.#tell();
+      },
+    });
+  }
+
+  #hear(time: PracticeTime): void {
+    this.#clock.follow(time);
+    this.#slowdown.hear(time);
+    this.#tell();
+  }
+
+  #tell(): void {
+    const news = [this.current(), this.slowedTo()].join();
+    if (news === this.#told) return;
+    this.#told = news;
+    this.#listeners.forEach((listener) => listener());
+  }
+}

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { waitForAnswer } from '../../../../src/core/apps/waitForAnswer';
+import type { HttpRequest } from '../../../../src/core/ports/nodeConnection';
+import { runOnNodes } from '../../../nodesRun';
+import { FakeClock } from '../../fakes/fakeClock';
+
+/** `statusOf`: what the router answers for a path. */
+async function isAnswering(statusOf: (path: string) => number): Promise<boolean> {
+  const node = {
+    name: 'deis-1',
+    publicAddress: '203.0.113.1',
+    privateAddress: '10.132.0.1',
+    isUp: true,
+    exec: () => Promise.reject(new Error('not needed')),
+    request: ({ path }: HttpRequest) => Promise.resolve({ status: statusOf(path), headers: {}, body: '' }),
+  };
+  return await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com');
+}
+
+describe('The first answer of a deployed app', () => {
+  it('An app that the routers do not know, as without EXPOSE, is not reported as running', async () => {
+    assert.equal(await isAnswering((path) => (path.startsWith('/health-check') ? 200 : 404)), false);
+    assert.equal(await isAnswering(() => 503), false);
+  });
+
+  it('An app that answers its first page with 404 is reported as running when the routers know it', async () => {
+    let answers = 0;
+    const isKnown = (): boolean => ++answers > 4;
+
+    assert.equal(await isAnswering((path) => (!isKnown() && path.startsWith('/health-check') ? 200 : 404)), true);
+  });
+});

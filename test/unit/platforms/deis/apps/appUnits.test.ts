@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { isDeisUnit } from '../../../../../src/platforms/deis/model/platformUnits';
+import type { NodeSnapshot } from '../../../../../src/core/model/snapshot';
+import { describeTrouble } from '../../../../../src/platforms/deis/watch/describeTrouble';
+import { describeUnits } from '../../../../../src/platforms/deis/watch/describeUnits';
+import { PRACTICE_SPEC } from '../../../../samples';
+
+const nodes: NodeSnapshot[] = [{ name: 'deis-1', dropletId: 1, state: 'ready', etcd: 'leader', machineId: 'm1' }];
+const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };
+
+/** `states`: of the instance of each unit. Undefined: fleet has not placed it. */
+function troubleOf(states: Record<string, string | undefined>): string | undefined {
+  const fleet = {
+    machines: [],
+    seenAt: 0,
+    missedLooks: 0,
+    units: Object.keys(states).map((name) => ({
+      name,
+      desiredState: 'launched' as const,
+      isGlobal: false,
+      requires: {},
+      hasConflicts: false,
+    })),
+    instances: Object.entries(states).flatMap(([name, active]) =>
+      active === undefined ? [] : [{ name, machineId: 'm1', load: 'loaded', active, sub: active, hash: '' }],
+    ),
+  };
+  return describeTrouble(nodes, describeUnits(fleet, nodes, { isReliable: true, cluster: plan }));
+}
+
+describe('Units of apps', () => {
+  it('a process that moves or crashes is no trouble of the cluster', () => {
+    const moving = { 'shop_v2.web.1.service': undefined, 'shop_v2.web.2.service': 'failed' };
+
+    assert.equal(troubleOf(moving), undefined);
+    assert.match(troubleOf({ ...moving, 'deis-database.service': undefined }) ?? '', /deis-database.service is not/);
+  });
+
+  it('an app whose name begins like a platform unit does not belong to the platform', () => {
+    assert.deepEqual([isDeisUnit('deis-shop_v2.web.1.service'), isDeisUnit('deis-router@1.service')], [false, true]);
+  });
+});

@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { createCloudApi } from '../../../../src/providers/digitalocean/cloudApi';
+import { ClusterError } from '../../../../src/core/model/errors';
+import { describeScopes, NEEDED_SCOPES } from '../../../../src/core/model/scopes';
+import type { CloudApi } from '../../../../src/core/ports/cloud';
+import { fakeClock } from '../../adapters/fakeClock';
+import { json, startLab } from '../../adapters/labServer';
+
+const droplets = {
+  names: ['a'],
+  regionSlug: 'nyc3',
+  sizeSlug: 's',
+  image: 1,
+  sshKeyIds: [1],
+  tags: ['t'],
+  userData: '',
+};
+const firewall = { name: 'f', tags: ['t'], inbound: [], outbound: [] };
+
+/** Every call that the extension makes. */
+const CALLS: readonly (readonly [scope: string, call: (cloud: CloudApi) => Promise<unknown>])[] = [
+  ['account:read', (cloud) => cloud.getAccount()],
+  ['regions:read', (cloud) => cloud.listRegions()],
+  ['sizes:read', (cloud) => cloud.listSizes()],
+  ['image:read', (cloud) => cloud.getImage('debian-13-x64')],
+  ['ssh_key:read', (cloud) => cloud.listSshKeys()],
+  ['ssh_key:read', (cloud) => cloud.getSshKey('aa:bb')],
+  ['ssh_key:create', (cloud) => cloud.createSshKey('k', 'ssh-rsa AAAA')],
+  ['ssh_key:delete', (cloud) => cloud.deleteSshKey(1)],
+  ['tag:read', (cloud) => cloud.listTags()],
+  ['tag:read', (cloud) => cloud.hasTag('t')],
+  ['tag:create', (cloud) => cloud.createTag('t')],
+  ['tag:create and droplet:update', (cloud) => cloud.tagDroplets('t', [1])],
+  ['tag:delete', (cloud) => cloud.deleteTag('t')],
+  ['firewall:read', (cloud) => cloud.listFirewalls()],
+  ['firewall:read', (cloud) => cloud.getFirewall('1-2')],
+  ['firewall:create', (cloud) => cloud.createFirewall(firewall)],
+  ['firewall:update', (cloud) => cloud.addFirewallRules('1-2', [{ protocol: 'tcp', ports: '80' }])],
+  ['firewall:update', (cloud) => cloud.addFirewallTags('1-2', ['t'])],
+  ['firewall:delete', (cloud) => cloud.deleteFirewall('1-2')],
+  ['droplet:read', (cloud) => cloud.countDroplets()],
+  ['droplet:read', (cloud) => cloud.listDropletsByTag('t')],
+  ['droplet:read', (cloud) => cloud.listDropletsByName('a')],
+  ['droplet:read', (cloud) => cloud.listDropletNames()],
+  ['droplet:read', (cloud) => cloud.getDroplet(1)],
+  ['droplet:read', (cloud) => cloud.listDropletActions(1)],
+  ['droplet:create', (cloud) => cloud.createDroplets(droplets)],
+  ['droplet:update', (cloud) => cloud.actOnDroplet(1, 'power_on')],
+  ['droplet:delete', (cloud) => cloud.deleteDroplet(1)],
+  ['actions:read', (cloud) => cloud.getAction(1)],
+];
+
+describe('The scopes of a token', () => {
+  it('the error of a refused call names the missing scope', async () => {
+    const lab = await startLab((_, response) => json(response, 403, { id: 'forbidden', message: 'No access.' }));
+    const endpoint = { origin: lab.origin, token: 't' };
+    const cloud = createCloudApi({ clock: fakeClock(), endpoint: () => Promise.resolve(endpoint) });
+    try {
+      for (const [scope, call] of CALLS) {
+        await assert.rejects(call(cloud), (error: unknown) => {
+          assert.ok(ClusterError.is(error, 'tokenForbidden'));
+          assert.match(error.message, new RegExp(`needs the scope ${scope}:`));
+          return true;
+        });
+      }
+    } finally {
+      await lab.close();
+    }
+    assert.deepEqual(
+      new Set([...CALLS.flatMap(([scopes]) => scopes.split(' and ')), 'vpc:read']),
+      new Set(NEEDED_SCOPES),
+      'all are on the list, and no more',
+    );
+  });
+
+  it('scopes are listed as in the control panel', () => {
+    assert.match(
+      describeScopes(),
+      /^account, regions, sizes, image, actions, vpc \(read\); ssh_key, tag \(read, create, delete\)/,
+    );
+    assert.match(describeScopes(), /; firewall, droplet \(read, create, update, delete\)$/);
+  });
+});

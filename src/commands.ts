@@ -1,4 +1,104 @@
-/** The bundle with all commands and their questions, loaded when the first command runs. */
-export { runCommand } from './ui/commands';
+import type { Services } from './ui/calls/services';
+import { reportError } from './ui/reportError';
+import { readCall, type Call } from './ui/target';
+import { adminCommands } from './ui/admin/commands';
+import { appCommands } from './ui/apps/commands';
+import { dashboardCommands } from './ui/dashboard/commands';
+import { dnsCommands } from './ui/dns/commands';
+import { drillCommands } from './ui/drill/commands';
+import { lessonCommands } from './ui/lesson/commands';
+import { practiceCommands } from './ui/practice/commands';
+import { quorumCommands } from './ui/quorum/commands';
+import { addNode } from './ui/commands/addNode';
+import { clearToken } from './ui/commands/clearToken';
+import type { Command } from './ui/calls/command';
+import { breakSomething } from './ui/commands/breakSomething';
+import { configurePlatform } from './ui/commands/configurePlatform';
+import { createCluster } from './ui/commands/createCluster';
+import { copyAddress, copyDropletId, copySshCommand, openInControlPanel } from './ui/commands/copy';
+import { destroyCluster } from './ui/commands/destroyCluster';
+import { exportAccess } from './ui/commands/exportAccess';
+import { importAccess } from './ui/commands/importAccess';
+import { openTerminal } from './ui/commands/openTerminal';
+import { platformCommand } from './ui/commands/platform';
+import { powerCommand } from './ui/commands/power';
+import { recoverQuorum } from './ui/commands/recoverQuorum';
+import { refresh } from './ui/commands/refresh';
+import { registerSwap } from './ui/commands/registerSwap';
+import { removeNode } from './ui/commands/removeNode';
+import { repair } from './ui/commands/repair';
+import { replaceNode } from './ui/commands/replaceNode';
+import { repairCluster } from './ui/commands/repairCluster';
+import { resumeSetup } from './ui/commands/resumeSetup';
+import { setToken } from './ui/commands/setToken';
+import { showLog } from './ui/commands/showLog';
+import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/commands/units';
+
 export { dashboardPanels } from './ui/dashboard/panel';
 export { quorumPanels } from './ui/quorum/panel';
+
+/** The implementation of every command in package.json. This bundle is loaded when the first one runs. */
+export const commands: Readonly<Record<string, Command>> = {
+  'deis.cluster.create': createCluster,
+  'deis.cluster.resume': resumeSetup,
+  'deis.cluster.repair': repairCluster,
+  'deis.cluster.recoverQuorum': recoverQuorum,
+  'deis.cluster.destroy': destroyCluster,
+  'deis.cluster.exportAccess': exportAccess,
+  'deis.cluster.importAccess': importAccess,
+  'deis.node.powerOff': powerCommand('power_off'),
+  'deis.node.powerOn': powerCommand('power_on'),
+  'deis.node.reboot': powerCommand('reboot'),
+  'deis.node.replace': replaceNode,
+  'deis.node.remove': removeNode,
+  'deis.cluster.addNode': addNode,
+  'deis.node.openTerminal': openTerminal,
+  'deis.node.copyAddress': copyAddress,
+  'deis.node.copyId': copyDropletId,
+  'deis.node.copySshCommand': copySshCommand,
+  'deis.node.openInControlPanel': openInControlPanel,
+  'deis.unit.showJournal': showJournal,
+  'deis.unit.restart': unitCommand('restart'),
+  'deis.unit.stop': unitCommand('stop'),
+  'deis.unit.start': unitCommand('start'),
+  'deis.unit.showFile': showUnitFile,
+  'deis.unit.openTerminal': openUnitTerminal,
+  'deis.swap.register': registerSwap,
+  'deis.platform.configure': configurePlatform,
+  'deis.platform.install': platformCommand('install'),
+  'deis.platform.start': platformCommand('start'),
+  'deis.platform.stop': platformCommand('stop'),
+  'deis.platform.uninstall': platformCommand('uninstall'),
+  'deis.token.set': setToken,
+  'deis.token.clear': clearToken,
+  'deis.practice.break': breakSomething,
+  'deis.practice.repair': repair,
+  'deis.refresh': refresh,
+  'deis.log.show': showLog,
+  ...adminCommands,
+  ...appCommands,
+  ...dnsCommands,
+  ...drillCommands,
+  ...dashboardCommands,
+  ...quorumCommands,
+  ...practiceCommands,
+  ...lessonCommands,
+};
+
+/** Shows errors to the user, with a remedy. A program gets the rejected promise. */
+export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {
+  let call: Call | undefined;
+  try {
+    call = readCall(argument);
+    const run = commands[id];
+    if (run === undefined) throw new Error(`The command ${id} has no implementation.`);
+    return await run(services, call);
+  } catch (error) {
+    if (call?.by !== 'user') {
+      services.log.error('A command called by a program failed', error);
+      throw error;
+    }
+    void reportError(error, services.log, call.target);
+    return undefined;
+  }
+}

@@ -1,12 +1,13 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from './core/model/snapshot';
-import { createServices, type Services } from './services';
-import { registerContextKeys } from './ui/contextKeys';
-import { openGuideOnce } from './ui/openGuideOnce';
+import { createServices } from './services';
+import type { Services } from './ui/calls/services';
+import { registerContextKeys } from './ui/window/contextKeys';
+import { openGuideOnce } from './ui/window/openGuideOnce';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
-import { migrateSettings } from './ui/migrateSettings';
+import { migrateSettings } from './ui/window/migrateSettings';
 import { followSpeedSetting } from './ui/practice/speedSetting';
-import { ClusterStatusBar } from './ui/statusBar';
+import { ClusterStatusBar } from './ui/window/statusBar';
 
 /** The API that `activate()` returns to other extensions: everything the tree shows, as plain JSON. */
 export interface Api {

@@ -1,10 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { Log } from './core/ports/log';
-import type { SecretStore } from './core/ports/secrets';
 import { Redactor } from './core/model/redact';
 import { tokenSecret } from './core/model/secretKeys';
+import type { Services } from './ui/calls/services';
 import { LazyOperator } from './ui/lazyOperator';
 import { createLog } from './ui/log';
 import { createSecretStore } from './ui/secrets';
@@ -12,18 +11,6 @@ import { PlanDocuments } from './ui/planDocument';
 import { readEngineSettings } from './ui/settings';
 import { ClusterTree } from './ui/tree/clusterTree';
 import { UnitFiles } from './ui/unitFile';
-
-/** Everything a command needs. */
-export interface Services {
-  readonly operator: LazyOperator;
-  readonly tree: ClusterTree;
-  readonly documents: PlanDocuments;
-  readonly unitFiles: UnitFiles;
-  readonly log: Log;
-  readonly channel: vscode.LogOutputChannel;
-  readonly secrets: SecretStore;
-  readonly context: vscode.ExtensionContext;
-}
 
 /** Creates a window's services. They are disposed with the extension. */
 export function createServices(context: vscode.ExtensionContext): Services {

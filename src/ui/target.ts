@@ -5,7 +5,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import type { LazyOperator } from './lazyOperator';
 import { withProgress } from './progress';
-import { lastSeen } from './tree/lastSeen';
+import { lastSeen } from './lastSeen';
 import { describeState, NODE_STATES, PROVIDER_NAMES } from './words';
 
 /** An app, or a part of it. */

@@ -4,7 +4,7 @@ import type { AdminOperations, SecuritySeen } from '../../src/platforms/deis/adm
 import type { Exposure } from '../../src/core/model/exposure';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { addUser } from '../../src/ui/admin/addUser';
 import { changeRegistration } from '../../src/ui/admin/changeRegistration';
 import { copyPassword } from '../../src/ui/admin/copyPassword';

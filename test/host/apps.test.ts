@@ -8,7 +8,7 @@ import { isCancelled } from '../../src/core/model/errors';
 import type { AppDetails, ClusterApps } from '../../src/core/model/apps';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { appCommands } from '../../src/ui/apps/commands';
 import { askForConfigLines } from '../../src/ui/apps/configInput';
 import { LazyOperator } from '../../src/ui/lazyOperator';

@@ -4,7 +4,7 @@ import { ClusterError, DESTROYING } from '../../src/core/model/errors';
 import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { OperationContext } from '../../src/core/model/requests';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { copyDropletId } from '../../src/ui/commands/copy';
 import { powerCommand } from '../../src/ui/commands/power';

@@ -5,7 +5,7 @@ import type { RecoveryForecast } from '../../src/core/members/recoverQuorum';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { clearToken } from '../../src/ui/commands/clearToken';
 import { destroyCluster } from '../../src/ui/commands/destroyCluster';

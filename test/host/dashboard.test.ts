@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { dashboardPanels } from '../../src/ui/dashboard/panel';
 
 const cluster: ClusterSnapshot = {

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { deployApp } from '../../src/ui/apps/deploy';
 import { settlePort } from '../../src/ui/apps/deployPort';
 import { askForDeploy } from '../../src/ui/apps/deployQuestions';

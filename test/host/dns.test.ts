@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { DnsReport } from '../../src/core/dns/checkDns';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { askForDomain, type DomainQuestion } from '../../src/ui/create/askForDomain';
 import { dnsCommands } from '../../src/ui/dns/commands';

@@ -10,7 +10,7 @@ import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Log } from '../../src/core/ports/log';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { runFaultDrill } from '../../src/ui/drill/runFaultDrill';
 import { LazyOperator } from '../../src/ui/lazyOperator';

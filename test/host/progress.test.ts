@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { addNode } from '../../src/ui/commands/addNode';
 import { removeNode } from '../../src/ui/commands/removeNode';
 import { replaceNode } from '../../src/ui/commands/replaceNode';

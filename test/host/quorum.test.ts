@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { askForSplit } from '../../src/ui/faults/askForFault';
 import { showNodeMenu } from '../../src/ui/quorum/nodeMenu';
 import { clusterOf, OFF } from '../unit/core/quorum/cluster';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Speed } from '../../src/core/ports/speed';
-import type { Services } from '../../src/services';
+import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { changeSpeed } from '../../src/ui/practice/changeSpeed';

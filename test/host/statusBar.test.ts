@@ -5,7 +5,7 @@ import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { UnknownCluster } from '../../src/core/model/requests';
 import { LazyOperator } from '../../src/ui/lazyOperator';
-import { ClusterStatusBar } from '../../src/ui/statusBar';
+import { ClusterStatusBar } from '../../src/ui/window/statusBar';
 import { partOf } from './partOf';
 
 const cluster = (name: string, provider: ClusterSnapshot['provider']): ClusterSnapshot => ({

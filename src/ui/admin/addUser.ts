@@ -1,7 +1,7 @@
 import type { UserRequest } from '../../platforms/deis/admin/adminOperations';
 import { parseEmail, parseNewPassword, parseUsername } from '../../platforms/deis/admin/credentials';
 import type { Arguments } from '../arguments';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { ask, askFor, pick, runSteps, type Outcome } from '../create/wizard';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';

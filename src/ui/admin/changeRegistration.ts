@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { REGISTRATION_MODES, type RegistrationMode } from '../../platforms/deis/admin/registrationModes';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';

@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { addUser } from './addUser';
 import { changeRegistration } from './changeRegistration';
 import { copyPassword } from './copyPassword';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { parsePassword, parseUsername } from '../../platforms/deis/admin/credentials';
 import type { Login } from '../../platforms/deis/admin/adminOperations';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { askFor, runSteps } from '../create/wizard';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { isBilled, reachedFrom } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';

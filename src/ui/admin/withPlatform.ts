@@ -1,6 +1,6 @@
 import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { canBeChanged } from '../commands/canBeChanged';
+import { canBeChanged } from '../calls/canBeChanged';
 import type { TargetOptions } from '../target';
 
 const hasPlatform = (cluster: ClusterSnapshot): boolean =>

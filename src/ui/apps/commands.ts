@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { createApp } from './create';
 import { deployApp } from './deploy';
 import { destroyApp } from './destroy';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { suggestAppName } from '../../platforms/deis/apps/appRules';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { askForAppName } from './askForAppName';

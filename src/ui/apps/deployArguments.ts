@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { DeploySource } from '../../core/apps/deployOperations';
 import { MAX_PORT } from '../../core/apps/portRules';
 import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 
 const SOURCES = ['folder', 'image', 'sample'] as const;

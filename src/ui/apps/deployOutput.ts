@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { stripColours } from '../../core/parse/lines';
 import type { OperationContext } from '../../core/model/requests';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 
 /** The output channel with what docker and git print. */
 export interface DeployOutput {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { ExposedPorts } from '../../core/apps/exposedPorts';
 import { portProblem } from '../../core/apps/portRules';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { list } from '../words';
 
 /** An answer holds while the Dockerfile exposes the same. */

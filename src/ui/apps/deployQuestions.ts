@@ -5,7 +5,7 @@ import type { DeploySource } from '../../core/apps/deployOperations';
 import { imageProblem } from '../../core/apps/imageName';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { choose } from '../choose';
 import { withProgress } from '../progress';
 import { count, list } from '../words';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { confirmByTyping } from '../commands/confirmLoss';
 import { withProgress } from '../progress';
 import { findApp } from './findApp';

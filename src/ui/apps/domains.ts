@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { appDomainProblem } from '../../platforms/deis/apps/appRules';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { findApp } from './findApp';
 

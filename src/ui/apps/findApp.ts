@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { choose } from '../choose';
 import { withProgress } from '../progress';
 import { resolveTarget, Target, type Call } from '../target';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { AppRelease } from '../../core/model/apps';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { age } from '../words';
 import { findApp } from './findApp';

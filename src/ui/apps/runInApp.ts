@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { commandProblem } from '../../platforms/deis/apps/appRules';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { AppCommandTerminal } from './commandTerminal';

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { MAX_PROCESSES, processCountProblem } from '../../platforms/deis/apps/appRules';
 import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { list } from '../words';

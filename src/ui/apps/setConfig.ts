@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { list } from '../words';
 import { askForConfigLines, askForValue } from './configInput';

@@ -18,10 +18,10 @@ import { findPracticeCloud, readProvider } from '../practice/findPracticeCloud';
 import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { nodeNamer } from '../tree/faultRows';
-import type { Services } from '../../services';
-import type { Command } from './command';
+import type { Services } from '../calls/services';
+import type { Command } from '../calls/command';
 import { confirmLoss, confirmSplit } from './confirmLoss';
-import { hasDroplet } from './nodes';
+import { hasDroplet } from '../calls/nodes';
 
 /** Starts a simulated failure in the practice cloud. */
 export const breakSomething: Command = async (services, call) => {

@@ -5,10 +5,10 @@ import { addPrices, formatPrice } from '../../core/model/cost';
 import type { Operator } from '../../core/operator';
 import type { Billed } from '../../core/model/requests';
 import { tokenSecret } from '../../core/model/secretKeys';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { Target } from '../target';
 import { count } from '../words';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 const DESTROY = 'Destroy First';
 const REMOVE = 'Remove Token Anyway';

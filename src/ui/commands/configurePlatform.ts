@@ -9,8 +9,8 @@ import { readKeyFile } from '../create/readKeyFile';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { canBeChanged } from './canBeChanged';
-import type { Command } from './command';
+import { canBeChanged } from '../calls/canBeChanged';
+import type { Command } from '../calls/command';
 
 /** Changes domain and SSH key of the platform. The current values are preselected. */
 export const configurePlatform: Command = async ({ operator }, call) => {

@@ -7,7 +7,7 @@ import type { NodeSnapshot } from '../../core/model/snapshot';
 import type { NodeAccess } from '../../core/cluster/nodeAccess';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
 import { resolveTarget } from '../target';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 const notFound = (message: string): ClusterError => new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
 

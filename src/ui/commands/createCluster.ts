@@ -2,7 +2,7 @@ import { askForSpec } from '../create/askForSpec';
 import { readSpec } from '../create/readSpec';
 import { review } from '../create/review';
 import { runSetup } from '../create/runSetup';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 /** Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation. */
 export const createCluster: Command = async (services, call) => {

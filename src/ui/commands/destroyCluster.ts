@@ -9,7 +9,7 @@ import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { clusterItem, resolveTarget, Target } from '../target';
 import { count } from '../words';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 import { confirmByTyping } from './confirmLoss';
 
 const QUESTION = 'Which cluster do you want to destroy?';

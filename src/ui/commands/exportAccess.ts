@@ -7,7 +7,7 @@ import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { FILTERS, passphraseOf } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 /** Saves a file that gives another computer full access to the cluster. */
 export const exportAccess: Command = async ({ operator, log }, call) => {

@@ -1,8 +1,8 @@
-import { withLoginStep } from '../lesson/loginStep';
+import { withLoginStep } from '../terminals/loginStep';
 import { openNodeTerminal } from '../terminals/openNodeTerminal';
 import { resolveTarget } from '../target';
-import type { Command } from './command';
-import { isPoweredOn } from './nodes';
+import type { Command } from '../calls/command';
+import { isPoweredOn } from '../calls/nodes';
 
 export const openTerminal: Command = async ({ operator, log }, call) => {
   if (call.by === 'program') {

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import type { PlatformVerb } from '../../core/model/requests';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { canBeChanged } from './canBeChanged';
-import type { Command } from './command';
+import { canBeChanged } from '../calls/canBeChanged';
+import type { Command } from '../calls/command';
 
 interface Texts {
   readonly question: string;

@@ -8,9 +8,9 @@ import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 import { confirmLoss } from './confirmLoss';
-import { dropRunningNode, isPoweredOn } from './nodes';
+import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */

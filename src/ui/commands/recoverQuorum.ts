@@ -3,7 +3,7 @@ import type { RecoveryForecast } from '../../core/members/recoverQuorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 import { confirmByTyping } from './confirmLoss';
 
 const BUTTON = 'Recover Quorum';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import type { Command } from './command';
-import { canBeChanged } from './canBeChanged';
+import type { Command } from '../calls/command';
+import { canBeChanged } from '../calls/canBeChanged';
 
 export const registerSwap: Command = async ({ operator }, call) => {
   if (call.by === 'program') {

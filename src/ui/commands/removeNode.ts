@@ -3,8 +3,8 @@ import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
-import { canBeChanged } from './canBeChanged';
-import type { Command } from './command';
+import { canBeChanged } from '../calls/canBeChanged';
+import type { Command } from '../calls/command';
 
 export const removeNode: Command = async ({ operator }, call) => {
   if (call.by === 'program') {

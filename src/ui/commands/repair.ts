@@ -5,7 +5,7 @@ import type { SimulatedFailure } from '../../core/model/requests';
 import { describeFault } from '../faults/faultWords';
 import type { LazyOperator } from '../lazyOperator';
 import { nodeNamer } from '../tree/faultRows';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 /** Ends one simulated failure or all of them. */
 export const repair: Command = async ({ operator }, call) => {

@@ -5,8 +5,8 @@ import type { RepairOperations } from '../../core/repair/repairOperations';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
-import { canBeChanged } from './canBeChanged';
-import type { Command } from './command';
+import { canBeChanged } from '../calls/canBeChanged';
+import type { Command } from '../calls/command';
 
 const BUTTON = 'Repair Cluster';
 

@@ -3,7 +3,7 @@ import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
   isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';

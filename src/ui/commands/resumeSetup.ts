@@ -1,8 +1,8 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { resolveTarget } from '../target';
 import { runSetup } from '../create/runSetup';
-import { canBeChanged } from './canBeChanged';
-import type { Command } from './command';
+import { canBeChanged } from '../calls/canBeChanged';
+import type { Command } from '../calls/command';
 
 /** Also true for a cluster whose state is a lost quorum. */
 const isUnfinished = ({ steps }: ClusterSnapshot): boolean => steps.some(({ state }) => state !== 'done');

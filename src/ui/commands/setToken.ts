@@ -7,7 +7,7 @@ import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/log';
 import { parseToken } from '../../core/parse/token';
 import { tokenSecret } from '../../core/model/secretKeys';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 /** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {

@@ -1,4 +1,4 @@
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 export const showLog: Command = ({ channel }) => {
   channel.show();

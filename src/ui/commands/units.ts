@@ -4,12 +4,12 @@ import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withoutSuffix } from '../../platforms/deis/model/units';
 import type { UnitVerb } from '../../platforms/deis/units/unitOperations';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { withProgress } from '../progress';
-import { withLoginStep } from '../lesson/loginStep';
+import { withLoginStep } from '../terminals/loginStep';
 import { resolveTarget, Target, type Call } from '../target';
 import { openNodeTerminal } from '../terminals/openNodeTerminal';
-import type { Command } from './command';
+import type { Command } from '../calls/command';
 
 const JOURNAL_LINES = 200;
 

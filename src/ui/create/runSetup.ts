@@ -4,7 +4,7 @@ import { hasFinished } from '../../core/cluster/finishedSetup';
 import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { MAX_BUTTONS, reportError } from '../reportError';
 import { withProgress } from '../progress';
 import { Target } from '../target';

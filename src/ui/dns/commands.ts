@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { MAX_BUTTONS, REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
 import { resolveTarget, Target, type Call } from '../target';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 
 const hasNodes = ({ nodes }: ClusterSnapshot): boolean =>
   nodes.some(({ publicAddress }) => publicAddress !== undefined);

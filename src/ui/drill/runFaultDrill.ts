@@ -6,7 +6,7 @@ import { isBilled } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Speed } from '../../core/ports/speed';
 import { choose } from '../choose';
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { reportError } from '../reportError';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';

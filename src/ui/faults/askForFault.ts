@@ -3,7 +3,7 @@ import { choose } from '../choose';
 import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { quorumSize } from '../../core/model/quorum';
-import { hasDroplet } from '../commands/nodes';
+import { hasDroplet } from '../calls/nodes';
 import { count, list } from '../words';
 import { API_LIE_TEXTS } from './faultWords';
 

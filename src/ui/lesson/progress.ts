@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 
 const STORED = 'deis.lesson.reached';
 /** The id of the cluster that has lost quorum. */

@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { changeSpeed } from './changeSpeed';
 
 export const practiceCommands: Readonly<Record<string, Command>> = {

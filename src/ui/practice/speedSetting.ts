@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { isBilled, PROVIDER_NAMES } from '../../core/model/cluster';
-import type { Services } from '../../services';
+import type { Services } from '../calls/services';
 import { reportError } from '../reportError';
 import { readEngineSettings } from '../settings';
 

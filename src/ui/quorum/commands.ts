@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { openQuorum } from './openQuorum';
 
 export const quorumCommands: Readonly<Record<string, Command>> = {

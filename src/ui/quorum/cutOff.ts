@@ -2,7 +2,7 @@ import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { confirmSplit } from '../commands/confirmLoss';
-import { hasDroplet } from '../commands/nodes';
+import { hasDroplet } from '../calls/nodes';
 import { createSplit, forecastSplit } from '../faults/askForFault';
 
 /** The ids of the network splits of a practice cluster. */

@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command';
+import type { Command } from '../calls/command';
 import { resolveTarget } from '../target';
 import { quorumPanels } from './panel';
 

@@ -7,7 +7,7 @@ import { Target, type AppTarget } from '../target';
 import { age, count } from '../words';
 import { appsToShow, processesOf, type ShownProcess } from './appProcesses';
 import { groupIcon, UNIT_ICONS } from './icons';
-import { lastSeen } from './lastSeen';
+import { lastSeen } from '../lastSeen';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';

@@ -7,7 +7,7 @@ import { Target } from '../target';
 import { CLUSTER_STATES, describeCost, describeState, PROVIDER_NAMES, shortHourly } from '../words';
 import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
-import { lastSeen } from './lastSeen';
+import { lastSeen } from '../lastSeen';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { Row } from './row';

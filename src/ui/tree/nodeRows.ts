@@ -5,7 +5,7 @@ import { ETCD_ROLES, NO_MEMBER, NODE_STATES } from '../words';
 import { isBilled } from '../../core/model/cluster';
 import { withoutSuffix } from '../../platforms/deis/model/units';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
-import { lastSeen } from './lastSeen';
+import { lastSeen } from '../lastSeen';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';

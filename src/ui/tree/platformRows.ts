@@ -3,7 +3,7 @@ import { isAppUnit } from '../../core/model/apps';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { groupIcon } from './icons';
-import { knownHealths, summarizeKnownUnits, whenSeen } from './lastSeen';
+import { knownHealths, summarizeKnownUnits, whenSeen } from './knownUnits';
 import { Row } from './row';
 import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } from './subsystems';
 import { tooltip } from './tooltip';

@@ -8,7 +8,7 @@ import { UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { machinesOf, type UnitGroup } from './subsystems';
 import { tooltip } from './tooltip';
-import { summarizeKnownUnits } from './lastSeen';
+import { summarizeKnownUnits } from './knownUnits';
 import { describeUnitState, worstHealth, type Instance } from './unitSummary';
 
 const GLOBAL = 'Global unit: fleet runs it on every node.';

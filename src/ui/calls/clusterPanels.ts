@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Services } from '../services';
+import type { Services } from './services';
 
 /** A webview for a cluster. It disposes itself with its panel. */
 export interface ClusterPanel {

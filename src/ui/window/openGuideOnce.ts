@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Services } from '../services';
+import type { Services } from '../calls/services';
 
 const IS_DONE = 'deis.guideWasOpened';
 

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { tokenSecret } from '../core/model/secretKeys';
-import type { Services } from '../services';
+import { tokenSecret } from '../../core/model/secretKeys';
+import type { Services } from '../calls/services';
 
 /** Keeps `deis.hasToken` up to date for menus, welcome views and the walkthrough. Another window may change the token. */
 export function registerContextKeys({ context, secrets, log, tree, operator }: Services): vscode.Disposable {

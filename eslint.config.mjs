@@ -16,20 +16,27 @@ export default tseslint.config(
   { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**', '.cache/**'] },
   {
     files: ['src/**/*.ts', 'practice/src/**/*.ts', 'test/**/*.ts', 'practice/test/**/*.ts'],
-    extends: [js.configs.recommended, tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
+    extends: [js.configs.recommended, tseslint.configs.strict, tseslint.configs.stylistic],
     plugins: { security },
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
-      '@typescript-eslint/switch-exhaustiveness-check': 'error',
       '@typescript-eslint/consistent-type-imports': 'error',
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
-      '@typescript-eslint/no-misused-promises': 'error',
       'security/detect-child-process': 'error',
       'security/detect-unsafe-regex': 'error',
       'security/detect-eval-with-expression': 'error',
       'no-console': 'error',
       'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
+    },
+  },
+  {
+    // Rules that need types take most of lint's time, so tests go without them.
+    files: ['src/**/*.ts', 'practice/src/**/*.ts'],
+    extends: [tseslint.configs.strictTypeCheckedOnly, tseslint.configs.stylisticTypeCheckedOnly],
+    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    rules: {
+      '@typescript-eslint/switch-exhaustiveness-check': 'error',
+      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
+      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
+      '@typescript-eslint/no-misused-promises': 'error',
     },
   },
   {
@@ -48,24 +55,6 @@ export default tseslint.config(
   {
     files: ['practice/src/**/*.ts'],
     rules: forbid(['vscode', 'digitalocean-js', 'axios'], ['**/ui/**', '**/adapters/**', '**/core/**']),
-  },
-  {
-    files: ['test/**/*.ts', 'practice/test/**/*.ts'],
-    rules: {
-      // node:test's describe and it return promises that the runner itself awaits.
-      '@typescript-eslint/no-floating-promises': [
-        'error',
-        {
-          allowForKnownSafeCalls: [
-            {
-              from: 'package',
-              name: ['describe', 'it', 'test', 'before', 'after', 'beforeEach', 'afterEach'],
-              package: 'node:test',
-            },
-          ],
-        },
-      ],
-    },
   },
   {
     files: ['scripts/**/*.mjs', '*.mjs', 'test/**/*.mjs'],

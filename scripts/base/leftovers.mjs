@@ -17,16 +17,27 @@ function hierarchies() {
   if (fs.existsSync(path.join(ROOT, 'cgroup.controllers'))) return [ROOT];
   return fs
     .readdirSync(ROOT, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== 'cpuset') // a new group there has no processor, and takes no process
+    .filter((entry) => entry.isDirectory())
     .map((entry) => path.join(ROOT, entry.name))
     .filter((folder) => fs.statfsSync(folder).type !== fs.statfsSync(ROOT).type); // a plain folder is no hierarchy
 }
 
 /** Gives one folder for each hierarchy, in which the run makes the groups of its nodes. */
-export function makeGroups() {
-  const groups = hierarchies().map((hierarchy) => path.join(hierarchy, runName));
-  for (const group of groups) fs.mkdirSync(group);
-  return groups;
+export function makeGroups({ withCpuset = false } = {}) {
+  const isCpuset = (folder) => path.basename(folder) === 'cpuset';
+  return hierarchies()
+    .filter((hierarchy) => withCpuset || !isCpuset(hierarchy))
+    .map((hierarchy) => {
+      const group = path.join(hierarchy, runName);
+      fs.mkdirSync(group);
+      if (isCpuset(hierarchy)) {
+        // A new group there has no processor, and takes no process. The groups below this one copy its settings.
+        for (const file of ['cpuset.cpus', 'cpuset.mems'])
+          fs.writeFileSync(path.join(group, file), fs.readFileSync(path.join(hierarchy, file)));
+        fs.writeFileSync(path.join(group, 'cgroup.clone_children'), '1');
+      }
+      return group;
+    });
 }
 
 /** Removes what this run and dead ones have left among the control groups and in `folder`. */
@@ -39,9 +50,9 @@ export async function removeLeftovers(folder) {
 }
 
 /** Its process id may have gone to another program since. */
-function isRunning(name) {
+export function isRunning(name) {
   try {
-    return fs.readFileSync(`/proc/${name.slice(PREFIX.length)}/cmdline`, 'utf8').includes('scripts/test');
+    return /scripts\/(test|bench)|lab\.mjs/.test(fs.readFileSync(`/proc/${name.slice(PREFIX.length)}/cmdline`, 'utf8'));
   } catch {
     return false;
   }

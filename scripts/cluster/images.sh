@@ -1,0 +1,37 @@
+# Makes the certificate of the rig's registries and the layers of their images, as tar files in the current folder.
+# Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries.
+mkdir root; mount -t overlay overlay -o "lowerdir=$1" root; mount -t proc proc root/proc; mount --rbind /dev root/dev
+mkdir -p files trust/etc/ssl/certs; mount -t tmpfs tmpfs files; mount --bind . root/mnt
+chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=rig \
+  -addext "subjectAltName=$5" -keyout /mnt/key.pem -out /mnt/trust/etc/ssl/certs/rig.pem
+
+pack() { tar -C "$2" --exclude='./dev/*' -cf "$1.tar" .; }
+pack minimal "$3"
+pack trust trust
+# The overlay marks a removed file with a device.
+(cd "$2" && find . ! -type c -print0 | tar --null --no-recursion -T - -c) > packages.tar
+
+mkdir -p files/busybox/{etc,usr/{bin,lib,lib64},root,www}; mkdir -m 1777 files/busybox/tmp
+for name in bin lib lib64; do ln -s "usr/$name" "files/busybox/$name"; done
+cp root/usr/bin/busybox files/busybox/usr/bin
+for name in $(root/usr/bin/busybox --list); do [ "$name" = busybox ] || ln -s busybox "files/busybox/usr/bin/$name"; done
+printf 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/tmp:/bin/sh\n' > files/busybox/etc/passwd
+printf 'root:x:0:\nnode:x:1000:\n' > files/busybox/etc/group
+pack busybox files/busybox
+
+# Copies paths of Debian into a layer, with the libraries that their programs load.
+take() {
+  local layer=files/$1; shift
+  local programs libraries
+  programs=$(chroot root find -L "$@" -type f \( -path '/usr/bin/*' -o -name '*.so' \))
+  libraries=$(chroot root ldd $programs | grep -oP '\s\K/\S+(?= \(0x)' | sed 's#^/lib#/usr/lib#' | sort -u)
+  mkdir "$layer"; chroot root tar -C / -ch --exclude=__pycache__ "$@" $libraries | tar -C "$layer" -x
+}
+take node /usr/bin/node /usr/share/nodejs
+typescript=files/node/usr/lib/typescript
+mkdir -p $typescript/{bin,lib}; cp "$4/bin/tsc" $typescript/bin; cp "$4"/lib/{*tsc.js,lib.*d.ts} $typescript/lib
+ln -s ../lib/typescript/bin/tsc files/node/usr/bin/tsc
+pack node files/node
+take python /usr/bin/python3 /usr/lib/python3.13
+ln -s python3 files/python/usr/bin/python
+pack python files/python

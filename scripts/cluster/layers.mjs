@@ -1,0 +1,42 @@
+/** The Debian 13 of the rig, as layers of an overlay file system: minimal, with a node's packages, with cloud-init. */
+import path from 'node:path';
+import { minimalTree } from '../base/bootstrap.mjs';
+import { cached, source } from '../base/cache.mjs';
+import { runContained } from '../base/contained.mjs';
+
+const STAND_INS = new URL('../../test/base/stand-ins/', import.meta.url);
+
+/** Arguments: the lower layers, the folder of stand-ins, packages. */
+const INSTALL = `mkdir layer work root; mount -t overlay overlay -o "lowerdir=$1,upperdir=layer,workdir=work" root
+standIns=$2; shift 2; cd root
+mount -t proc proc proc; mount -t tmpfs tmpfs var/lib/apt/lists; mount -t tmpfs tmpfs var/cache/apt
+chroot . apt-get update
+chroot . apt-get install -y --no-install-recommends "$@"`;
+
+/** As if the packages were about to be installed: none of their services starts, and each copy is a machine of its own. */
+const FOR_NODES = `cp "$standIns/apt-get" usr/local/sbin
+chroot . systemctl disable docker.service docker.socket containerd haproxy docker-registry
+rm -f etc/ssh/ssh_host_* var/lib/dbus/machine-id; : > etc/machine-id`;
+
+/** A droplet of the rig has no kernel of its own, and no way to Debian's mirrors. */
+const FOR_DROPLETS = `cp "$standIns"/{swapon,modprobe} usr/local/sbin; rm usr/sbin/policy-rc.d
+chroot . systemctl enable systemd-networkd
+chroot . systemctl mask systemd-modules-load.service apt-daily.timer apt-daily-upgrade.timer fstrim.timer console-getty.service
+echo 'datasource_list: [NoCloud]' > etc/cloud/cloud.cfg.d/90-source.cfg; : > etc/hostname`;
+
+/** Gives the layers of each kind of machine, the top one first. */
+export function prepareLayers(nodePackages) {
+  const minimal = [minimalTree()];
+  const node = addLayer('node', minimal, nodePackages, FOR_NODES);
+  return { minimal, node, droplet: addLayer('droplet', node, ['cloud-init'], FOR_DROPLETS) };
+}
+
+function addLayer(name, lower, packages, finish) {
+  const script = `${INSTALL}\n${finish}`;
+  const standIns = ['apt-get', 'modprobe', 'swapon'].map((file) => source(new URL(file, STAND_INS)));
+  const folder = cached(name, [...lower, ...packages.toSorted(), script, ...standIns], (into) => {
+    console.log(`Installing the packages of a ${name} (once) …`);
+    runContained(into, script, lower.join(':'), decodeURIComponent(STAND_INS.pathname), ...packages);
+  });
+  return [path.join(folder, 'layer'), ...lower];
+}

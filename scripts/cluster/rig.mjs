@@ -1,0 +1,71 @@
+/** Starts the rig of test/cluster (rig.sh), and removes all of it afterwards. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { CACHE } from '../base/cache.mjs';
+import { contained } from '../base/contained.mjs';
+import { makeGroups, removeLeftovers, runName } from '../base/leftovers.mjs';
+import { buildModule } from '../build/build.mjs';
+import { ROOT } from '../shared/root.mjs';
+import { prepareImages, REGISTRIES } from './images.mjs';
+import { prepareLayers } from './layers.mjs';
+
+/** A program in the rig must find the rig's Docker, and no proxy. */
+const UNSET = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH'].concat(
+  ['HTTP_PROXY', 'HTTPS_PROXY'].flatMap((name) => [name, name.toLowerCase()]),
+);
+
+/** Calls `work` with {pid, stage}, which `enter` takes. */
+export async function withRig(work) {
+  await removeLeftovers(CACHE);
+  let holder;
+  try {
+    const layers = prepareLayers(await readNodePackages());
+    const images = prepareImages(layers);
+    const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
+    const folder = path.join(fs.realpathSync(CACHE), runName);
+    fs.mkdirSync(folder);
+    const stage = { folder, groups: makeGroups({ withCpuset: true }), dropletLayers: trusting(layers.droplet) };
+    const [program, ...args] = [...contained('--net'), 'bash', path.join(ROOT, 'scripts', 'cluster', 'rig.sh')];
+    const env = {
+      PATH: '/usr/sbin:/usr/bin:/sbin:/bin',
+      NODE: process.execPath,
+      FOLDER: folder,
+      GROUP: runName,
+      LAYERS: trusting(layers.node),
+      IMAGES: images,
+      PUBLIC: REGISTRIES.public.address,
+      PRIVATE: REGISTRIES.private.address,
+      HOSTS: Object.values(REGISTRIES)
+        .map(({ address, names }) => [address, ...names].join(' '))
+        .join('\n'),
+    };
+    const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
+    holder = { child, ended: once(child, 'exit') };
+    const isReady = await Promise.race([once(child.stdout, 'data').then(() => true), holder.ended.then(() => false)]);
+    if (!isReady) throw new Error(`The rig did not start:\n${fs.readFileSync(path.join(folder, 'rig.log'), 'utf8')}`);
+    holder.pid = Number(fs.readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8'));
+    return await work({ pid: holder.pid, stage });
+  } finally {
+    // unshare ends after the last process of the rig.
+    if (holder?.child.exitCode === null) process.kill(holder.pid ?? holder.child.pid, 'SIGKILL');
+    await holder?.ended;
+    await removeLeftovers(CACHE);
+  }
+}
+
+/** The start of a command line that runs a program in the rig, in the current folder. */
+export const enter = ({ pid, stage }) => [
+  ...['nsenter', `--target=${pid}`, '--mount', '--net', '--pid'],
+  ...['env', `--chdir=${process.cwd()}`, ...UNSET.map((name) => `--unset=${name}`)],
+  `PATH=/run/rig/bin:${process.env.PATH}:/usr/sbin`,
+  `DEIS_TEST_CLUSTER=${JSON.stringify(stage)}`,
+];
+
+async function readNodePackages() {
+  const bundle = path.join(ROOT, 'dist', 'test', 'nodePackages.mjs');
+  await buildModule('src/platforms/swarm/setup/nodePackages.ts', bundle);
+  return (await import(pathToFileURL(bundle).href)).NODE_PACKAGES;
+}

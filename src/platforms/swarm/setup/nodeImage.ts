@@ -1,0 +1,34 @@
+import boot from './boot.sh';
+import { NODE_PACKAGES } from './nodePackages';
+import setup from './setup.sh';
+
+/** They would act on the kernel, the consoles or the disks of the computer, or make host keys that no client asks for. */
+const MASKED = [
+  'getty.target',
+  'console-getty.service',
+  'systemd-sysctl.service',
+  'systemd-binfmt.service',
+  'systemd-modules-load.service',
+  'systemd-pstore.service',
+  'systemd-random-seed.service',
+  'proc-sys-fs-binfmt_misc.automount',
+  'fstrim.timer',
+  'sshd-keygen.service',
+];
+
+/** The password `*` matches nothing. Each container makes a machine id of its own. */
+const DOCKERFILE = `FROM debian:13
+COPY setup boot /opt/deis/
+RUN bash /opt/deis/setup ${NODE_PACKAGES.join(' ')} \\
+ && useradd --create-home --shell /bin/bash --groups docker,systemd-journal --password '*' core \\
+ && echo 'core ALL=(ALL) NOPASSWD:ALL' > /etc/sudoers.d/core \\
+ && systemctl mask ${MASKED.join(' ')} \\
+ && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /usr/sbin/policy-rc.d \\
+ && : > /etc/machine-id
+ENV container=docker SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
+STOPSIGNAL SIGRTMIN+3
+CMD ["bash", "/opt/deis/boot"]
+`;
+
+/** The build context of the nodes on this computer, by file name. A container takes HOST_KEY and AUTHORIZED_KEYS. */
+export const NODE_IMAGE: Readonly<Record<string, string>> = { Dockerfile: DOCKERFILE, setup, boot };

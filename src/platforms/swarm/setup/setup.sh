@@ -1,0 +1,33 @@
+#!/bin/bash
+# Makes a node of Debian 13: a droplet at its first boot, or the image of the nodes on this computer. Arguments: the packages.
+# /run/deis/base says where it stands: a stage, "ready", or "failed: why". The agent configures and starts the services later.
+set -Eeuo pipefail
+mkdir -p /run/deis
+say() { echo "$*"; echo "$*" > /run/deis/base; }
+give_up() { trap - ERR; say "failed: $*"; exit 1; }
+trap 'give_up "$BASH_COMMAND (line $LINENO)"' ERR
+
+say 'installing packages'
+export DEBIAN_FRONTEND=noninteractive
+# With Debian's configuration, the registry would listen on every address.
+services=(docker.service containerd.service haproxy.service docker-registry.service)
+policy=/usr/sbin/policy-rc.d
+[ -e "$policy" ] || printf '#!/bin/sh\n# deis-setup\nexit 101\n' | install -m 755 /dev/stdin "$policy"
+trap 'if grep -qs deis-setup "$policy"; then rm "$policy"; fi' EXIT
+# apt waits for dpkg's lock, but not for that of the package lists, which the image's own first update may hold.
+for pause in 2 4 8 16 32 0; do
+  # Finishes an install that a reboot has cut off.
+  dpkg --configure -a || true
+  if apt-get -q update && apt-get -qy -o DPkg::Lock::Timeout=300 --no-install-recommends install "$@"; then break; fi
+  [ "$pause" != 0 ] || give_up "the packages cannot be installed from Debian's mirrors"
+  sleep "$pause"
+done
+apt-get clean
+
+systemctl disable "${services[@]}"
+# Docker starts when it is first asked.
+systemctl enable docker.socket
+if [ -d /run/systemd/system ]; then systemctl start docker.socket; fi
+
+touch /var/lib/deis-base-ready
+say ready

@@ -1,0 +1,59 @@
+import { cloudConfigText } from '../../../core/bases/shared/cloudConfigText';
+import { NODE_PACKAGES } from './nodePackages';
+import setup from './setup.sh';
+
+export interface SwarmUserDataInput {
+  /** Generated before the node is created, so that the first login can verify it. */
+  readonly bootstrapHostKey: { readonly privateFile: string; readonly publicLine: string };
+  /** An OpenSSH line: the public key that may log in as `core`. */
+  readonly publicKey: string;
+  /** 0: no swap. */
+  readonly swapSizeMb: number;
+}
+
+/** A tenth of the disk, at most 2 GB: images need the rest. */
+export const swapSizeMbFor = (diskGb: number): number => Math.min(2048, Math.floor((diskGb * 1024) / 10));
+
+const SETUP_UNIT = 'deis-base.service';
+
+/** A unit and not a command of cloud-init, so that a setup that failed or was cut off can run again. */
+const UNIT = `[Unit]
+Description=Packages of a Swarm node
+ConditionPathExists=!/var/lib/deis-base-ready
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+Type=oneshot
+ExecStart=/opt/deis/setup ${NODE_PACKAGES.join(' ')}
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+/** cloud-init applies it once, at the first boot of a Debian 13. */
+export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }: SwarmUserDataInput): string {
+  return cloudConfigText({
+    disable_root: false,
+    manage_etc_hosts: true,
+    groups: ['docker'],
+    users: [
+      'default',
+      {
+        name: 'core',
+        shell: '/bin/bash',
+        groups: ['docker', 'systemd-journal'],
+        sudo: 'ALL=(ALL) NOPASSWD:ALL',
+        lock_passwd: true,
+        ssh_authorized_keys: [publicKey],
+      },
+    ],
+    ssh_keys: { ed25519_private: bootstrapHostKey.privateFile, ed25519_public: bootstrapHostKey.publicLine },
+    ...(swapSizeMb > 0 ? { swap: { filename: '/swapfile', size: swapSizeMb * 2 ** 20 } } : {}),
+    write_files: [
+      { path: '/opt/deis/setup', permissions: '0755', content: setup },
+      { path: `/etc/systemd/system/${SETUP_UNIT}`, content: UNIT },
+    ],
+    runcmd: [['systemctl', 'enable', '--now', '--no-block', SETUP_UNIT]],
+  });
+}

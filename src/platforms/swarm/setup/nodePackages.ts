@@ -1,16 +1,7 @@
-/** A droplet's image has these. Docker's image of Debian does not. */
-const SYSTEM = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'iproute2', 'procps', 'ca-certificates'];
+import { NODE_PACKAGES as OF_AGENT } from '../../../agent/packages';
 
-const PACKAGES = [
-  'docker.io',
-  'docker-cli',
-  'docker-buildx',
-  'haproxy',
-  'docker-registry',
-  'nodejs',
-  'busybox-static',
-  'git',
-];
+/** A droplet's image has these. Docker's image of Debian does not. */
+const OF_SYSTEM = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'iproute2', 'procps'];
 
 /** What the setup installs on every node. */
-export const NODE_PACKAGES: readonly string[] = [...new Set([...SYSTEM, ...PACKAGES])];
+export const NODE_PACKAGES: readonly string[] = [...OF_SYSTEM, ...OF_AGENT];

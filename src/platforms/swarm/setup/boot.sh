@@ -15,6 +15,9 @@ if [ ! -s "$key" ]; then
 fi
 unset HOST_KEY AUTHORIZED_KEYS
 
+# The provider writes it while the network is split.
+[ ! -e /etc/deis-network ] || sh /etc/deis-network || true
+
 # Kernel settings other than those of the network belong to the computer.
 mount --bind /proc/sys/net /proc/sys/net
 mount --rbind /proc/sys /proc/sys

@@ -1,4 +1,4 @@
-import { cloudConfigText } from '../../../core/bases/shared/cloudConfigText';
+import { cloudConfigText } from '../../../core/machines/cloudConfigText';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';
 

@@ -1,5 +1,6 @@
 import type { UserDataInput } from '../userDataInput';
-import { checkPlain, cloudConfigText } from '../shared/cloudConfigText';
+import { cloudConfigText } from '../../../../core/machines/cloudConfigText';
+import { checkPlain } from '../shared/checkPlain';
 import { deisctlFiles } from '../shared/installDeisctl';
 import { platformFiles, platformPrograms, PROGRAMS_FOLDER, type NodeFile } from '../shared/nodeFiles';
 import { BOOTSTRAP_KEY_FILE, coreosUnits, type CoreosUnit } from './units';

@@ -1,5 +1,6 @@
 import type { UserDataInput } from '../userDataInput';
-import { checkPlain, cloudConfigText } from '../shared/cloudConfigText';
+import { cloudConfigText } from '../../../../core/machines/cloudConfigText';
+import { checkPlain } from '../shared/checkPlain';
 import { deisctlFiles } from '../shared/installDeisctl';
 import { file, platformFiles, platformPrograms, program, PROGRAMS_FOLDER, type NodeFile } from '../shared/nodeFiles';
 import { hasSwapUnit, SWAP_AT_BOOT_UNIT } from '../shared/swapUnit';

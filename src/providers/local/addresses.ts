@@ -1,0 +1,43 @@
+import { HTTP_PORT, SSH_PORT } from '../../core/model/portNumbers';
+
+/**
+ * Each cluster has a block: a subnet, and a hundred ports on 127.0.0.1. Ports follow from addresses, so they need no look-up and
+ * stay the same when Docker restarts. They are below those that systems give to outgoing connections.
+ *
+ * Block 3 has 10.213.3.0/24. Apps are at port 20300; the node 10.213.3.10 has SSH at 20310 and its router at 20360.
+ */
+export const BLOCKS = 100;
+export const LOOPBACK = '127.0.0.1';
+
+const PREFIX = '10.213';
+const FIRST_PORT = 20_000;
+const PORTS_OF_BLOCK = 100;
+const FIRST_HOST = 10;
+export const MAX_NODES = 40;
+
+/** The ports of a node that are published, each with its distance from the block's first port plus the node's number. */
+const OFFSETS = new Map([
+  [SSH_PORT, 0],
+  [HTTP_PORT, 50],
+]);
+
+export const subnetOf = (block: number): string => `${PREFIX}.${block}.0/24`;
+
+export const addressesOf = (block: number): string[] =>
+  Array.from({ length: MAX_NODES }, (_, index) => `${PREFIX}.${block}.${FIRST_HOST + index}`);
+
+/** Undefined for an address of no block. */
+export function blockOf(address: string): number | undefined {
+  const block = Number(address.split('.')[2]);
+  return address.startsWith(`${PREFIX}.`) && block < BLOCKS ? block : undefined;
+}
+
+export const appPortOf = (block: number): number => FIRST_PORT + block * PORTS_OF_BLOCK;
+
+/** The port on 127.0.0.1 for each published port of the node. Empty for an address that is not a node's. */
+export function publishedPorts(address: string): Map<number, number> {
+  const block = blockOf(address);
+  if (block === undefined || !addressesOf(block).includes(address)) return new Map();
+  const first = appPortOf(block) + Number(address.split('.')[3]);
+  return new Map([...OFFSETS].map(([port, offset]) => [port, first + offset]));
+}

@@ -1,0 +1,90 @@
+import * as v from 'valibot';
+import { isLoopback } from '../../adapters/net/serviceUrl';
+import { asJson, parseLine, unusable, type Docker } from './docker';
+
+/** `--cgroupns` came with 20.10. */
+const OLDEST_VERSION = 20;
+const CHECK_MS = 20_000;
+
+/** Measured on idle nodes, rounded up. Apps and their images come on top. */
+export const NEEDS = { memoryMbOfNode: 200, diskMbOfNode: 250, diskMbOfImage: 700 } as const;
+
+const Info = v.object({
+  id: v.string(),
+  version: v.string(),
+  system: v.string(),
+  memory: v.number(),
+  security: v.nullable(v.array(v.string())),
+});
+
+export interface Engine {
+  /** Differs between the engines of one computer, such as Docker Desktop's and the system's. */
+  readonly id: string;
+  readonly version: string;
+  /** With Docker Desktop, that of its virtual machine. */
+  readonly memoryMb: number;
+}
+
+/** The user's Docker, if it can run nodes. Else rejects with cloudUnavailable, and says what is missing. */
+export async function checkEngine(docker: Docker, signal?: AbortSignal): Promise<Engine> {
+  const call = { signal, timeoutMs: CHECK_MS };
+  const [client = ''] = await docker(['--version'], call);
+  if (/podman/i.test(client))
+    throw unusable('The docker command of this computer is Podman. Install Docker Desktop or Docker Engine.');
+
+  // Asks no engine, so one on another machine is never contacted.
+  const [host = ''] = await docker(['context', 'inspect', '--format={{.Endpoints.docker.Host}}'], call);
+  if (!isOnThisComputer(host)) {
+    throw unusable(
+      `Docker is set to an engine on another machine (${host.replace(/\/\/.*@/, '//')}), and nodes are reached only through 127.0.0.1. ` +
+        'Run "docker context use default" and unset DOCKER_HOST, then restart VS Code.',
+    );
+  }
+
+  // `info` succeeds without an engine in some versions.
+  await docker(['version'], call);
+  const fields = {
+    id: '.ID',
+    version: '.ServerVersion',
+    system: '.OSType',
+    memory: '.MemTotal',
+    security: '.SecurityOptions',
+  };
+  const info = parseLine(Info, (await docker(['info', asJson(fields)], call))[0]);
+  const problem = problemOf(info);
+  if (problem !== undefined) throw unusable(problem);
+  return { id: info.id, version: info.version, memoryMb: Math.floor(info.memory / 2 ** 20) };
+}
+
+const isOnThisComputer = (host: string): boolean =>
+  /^(?:unix:|npipe:\/+\.\/)/.test(host) ||
+  (host.startsWith('tcp:') && URL.canParse(host) && isLoopback(new URL(host).hostname));
+
+function problemOf({ system, version, security }: v.InferOutput<typeof Info>): string | undefined {
+  const has = (name: string): boolean => security?.includes(`name=${name}`) ?? false;
+  if (system !== 'linux')
+    return 'Docker runs Windows containers. Choose "Switch to Linux containers" in the menu of Docker Desktop.';
+  if (parseInt(version, 10) < OLDEST_VERSION) return `Docker ${version} is too old. Update it to 20.10 or later.`;
+  if (has('rootless') || has('userns')) {
+    return 'Docker runs rootless or with remapped users, and nodes need privileged containers. Switch to a Docker that runs as root.';
+  }
+  return undefined;
+}
+
+/** Why the engine can't hold that many nodes; undefined if it can. */
+export function memoryProblem({ memoryMb }: Engine, nodes: number): string | undefined {
+  const needed = nodes * NEEDS.memoryMbOfNode;
+  return needed > memoryMb
+    ? `Docker has too little memory: ${memoryMb} MB, ${needed} MB needed for ${nodes} nodes. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
+    : undefined;
+}
+
+/** What the plan must say before a cluster is created, a sentence each. */
+export function describeNeeds(nodes: number): string[] {
+  const gb = (mb: number): string => `${(mb / 1000).toFixed(1)} GB`;
+  return [
+    `The ${nodes} nodes are privileged containers: a program that takes over a node has root access to the machine on which Docker runs.`,
+    `They take about ${gb(nodes * NEEDS.memoryMbOfNode)} of memory and ${gb(NEEDS.diskMbOfImage + nodes * NEEDS.diskMbOfNode)} of disk, and more for apps.`,
+    'Their ports are open on 127.0.0.1 only. They start again with Docker until you power them off or destroy the cluster.',
+  ];
+}

@@ -1,0 +1,25 @@
+/** Labels are the inventory: nothing is found or removed by its name. */
+export const LABELS = {
+  /** On every container, volume and network of a cluster. The value is the cluster's tag. */
+  cluster: 'deis.cluster',
+  /** On a node: what `Machine` has, as JSON. */
+  node: 'deis.node',
+  /** On the container that passes requests for apps to a living node. */
+  front: 'deis.front',
+  /** On a network: the number of its block. */
+  block: 'deis.block',
+  /** On an empty volume that stands for a split of the network. */
+  split: 'deis.split',
+  image: 'deis.node-image',
+} as const;
+
+export const label = (name: keyof typeof LABELS, value: string | number): string => `--label=${LABELS[name]}=${value}`;
+
+export const withLabel = (name: keyof typeof LABELS, value?: string): string =>
+  `--filter=label=${LABELS[name]}${value === undefined ? '' : `=${value}`}`;
+
+/** For `asJson`. */
+export const valueOf = (name: keyof typeof LABELS): string => `.Label "${LABELS[name]}"`;
+
+/** The name of a cluster's network, and the start of the names of its containers. */
+export const nameOf = (tag: string): string => tag.replace(/[^\w.-]/g, '-');

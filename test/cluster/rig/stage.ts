@@ -1,0 +1,23 @@
+import * as v from 'valibot';
+
+const schema = v.object({
+  /** For disks, and for what test files share. It is removed with the rig. */
+  folder: v.string(),
+  /** One folder for each hierarchy of control groups. */
+  groups: v.array(v.string()),
+  /** The `lowerdir` of a droplet's disk. */
+  dropletLayers: v.string(),
+});
+
+const given = process.env['DEIS_TEST_CLUSTER'];
+if (given === undefined) throw new Error('These tests need the rig: start them with npm run test:cluster.');
+
+/** What scripts/cluster/rig.mjs has prepared. */
+export const stage = v.parse(schema, JSON.parse(given));
+
+/** The rig's second registry, which asks for a login. */
+export const PRIVATE_IMAGE = {
+  name: 'registry.example.com/team/site:1',
+  user: 'ada',
+  password: 'analytical engine',
+} as const;

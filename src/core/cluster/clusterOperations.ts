@@ -3,7 +3,7 @@ import type { ClusterSpec, ProviderName } from '../model/cluster';
 import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences, Suggestion } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { previewPlan } from '../preflight/preview';
-import { createPlan } from '../../platforms/deis/setup/plans';
+import { createPlan } from './createPlan';
 import { destroyCluster } from './destroyCluster';
 import type { OperatorParts } from './operatorParts';
 import { prepareCluster } from './prepareCluster';
@@ -54,7 +54,7 @@ export function createClusterOperations(
     checkKey: (key) => checkPrivateKey(key, deps.readOpenSshKey),
     async preview(spec, context) {
       const provider = await deps.openProvider(spec.provider);
-      const steps = createPlan(spec).map(({ title }) => title);
+      const steps = createPlan(spec, deps.platformOf(spec)).map(({ title }) => title);
       return await previewPlan(provider, spec, { existingNames: existingNames(spec.provider), steps }, context);
     },
     async create(spec, context, ownKey) {

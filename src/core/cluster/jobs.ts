@@ -103,15 +103,15 @@ export class Jobs {
    */
   async runBeside(
     clusterId: string,
-    steps: readonly Step[],
+    steps: readonly Step[] | ((platform: Platform) => readonly Step[]),
     context: OperationContext,
     { needsQuorum = false, before }: Pick<Job, 'needsQuorum' | 'before'> = {},
   ): Promise<void> {
     await this.operations.beside(clusterId, context.signal, async (signal) => {
-      const run: Run = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
+      const run = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
       try {
         await before?.(run);
-        await runPlan(steps, run, {
+        await runPlan(typeof steps === 'function' ? steps(run.platform) : steps, run, {
           ownsSteps: false,
           onProgress: (message, done) => context.report(message, done),
           explain: needsQuorum ? explainFailure : ensureSameAccount,

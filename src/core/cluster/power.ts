@@ -45,7 +45,7 @@ export class Power {
         nodes.add(nodeName);
       });
     try {
-      await this.jobs.runBeside(clusterId, powerPlan(nodeName, verb, guard), context);
+      await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context);
     } finally {
       nodes.delete(nodeName);
     }

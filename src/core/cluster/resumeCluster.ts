@@ -1,7 +1,7 @@
 import { rememberFinishedSetup } from './finishedSetup';
 import { hasOpenedPorts, rememberOpenedPorts } from '../machines/firewall';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
-import { createPlan } from '../../platforms/deis/setup/plans';
+import { createPlan } from './createPlan';
 import type { OperationContext } from '../model/requests';
 import type { OperatorParts } from './operatorParts';
 import type { Run } from '../ports/step';
@@ -13,7 +13,11 @@ export interface Interrupted {
 }
 
 /** Finishes an interrupted recovery or node change, then runs the create plan. */
-export async function resumeCluster(parts: OperatorParts & Interrupted, clusterId: string, context: OperationContext): Promise<void> {
+export async function resumeCluster(
+  parts: OperatorParts & Interrupted,
+  clusterId: string,
+  context: OperationContext,
+): Promise<void> {
   const { deps, clusterStore, jobs, members, recovery } = parts;
   if ((await clusterStore.open(clusterId)).data.recovery !== undefined) {
     await recovery.recover(clusterId, context);
@@ -28,7 +32,7 @@ export async function resumeCluster(parts: OperatorParts & Interrupted, clusterI
     context,
     needsQuorum: true,
     changesNodes: true,
-    steps: (journal) => createPlan(journal.data.spec),
+    steps: (journal, platform) => createPlan(journal.data.spec, platform),
     before: prepare,
   });
   await deps.observer.refresh(clusterId);

@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import { nodeNamed } from '../nodes/nodes';
-import { powerPlan } from '../machines/powerSteps';
+import { actionStep } from '../machines/powerSteps';
 import { runPlan } from '../plan/runPlan';
 import type { Run } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
@@ -47,7 +47,7 @@ export async function restorePower(
 }
 
 async function powerOn(run: Run, name: string): Promise<void> {
-  const steps = powerPlan(name, 'power_on', () => Promise.resolve()).slice(0, 1); // Without waiting until it has booted.
+  const steps = [actionStep(name, 'power_on')]; // Without waiting until it has booted.
   const options = { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount };
   try {
     await runPlan(steps, run, options);

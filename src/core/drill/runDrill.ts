@@ -5,7 +5,7 @@ import { ensureSameAccount } from '../machines/account';
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
 import { runPlan } from '../plan/runPlan';
-import type { Run } from '../ports/step';
+import type { PlatformRun } from '../ports/platform';
 import type { OperationContext } from '../model/requests';
 import { checkTarget } from './checkTarget';
 import { readExactTime } from '../plan/readExactTime';
@@ -32,7 +32,7 @@ const MAX_OFF_MS = 15 * 60_000;
 const MAX_RETURN_MS = 15 * 60_000;
 
 interface Drill {
-  readonly run: Run;
+  readonly run: PlatformRun;
   readonly prepared: PreparedDrill;
   readonly records: DrillRecords;
   readonly report: OperationContext['report'];
@@ -156,7 +156,7 @@ function describeWaiting(units: readonly string[], silent: readonly Part[]): str
 }
 
 /** Resolves with the moment at which the provider reported the power-off as completed. */
-async function powerOff(run: Run, name: string): Promise<number> {
+async function powerOff(run: PlatformRun, name: string): Promise<number> {
   const { cloud, clock } = run.provider;
   let stillOnAt = 0;
   let offAt: number | undefined;
@@ -175,9 +175,9 @@ async function powerOff(run: Run, name: string): Promise<number> {
 }
 
 /** The quorum was checked for all nodes together. */
-const runNodePlan = (run: Run, name: string, verb: 'power_off' | 'power_on'): Promise<void> =>
+const runNodePlan = (run: PlatformRun, name: string, verb: 'power_off' | 'power_on'): Promise<void> =>
   runPlan(
-    powerPlan(name, verb, () => Promise.resolve()),
+    powerPlan(name, verb, () => Promise.resolve(), run.platform.setup),
     run,
     { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount },
   );

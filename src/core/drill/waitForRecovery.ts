@@ -1,4 +1,4 @@
-import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
+import { noticeLostQuorum } from '../machines/noticeLostQuorum';
 import type { Run } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 

@@ -5,7 +5,7 @@ import { waitUntil, WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
 import { findDroplets } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
-import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
+import { noticeLostQuorum } from './noticeLostQuorum';
 
 const TIMEOUT_MS = 10 * 60_000;
 

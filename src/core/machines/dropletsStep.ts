@@ -5,12 +5,12 @@ import type { Run, Step } from '../ports/step';
 import { effect } from './account';
 import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
-import { userDataOf } from '../../platforms/deis/setup/userData';
+import type { PlatformSetup } from '../ports/platformSetup';
 
 const POLL_MS = 2_000;
 
 /** Creates all missing droplets in one call. Existing ones are adopted. */
-export const dropletsStep: Step = {
+export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
   id: 'droplets',
   title: 'Create the droplets',
 
@@ -28,7 +28,7 @@ export const dropletsStep: Step = {
     }
     if (names.length > 0) {
       refuseInFormedCluster(run, names);
-      await create(run, names);
+      await create(run, names, await setup.userData(run));
     }
   },
 
@@ -44,14 +44,14 @@ export const dropletsStep: Step = {
     await forgetRequest(run);
     await deleteDuplicates(run);
   },
-};
+});
 
 const missing = (run: Run, found: ReadonlyMap<string, Droplet>): string[] =>
   nodesInScope(run)
     .map(({ name }) => name)
     .filter((name) => !found.has(name));
 
-async function create(run: Run, names: readonly string[]): Promise<void> {
+async function create(run: Run, names: readonly string[], userData: string): Promise<void> {
   const { spec, sshKey } = run.journal.data;
   if (sshKey?.id === undefined) {
     throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
@@ -64,7 +64,7 @@ async function create(run: Run, names: readonly string[]): Promise<void> {
     image: spec.image,
     sshKeyIds: [sshKey.id],
     tags: [clusterTag(run.clusterId)],
-    userData: await userDataOf(run),
+    userData,
     ...(vpcUuid === undefined ? {} : { vpcUuid }),
   };
   await noteRequest(run);

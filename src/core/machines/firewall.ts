@@ -2,10 +2,10 @@ import { ClusterError } from '../model/errors';
 import { clusterTag } from '../model/cluster';
 import type { Droplet, Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
 import { coversDroplet, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
-import { ROUTER_PORTS, SSH_PORT } from '../model/portNumbers';
+import { SSH_PORT } from '../model/portNumbers';
 import type { Journal } from '../model/journal';
 import type { Run } from '../ports/step';
-import { letNodesIn, PRIVATE_RANGE } from './nodeTraffic';
+import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
 import { effect } from './account';
 import { firewallName } from '../model/names';
 
@@ -15,21 +15,18 @@ export const OPEN_PORTS = 'openPorts';
 
 const fromWorld = (port: number): FirewallRule => ({ protocol: 'tcp', ports: String(port), addresses: ANYWHERE });
 
-/** Opens every port between the nodes, which etcd, fleet and Ceph need. */
+/** Opens every port between the nodes. */
 const insideRules = (tag: string): FirewallRule[] =>
   ['tcp', 'udp'].map((protocol) => ({ protocol, ports: '0', tags: [tag] }));
 
-/**
- * The rules of Deis' own firewall script (contrib/util/custom-firewall.sh) as a cloud firewall. It is attached by tag
- * before the droplets exist, so etcd, the registry and the database are never reachable from the Internet.
- */
-export function firewallSpec(clusterId: string, isOpen: boolean): FirewallSpec {
+/** Attached by tag before the droplets exist, so the private services are never reachable from the Internet. */
+export function firewallSpec(clusterId: string, publicPorts: readonly number[]): FirewallSpec {
   const tag = clusterTag(clusterId);
   return {
     name: firewallName(clusterId),
     tags: [tag],
     inbound: [
-      ...[SSH_PORT, ...(isOpen ? ROUTER_PORTS : [])].map(fromWorld),
+      ...[SSH_PORT, ...publicPorts].map(fromWorld),
       { protocol: 'icmp', ports: '0', addresses: ANYWHERE, tags: [tag] },
       ...insideRules(tag),
     ],
@@ -82,7 +79,7 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
   const { cloud } = run.provider;
   const firewall = await findFirewall(run);
   if (firewall === undefined) {
-    const spec = firewallSpec(run.clusterId, hasOpenedPorts(run.journal.data));
+    const spec = firewallSpec(run.clusterId, openedPorts(run));
     const { id } = await effect(run, (signal) => cloud.createFirewall(spec, signal));
     await remember(run, id);
     return;
@@ -99,7 +96,7 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
 }
 
 /**
- * A user's rules may name the nodes by tag, by droplet id or by private address. They count if every node reaches etcd, also one
+ * A user's rules may name the nodes by tag, by droplet id or by private address. They count if the nodes reach each other, also one
  * whose droplet is created next.
  */
 function missingInside(run: Run, { inbound }: Firewall): FirewallRule[] {
@@ -108,7 +105,9 @@ function missingInside(run: Run, { inbound }: Firewall): FirewallRule[] {
   const senders = nodes.map(({ dropletId, privateAddress }) =>
     dropletId === nodeChange?.leaving?.dropletId ? { tags: [tag] } : { tags: [tag], id: dropletId, privateAddress },
   );
-  return insideRules(tag).filter(({ protocol }) => !letNodesIn(protocol, inbound, senders));
+  return insideRules(tag).filter(
+    ({ protocol }) => !letNodesIn(rulesFor(protocol, inbound, run.platform.ports.peer), senders),
+  );
 }
 
 async function isCoveredByOthers(run: Run): Promise<boolean> {
@@ -148,7 +147,9 @@ async function readDroplets(run: Run): Promise<Droplet[]> {
 /** What all firewalls together allow from the Internet. Undefined when the cluster has no droplets. */
 async function readExposure(run: Run): Promise<Exposure | undefined> {
   const droplets = await readDroplets(run);
-  return droplets.length === 0 ? undefined : findExposure(droplets, await run.provider.cloud.listFirewalls(run.signal));
+  return droplets.length === 0
+    ? undefined
+    : findExposure(droplets, await run.provider.cloud.listFirewalls(run.signal), run.platform.ports);
 }
 
 /**
@@ -177,14 +178,14 @@ export const opensPorts = ({ inbound }: Firewall, ports: readonly number[]): boo
   );
 
 /** Rules for the public ports that have none yet. A rule that the user restricted stays as it is. */
-export const missingPublicRules = ({ inbound }: Firewall): FirewallRule[] =>
-  ROUTER_PORTS.filter(
-    (port) => !inbound.some((rule) => rule.protocol === 'tcp' && hasPort(rule, port) && allowsOutside(rule)),
-  ).map(fromWorld);
+export const missingPublicRules = ({ inbound }: Firewall, ports: readonly number[]): FirewallRule[] =>
+  ports
+    .filter((port) => !inbound.some((rule) => rule.protocol === 'tcp' && hasPort(rule, port) && allowsOutside(rule)))
+    .map(fromWorld);
 
 /** Rules for the public ports that the Internet can't reach, also if a rule of the user opens them to some addresses. */
-export const missingInternetRules = (firewall: Firewall): FirewallRule[] =>
-  ROUTER_PORTS.filter((port) => !opensPorts(firewall, [port])).map(fromWorld);
+export const missingInternetRules = (firewall: Firewall, ports: readonly number[]): FirewallRule[] =>
+  ports.filter((port) => !opensPorts(firewall, [port])).map(fromWorld);
 
 /** Whether the rule allows traffic from outside the cluster. A rule without a known source is for a load balancer. */
 function allowsOutside({ ports, addresses = [], tags = [], dropletIds = [] }: FirewallRule): boolean {
@@ -195,6 +196,9 @@ function allowsOutside({ ports, addresses = [], tags = [], dropletIds = [] }: Fi
 /** The setup opens the ports only once: a port that the user closes later stays closed. */
 export const hasOpenedPorts = ({ arePortsOpened, steps }: Readonly<Journal>): boolean =>
   arePortsOpened === true || steps.some(({ id, state }) => id === OPEN_PORTS && state === 'done');
+
+export const openedPorts = ({ journal, platform }: Run): readonly number[] =>
+  hasOpenedPorts(journal.data) ? platform.ports.public : [];
 
 export async function rememberOpenedPorts(run: Run): Promise<void> {
   if (run.journal.data.arePortsOpened !== true) {

@@ -15,6 +15,7 @@ import {
   refuseOpenDroplet,
   rememberOpenedPorts,
 } from './firewall';
+import { listPorts } from '../model/portNumbers';
 
 /** Makes sure that a firewall covers the cluster. Users may change its rules. */
 export const firewallStep: Step = {
@@ -43,11 +44,11 @@ export const firewallStep: Step = {
 const willCreateDroplet = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>
   nodes.some(({ dropletId }) => dropletId === undefined || dropletId === nodeChange?.leaving?.dropletId);
 
-type FindMissing = (firewall: Firewall) => FirewallRule[];
+type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRule[];
 
-const openPorts = (findMissing: FindMissing): Step => ({
+const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => ({
   id: OPEN_PORTS,
-  title: 'Open ports 80, 443 and 2222',
+  title: `Open ports ${listPorts(ports)}`,
 
   observe: async (run) => hasOpenedPorts(run.journal.data) || (await arePortsOpen(run, findMissing)),
 
@@ -59,14 +60,14 @@ const openPorts = (findMissing: FindMissing): Step => ({
         remedy: 'resumeSetup',
       });
     }
-    const rules = findMissing(firewall);
+    const rules = findMissing(firewall, ports);
     await effect(run, (signal) => run.provider.cloud.addFirewallRules(firewall.id, rules, signal));
   },
 
   async verify(run) {
     if (!(await arePortsOpen(run, findMissing))) {
       throw new ClusterError(
-        `The API accepted the firewall rules for ports 80, 443 and 2222 but did not add them. ${tryAgain(run)}`,
+        `The API accepted the firewall rules for ports ${listPorts(ports)} but did not add them. ${tryAgain(run)}`,
         { code: 'badReply', remedy: 'resumeSetup' },
       );
     }
@@ -74,29 +75,31 @@ const openPorts = (findMissing: FindMissing): Step => ({
 });
 
 /** Runs after the administrator was registered: the first user to register becomes the administrator. */
-export const openPortsStep = openPorts(missingPublicRules);
+export const openPortsStep = (ports: readonly number[]): Step => openPorts(ports, missingPublicRules);
 
 /** The same when the user asks for it, which may be after the user has closed the ports or restricted them to some addresses. */
-export const reopenPortsStep: Step = {
-  ...openPorts(missingInternetRules),
+export const reopenPortsStep = (ports: readonly number[]): Step => ({
+  ...openPorts(ports, missingInternetRules),
   id: 'reopenPorts',
 
   async observe(run) {
     if ((await findFirewall(run)) === undefined && (await findFirewallGaps(run)).length === 0) {
       throw new ClusterError(
-        'Your own cloud firewall protects this cluster. Open ports 80, 443 and 2222 there, in the control panel.',
+        `Your own cloud firewall protects this cluster. Open ports ${listPorts(ports)} there, in the control panel.`,
         { code: 'invalidInput', remedy: 'refresh' },
       );
     }
     return await arePortsOpen(run, missingInternetRules);
   },
-};
+});
 
 async function arePortsOpen(run: Run, findMissing: FindMissing): Promise<boolean> {
   const firewall = await findFirewall(run);
   // When only the user's own firewall covers the cluster, the user opens the ports.
   const areOpen =
-    firewall === undefined ? (await findFirewallGaps(run)).length === 0 : findMissing(firewall).length === 0;
+    firewall === undefined
+      ? (await findFirewallGaps(run)).length === 0
+      : findMissing(firewall, run.platform.ports.public).length === 0;
   if (areOpen) {
     await rememberOpenedPorts(run);
   }

@@ -1,4 +1,4 @@
-import { OWN_HOST_KEYS_MARKER } from '../../platforms/deis/bases/shared/hostKeys';
+import { OWN_HOST_KEYS_MARKER } from '../keys/hostKey';
 import { ClusterError, type Remedy } from '../model/errors';
 import { splitLines } from '../parse/lines';
 import { waitUntil, WHILE_BOOTING } from '../plan/poll';
@@ -6,7 +6,7 @@ import type { Run, Step } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
 import { runCommand } from '../nodes/command';
 import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../nodes/nodes';
-import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
+import { noticeLostQuorum } from './noticeLostQuorum';
 
 /** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
 const TIMEOUT_MS = 10 * 60_000;

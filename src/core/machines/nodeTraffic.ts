@@ -1,10 +1,8 @@
 import { firewallName } from '../model/names';
 import type { Firewall, FirewallRule } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
-import { coversDroplet, hasPort, isInternet, type Guarded } from '../model/exposure';
+import { coversDroplet, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/exposure';
 
-/** The port on which etcd's members reach each other. */
-const PEER_PORT = 2380;
 export const PRIVATE_RANGE = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 
 /** What the rules of a firewall may name a node by. A droplet that is created next has neither id nor address. */
@@ -22,6 +20,7 @@ export function separatesNodes(
   clusterId: string,
   droplets: readonly (Guarded & Sender)[],
   firewalls: readonly Firewall[],
+  { peer }: PlatformPorts,
 ): boolean {
   const own = firewalls.find(({ name }) => name === firewallName(clusterId));
   // A lost tag is reported as such.
@@ -29,20 +28,22 @@ export function separatesNodes(
   const guarded = droplets.filter((droplet) => own !== undefined && coversDroplet(own, droplet));
   return guarded.some((droplet) => {
     const rules = firewalls.filter((each) => coversDroplet(each, droplet)).flatMap(({ inbound }) => inbound);
-    return ['tcp', 'udp'].some((protocol) => !isOpenToAll(protocol, rules) && !letNodesIn(protocol, rules, senders));
+    return ['tcp', 'udp']
+      .map((protocol) => rulesFor(protocol, rules, peer))
+      .some((between) => !isOpenToAll(between) && !letNodesIn(between, senders));
   });
 }
 
-const rulesFor = (protocol: string, rules: readonly FirewallRule[]): FirewallRule[] =>
-  rules.filter((rule) => rule.protocol === protocol && (protocol !== 'tcp' || hasPort(rule, PEER_PORT)));
+/** The rules that matter between the nodes. Of UDP, any rule counts. */
+export const rulesFor = (protocol: string, rules: readonly FirewallRule[], peerPort: number): FirewallRule[] =>
+  rules.filter((rule) => rule.protocol === protocol && (protocol !== 'tcp' || hasPort(rule, peerPort)));
 
 /** A rule for the Internet is reported as such. */
-const isOpenToAll = (protocol: string, rules: readonly FirewallRule[]): boolean =>
-  rulesFor(protocol, rules).some(({ addresses = [] }) => addresses.some(isInternet));
+const isOpenToAll = (rules: readonly FirewallRule[]): boolean =>
+  rules.some(({ addresses = [] }) => addresses.some(isInternet));
 
-/** Whether etcd can be reached from every node. Of UDP, any rule counts. */
-export const letNodesIn = (protocol: string, rules: readonly FirewallRule[], nodes: readonly Sender[]): boolean =>
-  nodes.every((node) => rulesFor(protocol, rules).some((rule) => letsIn(rule, node)));
+export const letNodesIn = (rules: readonly FirewallRule[], nodes: readonly Sender[]): boolean =>
+  nodes.every((node) => rules.some((rule) => letsIn(rule, node)));
 
 const letsIn = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
   rule.tags?.some((tag) => tags.includes(tag)) === true ||

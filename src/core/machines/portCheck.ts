@@ -1,22 +1,18 @@
 import type { Run, Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
-import { PRIVATE_SERVICES } from '../model/exposure';
-import { BUILDER_PORT, HTTP_PORT, ROUTER_PORTS, SSH_PORT } from '../model/portNumbers';
+import { SSH_PORT } from '../model/portNumbers';
 import { probePorts, waitUntilClosed } from '../nodes/portProbe';
 import { findFirewall, opensPorts } from './firewall';
-import { countRouters, readPlatform } from '../../platforms/deis/units/platformState';
+import type { PlatformSetup } from '../ports/platformSetup';
 
 const PROPAGATION_MS = 60_000;
-/** Docker's API, which Deis' own user data opened. Ours does not. */
+/** Docker's API without TLS. No user data of ours opens it. */
 const DOCKER_PORT = 2375;
-const PRIVATE_PORTS = [DOCKER_PORT, ...PRIVATE_SERVICES.flatMap(({ ports }) => ports)];
-/** Port 443 is left out: a router without a certificate may refuse it. */
-const ANSWERING_PORTS = [HTTP_PORT, BUILDER_PORT];
 
 export interface PortCheck {
   /**
    * Begins to check the private ports in the background, since a filtered port takes seconds to check. Call it when
-   * etcd is up, whose ports are among them.
+   * the nodes vote: the port between them is among these.
    */
   readonly start: (run: Run) => void;
   readonly step: Step;
@@ -26,7 +22,7 @@ export interface PortCheck {
  * Checks from the Internet that private ports are closed and public ones answer. A failed check does not fail the
  * setup: it is logged and shown as the cluster's problem.
  */
-export function createPortCheck(): PortCheck {
+export function createPortCheck(setup: PlatformSetup): PortCheck {
   let exposed: Promise<string[]> | undefined;
   return {
     start(run) {
@@ -40,7 +36,7 @@ export function createPortCheck(): PortCheck {
       observe: () => Promise.resolve(false),
 
       async apply(run) {
-        const problems = [...(await (exposed ?? findExposed(run))), ...(await waitForAnswers(run))];
+        const problems = [...(await (exposed ?? findExposed(run))), ...(await waitForAnswers(run, setup))];
         exposed = undefined;
         await run.journal.change((journal) => {
           delete journal.problem;
@@ -60,9 +56,10 @@ export function createPortCheck(): PortCheck {
 
 /** Finds private ports that answer. Checks again for a while, because a new firewall takes effect with a delay. */
 async function findExposed(run: Run): Promise<string[]> {
+  const privatePorts = [DOCKER_PORT, ...run.platform.ports.private.flatMap(({ ports }) => ports)];
   const stopwatch = new Stopwatch(run.provider.clock);
   for (;;) {
-    const nodes = await probePorts(run, PRIVATE_PORTS, waitUntilClosed);
+    const nodes = await probePorts(run, privatePorts, waitUntilClosed);
     const open = nodes.filter(({ ports }) => ports.length > 0);
     if (open.length === 0 || stopwatch.elapsedMs > PROPAGATION_MS) {
       return open.map(
@@ -74,10 +71,10 @@ async function findExposed(run: Run): Promise<string[]> {
 }
 
 /** Finds public ports that don't answer. Checks again for a while, because new rules take effect with a delay. */
-async function waitForAnswers(run: Run): Promise<string[]> {
+async function waitForAnswers(run: Run, setup: PlatformSetup): Promise<string[]> {
   const stopwatch = new Stopwatch(run.provider.clock);
   for (;;) {
-    const silent = await findSilent(run);
+    const silent = await findSilent(run, setup);
     if (silent.length === 0 || stopwatch.elapsedMs > PROPAGATION_MS) {
       return silent;
     }
@@ -86,27 +83,12 @@ async function waitForAnswers(run: Run): Promise<string[]> {
   }
 }
 
-async function findSilent(run: Run): Promise<string[]> {
+async function findSilent(run: Run, setup: PlatformSetup): Promise<string[]> {
   const firewall = await findFirewall(run);
-  const areOpen = firewall !== undefined && opensPorts(firewall, ROUTER_PORTS);
-  const hasBuilder = run.journal.data.builderProblem === undefined;
-  const answering = ANSWERING_PORTS.filter((port) => port !== BUILDER_PORT || hasBuilder);
-  const wanted = [SSH_PORT, ...(areOpen ? answering : [])];
-  const open = await probePorts(run, wanted);
-  // With fewer routers than nodes, some nodes have no web ports.
-  const isAnySilent = open.some(({ ports }) => ports.length < wanted.length);
-  const mustAnswer = areOpen && isAnySilent && (await hasFewerRouters(run)) ? [SSH_PORT] : wanted;
-  return run.journal.data.nodes.flatMap(({ name }) => {
-    const ports = open.find((candidate) => candidate.name === name)?.ports ?? [];
-    const silent = mustAnswer.filter((port) => !ports.includes(port));
+  const areOpen = firewall !== undefined && opensPorts(firewall, run.platform.ports.public);
+  const wanted = [SSH_PORT, ...(areOpen ? await setup.answeringPorts(run) : [])];
+  return (await probePorts(run, wanted)).flatMap(({ name, ports }) => {
+    const silent = wanted.filter((port) => !ports.includes(port));
     return silent.length === 0 ? [] : [`${name} does not answer from the Internet on port ${silent.join(', ')}.`];
   });
-}
-
-/** The owner may have scaled the routers. While fleet does not answer, the spec counts. */
-async function hasFewerRouters(run: Run): Promise<boolean> {
-  const { spec, nodes } = run.journal.data;
-  const platform = await readPlatform(run).catch(() => undefined);
-  run.signal.throwIfAborted();
-  return (platform === undefined ? spec.routerMeshSize : countRouters(platform.expected)) < nodes.length;
 }

@@ -9,14 +9,12 @@ import type { NodeConnection } from '../ports/nodeConnection';
 import { effect } from './account';
 import { runCommand } from '../nodes/command';
 import { readMemberStatus } from './memberStatus';
-import { nodeNamed, onAnyNode, withNode } from '../nodes/nodes';
-import { noticeLostQuorum } from '../../platforms/deis/units/noticeLostQuorum';
-import { hasSwap } from '../../platforms/deis/setup/swapStep';
-import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
-import { clientsOf } from '../../platforms/deis/clients/clients';
+import { nodeNamed, withNode } from '../nodes/nodes';
+import { noticeLostQuorum } from './noticeLostQuorum';
+import type { PlatformSetup } from '../ports/platformSetup';
 
 const ACTION_MS = 5 * 60_000;
-/** Includes booting, sshd, etcd, and fleet, which may need another minute after etcd. */
+/** Includes booting, sshd, the vote, and a scheduler that may need another minute after that. */
 const RETURN_MS = 10 * 60_000;
 /** A node that still answers after this time has not got the request to reboot. Stopping its containers takes a minute or two. */
 const LOST_REQUEST_MS = 4 * 60_000;
@@ -28,14 +26,14 @@ export type Guard = (run: Run) => Promise<void>;
  * Powers a node on or off, or reboots it. After power on and reboot, waits until the node is a healthy member again, or until
  * only other nodes are missing.
  */
-export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard): Step[] {
+export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { afterBoot }: PlatformSetup): Step[] {
   switch (verb) {
     case 'power_off':
       return [actionStep(nodeName, 'power_off', guard)];
     case 'power_on':
-      return [actionStep(nodeName, 'power_on'), ...returnSteps(nodeName)];
+      return [actionStep(nodeName, 'power_on'), ...returnSteps(nodeName, afterBoot)];
     case 'reboot':
-      return [rebootStep(nodeName, guard), ...returnSteps(nodeName)];
+      return [rebootStep(nodeName, guard), ...returnSteps(nodeName, afterBoot)];
   }
 }
 
@@ -131,7 +129,7 @@ async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): 
   });
 }
 
-const actionStep = (nodeName: string, type: keyof typeof STATUS, guard?: Guard): Step => ({
+export const actionStep = (nodeName: string, type: keyof typeof STATUS, guard?: Guard): Step => ({
   id: type,
   title: `${type === 'power_off' ? 'Power off' : 'Power on'} ${nodeName}`,
   observe: async (run) => (await statusOf(run, nodeName)) === STATUS[type],
@@ -203,31 +201,24 @@ function rebootStep(nodeName: string, guard: Guard): Step {
 }
 
 /**
- * What a node must be again: reachable, a healthy member of etcd, a machine of fleet, with its swap. While too many other nodes
- * are down, etcd and fleet can't recover. Then an etcd that answers is enough, so that the user can power on the next node.
+ * What a node must be again: reachable, a member with a vote, and what else its platform asks. While too many other nodes are
+ * down, the platform can't recover. Then a member that answers is enough, so that the user can power on the next node.
  */
-function returnSteps(nodeName: string): Step[] {
-  const isInFleet = async (run: Run): Promise<boolean> => {
-    const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
-    return machines.some(({ primaryIp }) => primaryIp === nodeNamed(run, nodeName).privateAddress);
-  };
-  const isSwapBack = async (run: Run): Promise<boolean> => {
-    const unit = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, SWAP_UNIT, run.signal));
-    return unit?.desiredState !== 'launched' || (await withNode(run, nodeName, (node) => hasSwap(run, node)));
-  };
+function returnSteps(nodeName: string, { votes, withQuorum }: PlatformSetup['afterBoot']): Step[] {
   let isQuorumPossible = true;
   const canHaveQuorum = (): boolean => isQuorumPossible;
   return [
     waitStep('ssh', `Wait for ${nodeName} on SSH`, (run) => withNode(run, nodeName, (node) => answers(node, run))),
-    waitStep('etcdMember', `Wait for the etcd member on ${nodeName}`, async (run) => {
+    waitStep(votes.id, votes.title(nodeName), async (run) => {
       isQuorumPossible = true;
-      if (await withNode(run, nodeName, (node) => clientsOf(run).etcd.isHealthy(node, run.signal))) return true;
+      if (await votes.holds(run, nodeName)) return true;
       const { answering, inQuorum, members } = await readMemberStatus(run);
       isQuorumPossible = inQuorum.length > 0 || answering.length >= quorumSize(members);
       return !isQuorumPossible && answering.includes(nodeName);
     }),
-    waitStep('fleetMachine', `Wait for ${nodeName} in fleet`, isInFleet, canHaveQuorum),
-    waitStep('swapAgain', `Verify swap on ${nodeName}`, isSwapBack, canHaveQuorum),
+    ...withQuorum.map((each) =>
+      waitStep(each.id, each.title(nodeName), (run) => each.holds(run, nodeName), canHaveQuorum),
+    ),
   ];
 }
 

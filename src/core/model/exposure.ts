@@ -1,5 +1,5 @@
 import type { Droplet, Firewall, FirewallRule } from './cloud';
-import { ROUTER_PORTS, SSH_PORT } from './portNumbers';
+import { SSH_PORT } from './portNumbers';
 
 export interface Service {
   readonly program: string;
@@ -8,17 +8,14 @@ export interface Service {
   readonly isPlatform: boolean;
 }
 
-/**
- * Services that only the other nodes should reach. Most of them need no password (Deis documentation, "Security
- * considerations").
- */
-export const PRIVATE_SERVICES: readonly Service[] = [
-  { program: 'etcd', ports: [2379, 2380, 4001], isPlatform: false },
-  { program: 'registry', ports: [5000], isPlatform: true },
-  { program: 'database', ports: [5432], isPlatform: true },
-  { program: 'controller', ports: [8000], isPlatform: true },
-  { program: 'store gateway', ports: [8888], isPlatform: true },
-];
+export interface PlatformPorts {
+  /** Open to the Internet once the platform runs. */
+  readonly public: readonly number[];
+  /** Only the other nodes may reach them. Most of them need no password. */
+  readonly private: readonly Service[];
+  /** The port on which the voting members reach each other. */
+  readonly peer: number;
+}
 
 /** A rule for a larger range than a /8 counts as open to the Internet. */
 const MIN_PRIVATE_PREFIX = 8;
@@ -56,11 +53,15 @@ const isOpenToInternet = (rule: FirewallRule, port: number): boolean =>
   rule.protocol === 'tcp' && hasPort(rule, port) && rule.addresses?.some(isInternet) === true;
 
 /** If several firewalls cover a droplet, each adds what it allows. Without a firewall, all ports are open. */
-export function findExposure(droplets: readonly Guarded[], firewalls: readonly Firewall[]): Exposure {
+export function findExposure(
+  droplets: readonly Guarded[],
+  firewalls: readonly Firewall[],
+  platform: PlatformPorts,
+): Exposure {
   const bare = droplets.filter((droplet) => !firewalls.some((firewall) => coversDroplet(firewall, droplet)));
   const covering = firewalls.filter((firewall) => droplets.some((droplet) => coversDroplet(firewall, droplet)));
   const opened = covering.flatMap(({ name, inbound }) => {
-    const services = PRIVATE_SERVICES.flatMap((service) => {
+    const services = platform.private.flatMap((service) => {
       const ports = service.ports.filter((port) => inbound.some((rule) => isOpenToInternet(rule, port)));
       return ports.length === 0 ? [] : [{ ...service, ports }];
     });
@@ -74,12 +75,12 @@ export function findExposure(droplets: readonly Guarded[], firewalls: readonly F
   return {
     bare: bare.map(({ name }) => name),
     opened,
-    publicPorts: [SSH_PORT, ...ROUTER_PORTS].filter(isOpen),
+    publicPorts: [SSH_PORT, ...platform.public].filter(isOpen),
     ...(isOpen(SSH_PORT) ? {} : { sshFrom: [...new Set(ssh.flatMap(({ addresses = [] }) => addresses))] }),
   };
 }
 
-/** `etcd 2379/2380/4001, registry 5000`. */
+/** `registry 5000/5002, database 5432`. */
 export const describeServices = (services: readonly Service[], hasPlatform: boolean): string =>
   services
     .filter(({ isPlatform }) => hasPlatform || !isPlatform)

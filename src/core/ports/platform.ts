@@ -1,8 +1,12 @@
+import type { PlatformSetup } from './platformSetup';
 import type { PlatformTraits } from './platformTraits';
+import type { Run } from './step';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
   // Create
+  /** The steps of a setup, the user data, and what to wait for after a boot. */
+  readonly setup: PlatformSetup;
 
   // Watch
 
@@ -12,3 +16,6 @@ export interface Platform extends PlatformTraits {
 
   // Manage the platform itself
 }
+
+/** A run that knows the whole platform. */
+export type PlatformRun = Run & { readonly platform: Platform };

@@ -1,4 +1,5 @@
 import type { PlatformName } from '../model/cluster';
+import type { PlatformPorts } from '../model/exposure';
 
 /** What every step may ask of the cluster's platform. `Platform` adds the steps themselves. */
 export interface PlatformTraits {
@@ -7,4 +8,6 @@ export interface PlatformTraits {
   readonly title: string;
   /** The program whose members vote, as messages name it: "3 of 5 … members are up". */
   readonly consensus: string;
+  /** What may be open in the firewall. */
+  readonly ports: PlatformPorts;
 }

@@ -1,7 +1,7 @@
-import { closeFirewallGaps, findFirewallGaps, hasOpenedPorts, type FirewallGap } from '../machines/firewall';
+import { closeFirewallGaps, findFirewallGaps, openedPorts, type FirewallGap } from '../machines/firewall';
 import { findUntagged, restoreTag } from '../machines/tagStep';
 import { clusterTag } from '../model/cluster';
-import { ROUTER_PORTS, SSH_PORT } from '../model/portNumbers';
+import { SSH_PORT } from '../model/portNumbers';
 import type { Run } from '../ports/step';
 import type { Part } from './part';
 
@@ -38,7 +38,7 @@ export const firewallPart: Part = {
 function describeGap(run: Run, gap: FirewallGap): string {
   switch (gap) {
     case 'firewall': {
-      const ports = [SSH_PORT, ...(hasOpenedPorts(run.journal.data) ? ROUTER_PORTS : [])];
+      const ports = [SSH_PORT, ...openedPorts(run)];
       return `the cloud firewall, with ${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')} open to the Internet`;
     }
     case 'tag':

@@ -13,6 +13,7 @@ import { firewallPart, tagPart } from './cloudParts';
 import type { Findings, Part } from './part';
 import { swapPart } from '../../platforms/deis/repair/swapPart';
 import { keepRoutersStep, unitsPart } from '../../platforms/deis/repair/unitsPart';
+import type { PlatformSetup } from '../ports/platformSetup';
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
 export interface RepairOperations {
@@ -35,7 +36,8 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
       activity: 'working',
       context,
       command: REPAIR_COMMAND,
-      steps: () => (parts.length === 0 ? [] : [...parts.map((part) => toStep(part, isSkipped)), checkPortsStep()]),
+      steps: (_, { setup }) =>
+        parts.length === 0 ? [] : [...parts.map((part) => toStep(part, isSkipped)), checkPortsStep(setup)],
       async before(run) {
         await refusePartlyDeleted(run);
         await ensureSameAccount(run);
@@ -117,8 +119,8 @@ const throwLostQuorum = (run: Run): Promise<void> =>
   });
 
 /** Checks the open ports again, because the repair may have fixed a problem that the setup reported. */
-const checkPortsStep = (): Step => ({
-  ...createPortCheck().step,
+const checkPortsStep = (setup: PlatformSetup): Step => ({
+  ...createPortCheck(setup).step,
   id: 'repair.outside',
   observe: (run) => Promise.resolve(run.journal.data.problem === undefined),
 });

@@ -31,6 +31,7 @@ import type { ReadOrder } from './readOrder';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 import { waitForAnswer } from './waitForAnswer';
+import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 
 const CLOUD_MS = 20_000;
 /** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */
@@ -202,8 +203,8 @@ async function checkFirewalls(
       .filter(({ status }) => status !== 'gone')
       .map(({ id, name, tags = [], privateAddress }) => ({ id, name, tags, privateAddress }));
     return {
-      exposure: findExposure(living, firewalls),
-      areNodesSeparated: separatesNodes(cluster.id, living, firewalls),
+      exposure: findExposure(living, firewalls, DEIS_PORTS),
+      areNodesSeparated: separatesNodes(cluster.id, living, firewalls, DEIS_PORTS),
     };
   } catch (error) {
     signal.throwIfAborted();

@@ -1,8 +1,9 @@
-import { describeServices, describeSshRule, describeSshSources, PRIVATE_SERVICES } from '../model/exposure';
+import { describeServices, describeSshRule, describeSshSources } from '../model/exposure';
 import { isDeisUnit } from '../../platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../model/snapshot';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
+import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 
 export interface FirewallTrouble {
   /** A short text for the summary. The cluster is not "healthy" then. */
@@ -35,7 +36,7 @@ function describeUnprotected(cluster: TrackedCluster, seen: Observation): Firewa
   if (bare.length === 0) {
     return undefined;
   }
-  const open = describeServices(PRIVATE_SERVICES, hasPlatform(cluster, seen));
+  const open = describeServices(DEIS_PORTS.private, hasPlatform(cluster, seen));
   const fact = `no cloud firewall protects ${bare.join(', ')}`;
   const problem = `Open to the Internet: ${open}. ${capitalized(fact)}. Run Repair Cluster to restore the firewall.`;
   return { fact, problem, isRepairable: true };

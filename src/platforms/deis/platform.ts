@@ -1,5 +1,7 @@
 import type { Platform } from '../../core/ports/platform';
 import { type Clients, createClients } from './clients/clients';
+import { DEIS_PORTS } from './model/ports';
+import { deisSetup } from './setup/setup';
 
 /** Deis V1 on etcd, fleet and Ceph, as the 2016 guide sets it up. */
 export const createDeisPlatform = (clients = createClients()): Platform & { readonly clients: Clients } => ({
@@ -8,6 +10,8 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   consensus: 'etcd',
   clients,
   // Create
+  ports: DEIS_PORTS,
+  setup: deisSetup,
 
   // Watch
 

@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import type { SecuritySeen } from '../../platforms/deis/admin/adminOperations';
 import { isBilled, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
-import { ROUTER_PORTS } from '../../core/model/portNumbers';
 import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -11,6 +10,7 @@ import { age, count, list } from '../words';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
 import { dnsFacts } from '../dns/dnsFacts';
 import { Row } from './row';
+import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 
 /** One thing that protects the cluster, as last observed. */
 interface Fact {
@@ -152,7 +152,7 @@ function explainPorts(
   cluster: ClusterSnapshot,
   ports: readonly number[],
 ): Pick<Fact, 'explanation'> & Partial<Pick<Fact, 'remedy'>> {
-  const closed = ROUTER_PORTS.filter((port) => !ports.includes(port));
+  const closed = DEIS_PORTS.public.filter((port) => !ports.includes(port));
   if (closed.length === 0 || !isPlatformInstalled(cluster)) {
     const open = ports.map((port) => PORT_USES[port] ?? String(port));
     return {

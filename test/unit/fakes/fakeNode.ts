@@ -1,6 +1,6 @@
 import type { ExecOptions, ExecResult } from '../../../src/core/ports/nodeConnection';
 import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
-import { OWN_HOST_KEYS_MARKER } from '../../../src/platforms/deis/bases/shared/hostKeys';
+import { OWN_HOST_KEYS_MARKER } from '../../../src/core/keys/hostKey';
 import type { FakeCluster } from './fakeCluster';
 import type { FakeDroplet } from './fakeCloud';
 

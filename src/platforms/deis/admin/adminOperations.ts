@@ -18,6 +18,7 @@ import type { RegistrationMode } from './registrationModes';
 import type { SecuritySeen } from './securityFiles';
 import { SecurityWatch } from './securityWatch';
 import { clientsOf } from '../clients/clients';
+import { DEIS_PORTS } from '../model/ports';
 
 export type { Invitation, UserRequest } from './addUser';
 export type { SecuritySeen } from './securityFiles';
@@ -94,7 +95,11 @@ export function createAdminOperations(parts: OperatorParts): AdminOperations {
       change(clusterId, { steps: [registrationStep(mode)], command: CHANGE_REGISTRATION, context }),
 
     async openPorts(clusterId, context) {
-      await change(clusterId, { steps: [...adminSteps, reopenPortsStep], command: OPEN_PORTS, context });
+      await change(clusterId, {
+        steps: [...adminSteps, reopenPortsStep(DEIS_PORTS.public)],
+        command: OPEN_PORTS,
+        context,
+      });
       await deps.observer.refresh(clusterId);
     },
   };

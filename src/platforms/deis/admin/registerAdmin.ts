@@ -3,7 +3,7 @@ import { forgetAdminAccount, readAdminAccount, storeAdminAccount, type AdminAcco
 import { ignoreUnavailable } from '../apps/ignoreUnavailable';
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
-import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { BUILDER_PORT } from '../../../core/model/portNumbers';
+import { BUILDER_PORT } from '../model/ports';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { OpenSshReader } from '../../../core/keys/privateKey';
 import { stripColours } from '../../../core/parse/lines';

@@ -16,6 +16,7 @@ import { joinCephStep } from './cephFounder';
 import { addRouterStep } from './fitRoutersStep';
 import { joinEtcdStep } from './joinEtcdStep';
 import { placeUnitsStep } from './placeUnitsStep';
+import { userDataOf } from '../setup/userData';
 
 /**
  * Makes one node of the journal a full member of a cluster whose etcd has a majority. Steps that are already done are
@@ -27,7 +28,7 @@ export const joinSteps = (name: string, spec: ClusterSpec): Step[] => [
   sshKeyStep,
   tagStep,
   firewallStep,
-  ...[dropletsStep, activeStep, hostKeyStep, baseStep].map((step) => inScope([name], step)),
+  ...[dropletsStep({ userData: userDataOf }), activeStep, hostKeyStep, baseStep].map((step) => inScope([name], step)),
   joinEtcdStep(name),
   inScope([name], fleetStep),
   ...(hasSwapUnit(spec) ? [inScope([name], verifySwapIfLaunched)] : []),

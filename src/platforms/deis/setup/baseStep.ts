@@ -7,7 +7,7 @@ import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand, succeeds } from '../../../core/nodes/command';
 import { nodesInScope, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
-import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 
 /** Two boots, packages and three archives usually take two minutes. */
 const TIMEOUT_MS = 15 * 60_000;

@@ -8,7 +8,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { lastJournalLines, runCommand, succeeds } from '../../../core/nodes/command';
 import { nodesToAsk, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 
 /** The service on the nodes starts at boot and gets this long before the first retry. */
 const FIRST_RETRY_MS = 5_000;

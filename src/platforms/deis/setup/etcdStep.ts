@@ -10,7 +10,7 @@ import { lastJournalLines } from '../../../core/nodes/command';
 import { describeFullDisk } from '../../../core/nodes/freeDisk';
 import { onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
 import { startStaticMembers } from './staticMembersStart';
-import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { clientsOf } from '../clients/clients';
 
 /**

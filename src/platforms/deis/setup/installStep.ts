@@ -16,7 +16,7 @@ import {
 import { jobState, startJob } from '../../../core/nodes/remoteJob';
 import { storeRouterCount } from '../units/storedRouterCount';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { noticeLostQuorum } from '../units/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 
 /** An installation usually takes 20 seconds. */
 const TIMEOUT_MS = 10 * 60_000;

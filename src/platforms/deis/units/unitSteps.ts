@@ -3,7 +3,7 @@ import { describeLog, lastJournalLines, runCommand } from '../../../core/nodes/c
 import { onAnyNode, withNode } from '../../../core/nodes/nodes';
 import { nodeOfMachine } from './platformState';
 import { DeadStarts, refuseDead } from '../setup/deadStarts';
-import { noticeLostQuorum } from './noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { StartWatchdog } from '../setup/startWatchdog';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
 import type { DesiredState, Unit, UnitInstance } from '../model/units';

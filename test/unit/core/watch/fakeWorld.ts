@@ -46,7 +46,9 @@ export class FakeWorld {
   actions: DropletAction[] = [];
   sizes: Size[] = [];
   account: Account = { uuid: 'a', email: 'me@example.com', status: 'active', statusMessage: '', isEmailVerified: true };
-  firewalls: Firewall[] = [{ ...firewallSpec('deis-ab12c', true), id: 'fw-1', status: 'succeeded', dropletIds: [] }];
+  firewalls: Firewall[] = [
+    { ...firewallSpec('deis-ab12c', [80, 443, 2222]), id: 'fw-1', status: 'succeeded', dropletIds: [] },
+  ];
   cloudFailure: ClusterError | undefined;
   isCloudMute = false;
   /** How long a node takes for each answer. */

@@ -16,6 +16,7 @@ import { unitPlan } from '../../../../../src/platforms/deis/units/unitSteps';
 import { SETTINGS, SPEC } from '../../../../samples';
 import type { FakeWorld } from '../../../fakes/fakeWorld';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';
+import { deisSetup } from '../../../../../src/platforms/deis/setup/setup';
 
 const TEN_MINUTES_MS = 10 * 60_000;
 const ROUTER = 'deis-router@1.service';
@@ -55,7 +56,9 @@ const WAITS: Readonly<Record<string, Wait>> = {
   deisctl: { steps: [deisctlStep], arrange: ({ cluster }) => (cluster.hasDeisctl = false) },
   'the installation of the platform': { steps: [installStep], arrange: ({ cluster }) => cluster.units.delete(ROUTER) },
   'a node that returns to fleet': {
-    steps: powerPlan('deis-1', 'power_on', () => Promise.resolve()).filter(({ id }) => id === 'return.fleetMachine'),
+    steps: powerPlan('deis-1', 'power_on', () => Promise.resolve(), deisSetup).filter(
+      ({ id }) => id === 'return.fleetMachine',
+    ),
     arrange: () => undefined,
   },
   'a unit that restarts': {
@@ -74,7 +77,17 @@ describe('A wait during which the cluster loses its quorum', () => {
     const { provider, secrets, log } = harness.world;
     const journal = new JournalFile(harness.fileOf(id), await harness.journal(id));
     const { signal } = new AbortController();
-    run = { clusterId: id, provider, platform: harness.world.platform, journal, secrets, log, signal, settings: SETTINGS, report: () => undefined };
+    run = {
+      clusterId: id,
+      provider,
+      platform: harness.world.platform,
+      journal,
+      secrets,
+      log,
+      signal,
+      settings: SETTINGS,
+      report: () => undefined,
+    };
   });
   afterEach(() => harness.dispose());
 

@@ -1,6 +1,6 @@
-import type { Run } from '../../../core/ports/step';
-import { Stopwatch } from '../../../core/plan/stopwatch';
-import { ensureQuorum } from '../../../core/machines/explain';
+import type { Run } from '../ports/step';
+import { Stopwatch } from '../plan/stopwatch';
+import { ensureQuorum } from './explain';
 
 /** Looking at all members at each poll would be slow while a node is down. */
 const INTERVAL_MS = 5 * 60_000;

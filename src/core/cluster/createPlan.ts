@@ -1,0 +1,32 @@
+import { dnsSteps } from '../dns/dnsSteps';
+import { activeStep } from '../machines/activeStep';
+import { dropletsStep } from '../machines/dropletsStep';
+import { firewallStep, openPortsStep } from '../machines/firewallStep';
+import { hostKeyStep } from '../machines/hostKeyStep';
+import { createPortCheck } from '../machines/portCheck';
+import { sshKeyStep } from '../machines/sshKeyStep';
+import { tagStep } from '../machines/tagStep';
+import type { ClusterSpec } from '../model/cluster';
+import type { Platform } from '../ports/platform';
+import { startAlongside, type Step } from '../ports/step';
+
+/** The steps of a setup. The firewall comes before the droplets, the public ports come last. */
+export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[] {
+  const portCheck = createPortCheck(setup);
+  return [
+    ...(setup.first?.(spec) ?? []),
+    sshKeyStep,
+    tagStep,
+    firewallStep,
+    ...(setup.beforeMachines?.(spec) ?? []),
+    dropletsStep(setup),
+    activeStep,
+    hostKeyStep,
+    ...setup.form(spec),
+    ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),
+    // Without the platform, nothing listens on these ports.
+    ...(spec.openPorts && spec.installPlatform ? [openPortsStep(ports.public)] : []),
+    ...(spec.installPlatform ? dnsSteps(spec) : []),
+    portCheck.step,
+  ];
+}

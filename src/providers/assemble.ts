@@ -1,5 +1,5 @@
 import type { Clock } from '../core/ports/clock';
-import type { CloudApi } from '../core/ports/cloud';
+import type { Cloud } from '../core/ports/cloud';
 import type { Dialer } from '../core/ports/dialer';
 import type { DiscoveryApi } from '../core/ports/discovery';
 import type { FaultApi } from '../core/ports/faults';
@@ -15,7 +15,7 @@ export const KEEPALIVE_MS = 10_000;
 
 interface Parts {
   readonly clock: Clock;
-  readonly cloud: CloudApi;
+  readonly cloud: Cloud;
   readonly discovery: DiscoveryApi;
   readonly outside: OutsideApi;
   readonly dialer: Dialer;

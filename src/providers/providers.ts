@@ -43,6 +43,7 @@ interface Opener extends Disposable {
 export function createProviders(options: EngineOptions): Providers {
   const openers = new Map<ProviderName, Opener>();
   const openerOf = (name: ProviderName): Opener => {
+    if (name === 'local') throw new ClusterError('Clusters on this computer are not available.', { code: 'notFound' });
     const known = openers.get(name) ?? (name === 'digitalocean' ? digitalOcean(options) : practice(options, name));
     openers.set(name, known);
     return known;
@@ -107,7 +108,7 @@ function directProvider(options: EngineOptions, endpoint: () => Promise<Endpoint
 }
 
 /** The extension's own practice cloud, in a process that is started when needed. */
-function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitalocean'>): Opener {
+function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitalocean' | 'local'>): Opener {
   const { source, provider } = createPracticeProvider(
     options.log,
     (onOpen) =>

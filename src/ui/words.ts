@@ -6,6 +6,7 @@ import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../
 /** Texts and number formats for the whole user interface. */
 
 export const PROVIDER_NAMES: Record<ProviderName, string> = {
+  local: 'This computer',
   digitalocean: 'DigitalOcean',
   practice: 'Practice cloud',
   'practice-today': "Practice cloud, today's catalogue",

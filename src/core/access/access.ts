@@ -3,7 +3,7 @@ import { withController } from '../../platforms/deis/apps/withController';
 import { ClusterError } from '../model/errors';
 import { readMemberStatus } from '../machines/memberStatus';
 import { compareOwner, wrongOwner } from '../machines/owner';
-import { isBilled } from '../model/cluster';
+import { isPublic, isSimulated } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { journalSchema, type Journal } from '../model/journal';
 import { adminSecret, clusterSecrets, privateKeySecret, pushKeySecret, tokenSecret } from '../model/secretKeys';
@@ -14,7 +14,7 @@ import { damaged, decryptAccess, encryptAccess, parseJson, readAccessFile } from
 
 /** Moves access to another computer: the cluster's journal and keys, encrypted. The token is not included. */
 export interface AccessOperations {
-  /** Rejects for a practice cluster, which exists only on this computer, and if the private key is missing. */
+  /** Rejects for a cluster that exists only on this computer, and if the private key is missing. */
   ensureExportable(clusterId: string): Promise<void>;
   /** Resolves with the text of the file. Rejects like `ensureExportable`. */
   export(clusterId: string, passphrase: string, signal?: AbortSignal): Promise<string>;
@@ -44,9 +44,9 @@ export function createAccess(
 
   const collect = async (clusterId: string): Promise<v.InferOutput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
-    if (!isBilled(journal.spec)) {
+    if (!isPublic(journal.spec)) {
       throw new ClusterError(
-        `${clusterId} is a practice cluster. It exists only on this computer, so other computers can't use it.`,
+        `${clusterId} is a ${isSimulated(journal.spec) ? 'practice' : 'local'} cluster. It exists only on this computer, so other computers can't use it.`,
         { code: 'invalidInput' },
       );
     }
@@ -151,7 +151,7 @@ export function createAccess(
   async function refuseOtherTeam(journal: Journal, signal?: AbortSignal): Promise<void> {
     if ((await deps.secrets.get(tokenSecret('digitalocean'))) === undefined) return;
     const { cloud } = await deps.openProvider('digitalocean');
-    const account = await cloud.getAccount(signal).catch((error: unknown) => {
+    const account = await cloud.getAccount?.(signal).catch((error: unknown) => {
       signal?.throwIfAborted();
       deps.log.warn(`Can't check the team of ${journal.id}: ${String(error)}`);
       return undefined;
@@ -178,7 +178,7 @@ function readContent(text: string): v.InferOutput<typeof contentSchema> {
   const known = clusterSecrets(journal.id);
   if (
     !CLUSTER_ID.test(journal.id) ||
-    !isBilled(journal.spec) ||
+    !isPublic(journal.spec) ||
     Object.keys(secrets).some((key) => !known.includes(key))
   ) {
     throw damaged();

@@ -3,16 +3,16 @@ import type { Droplet } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import type { Billed } from '../model/requests';
 import type { Journal } from '../model/journal';
-import type { CloudApi } from '../ports/cloud';
+import type { Cloud } from '../ports/cloud';
 
 /** The ids of all clusters with a tag in the account, including unknown ones. */
-export async function taggedClusters(cloud: CloudApi, signal?: AbortSignal): Promise<string[]> {
-  return [...new Set((await cloud.listTags(signal)).flatMap((tag) => clusterIdOfTag(tag) ?? []))];
+export async function taggedClusters(cloud: Cloud, signal?: AbortSignal): Promise<string[]> {
+  return [...new Set(((await cloud.listTags?.(signal)) ?? []).flatMap((tag) => clusterIdOfTag(tag) ?? []))];
 }
 
 /** Finds droplets by tag and by the ids in the journal. If the tag was deleted in the control panel, they are still billed. */
 export async function billedFor(
-  cloud: CloudApi,
+  cloud: Cloud,
   cluster: { readonly id: string; readonly journal?: Journal | undefined },
   signal?: AbortSignal,
 ): Promise<Billed> {
@@ -33,11 +33,7 @@ const toBilled = (clusterId: string, droplets: readonly Droplet[]): Billed => ({
 });
 
 /** The billed droplets of all clusters in the account, including clusters of other computers. */
-export async function listBilled(
-  cloud: CloudApi,
-  journals: readonly Journal[],
-  signal?: AbortSignal,
-): Promise<Billed[]> {
+export async function listBilled(cloud: Cloud, journals: readonly Journal[], signal?: AbortSignal): Promise<Billed[]> {
   const ids = new Set([...journals.map(({ id }) => id), ...(await taggedClusters(cloud, signal))]);
   const billed = await Promise.all(
     [...ids].map((id) => billedFor(cloud, { id, journal: journals.find((journal) => journal.id === id) }, signal)),

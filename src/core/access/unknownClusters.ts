@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../machines/owner';
 import type { Billed, UnknownCluster } from '../model/requests';
-import type { CloudApi } from '../ports/cloud';
+import { partOf, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/disposable';
 import type { Log } from '../ports/log';
 import type { UserTime } from '../watch/pollInterval';
@@ -16,7 +16,7 @@ const MAX_REFRESH_MS = 5_000;
 
 interface Deps {
   /** Undefined if no token is stored. Then there is nothing to check, and the user is not asked. */
-  openCloud(): Promise<CloudApi | undefined>;
+  openCloud(): Promise<Cloud | undefined>;
   /** The ids of all journals on this computer. */
   idsHere(): Promise<readonly string[]>;
   readonly time: UserTime;
@@ -131,7 +131,7 @@ export class UnknownClusters implements Disposable {
       this.#owner = undefined;
       return;
     }
-    const account = await cloud.getAccount(signal);
+    const account = await partOf({ cloud }, 'account').getAccount(signal);
     const ids = (await taggedClusters(cloud, signal)).filter((id) => !this.#isOurs(id));
     const billed = await Promise.all(ids.map((id) => billedFor(cloud, { id }, signal)));
     // Checked again: a journal is written before the account has any resource.

@@ -11,7 +11,7 @@ import type { Jobs } from './jobs';
 import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
 import type { Operations } from '../plan/operations';
-import type { CloudApi } from '../ports/cloud';
+import type { Cloud } from '../ports/cloud';
 
 interface Parts {
   readonly deps: DestroyDeps;
@@ -57,10 +57,10 @@ export async function destroyCluster(parts: Parts, clusterId: string, context: O
 }
 
 /** A destroy that can't begin must not cancel the running operation. That operation owns the journal, so this only reads. */
-async function openOwnAccount({ deps, clusterStore }: Parts, journal: Journal, signal: AbortSignal): Promise<CloudApi> {
+async function openOwnAccount({ deps, clusterStore }: Parts, journal: Journal, signal: AbortSignal): Promise<Cloud> {
   const { cloud } = await deps.openProvider(journal.spec.provider);
-  const account = await cloud.getAccount(signal);
-  if (compareOwner(journal, account) === 'another') {
+  const account = await cloud.getAccount?.(signal);
+  if (account !== undefined && compareOwner(journal, account) === 'another') {
     throw wrongOwner(journal.id, account, {
       consequence: 'Nothing was changed.',
       file: clusterStore.folder.fileOf(journal.id),

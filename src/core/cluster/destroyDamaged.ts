@@ -7,7 +7,7 @@ import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/n
 import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
-import type { CloudApi } from '../ports/cloud';
+import { offers, type Cloud } from '../ports/cloud';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
@@ -106,7 +106,8 @@ async function open(
 ): Promise<Found | { readonly failure: Error }> {
   try {
     const provider = await deps.openProvider(name);
-    return { provider, owner: ownerName(await provider.cloud.getAccount(signal)) };
+    const account = await provider.cloud.getAccount?.(signal);
+    return { provider, owner: account === undefined ? 'this computer' : ownerName(account) };
   } catch (error) {
     signal.throwIfAborted();
     const failure = error instanceof Error ? error : new Error(String(error));
@@ -125,9 +126,9 @@ async function destroyFound(
   const { signal } = context;
   const tag = clusterTag(lost.id);
   const droplets = await findDroplets(cloud, lost, signal);
-  const firewall = (await cloud.listFirewalls(signal)).find(({ name }) => name === firewallName(lost.id));
+  const firewall = (await cloud.listFirewalls?.(signal))?.find(({ name }) => name === firewallName(lost.id));
   // The tag is deleted last, so it may be all that an interrupted destroy has left.
-  const hasTag = await cloud.hasTag(tag, signal);
+  const hasTag = (await cloud.hasTag?.(tag, signal)) === true;
   if (droplets.length === 0 && firewall === undefined && !hasTag) {
     return false;
   }
@@ -152,16 +153,16 @@ async function destroyFound(
     );
   }
   if (firewall !== undefined) {
-    await cloud.deleteFirewall(firewall.id, signal);
+    await cloud.deleteFirewall?.(firewall.id, signal);
   }
-  await cloud.deleteTag(tag, signal);
+  await cloud.deleteTag?.(tag, signal);
   const addresses = droplets.map(({ publicAddress }) => publicAddress);
   await noteDangling(lost.id, addresses, { cloud, log: context.log, signal });
   return true;
 }
 
 /** By tag, and by the ids that the journal names. A damaged id may be that of a droplet of the user. */
-async function findDroplets(cloud: CloudApi, { id, dropletIds }: Lost, signal: AbortSignal): Promise<Droplet[]> {
+async function findDroplets(cloud: Cloud, { id, dropletIds }: Lost, signal: AbortSignal): Promise<Droplet[]> {
   const tagged = await cloud.listDropletsByTag(clusterTag(id), signal);
   const others = dropletIds.filter((dropletId) => !tagged.some((droplet) => droplet.id === dropletId));
   const named = await Promise.all(others.map((dropletId) => cloud.getDroplet(dropletId, signal)));
@@ -169,7 +170,8 @@ async function findDroplets(cloud: CloudApi, { id, dropletIds }: Lost, signal: A
 }
 
 /** The names of droplets that may belong to the cluster, although neither a tag nor the journal says so. */
-async function findPossibleDroplets(cloud: CloudApi, { id, dropletIds }: Lost, signal: AbortSignal): Promise<string[]> {
+async function findPossibleDroplets(cloud: Cloud, { id, dropletIds }: Lost, signal: AbortSignal): Promise<string[]> {
+  if (!offers(cloud, 'account')) return [];
   const names = new Set((await cloud.listDropletNames(signal)).filter((name) => isNodeName(id, name)));
   const droplets = await Promise.all([...names].map((name) => cloud.listDropletsByName(name, signal)));
   // The account may still list those that were just deleted.
@@ -181,8 +183,9 @@ const mayBelongTo = (id: string, { name, tags }: Droplet): boolean =>
   isNodeName(id, name) && tags.every((tag) => [undefined, id].includes(clusterIdOfTag(tag)));
 
 /** Finds the key by its name, which only this cluster uses. A key costs nothing, so a failure is only reported. */
-async function deleteOwnKeys(cloud: CloudApi, id: string, context: OperationContext & { log: Log }): Promise<void> {
+async function deleteOwnKeys(cloud: Cloud, id: string, context: OperationContext & { log: Log }): Promise<void> {
   const { signal } = context;
+  if (!offers(cloud, 'sshKeys')) return;
   try {
     for (const key of await cloud.listSshKeys(signal)) {
       if (key.name === sshKeyName(id)) await cloud.deleteSshKey(key.id, signal);
@@ -194,7 +197,7 @@ async function deleteOwnKeys(cloud: CloudApi, id: string, context: OperationCont
   }
 }
 
-async function deleteDroplets(cloud: CloudApi, lost: Lost, signal: AbortSignal): Promise<true | undefined> {
+async function deleteDroplets(cloud: Cloud, lost: Lost, signal: AbortSignal): Promise<true | undefined> {
   const left = await findDroplets(cloud, lost, signal);
   await Promise.all(left.map((droplet) => cloud.deleteDroplet(droplet.id, signal)));
   return left.length === 0 ? true : undefined;

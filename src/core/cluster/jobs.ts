@@ -8,7 +8,7 @@ import type { OperationContext } from '../model/requests';
 import type { Activity } from '../plan/lock';
 import type { Operations } from '../plan/operations';
 import { runPlan } from '../plan/runPlan';
-import type { GuideSettings, OpenJournal, Run, Step } from '../ports/step';
+import { stepsFor, type GuideSettings, type OpenJournal, type Run, type Step } from '../ports/step';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
@@ -31,13 +31,13 @@ export interface Job {
   readonly steps: (journal: OpenJournal, platform: Platform) => readonly Step[];
   /** The command that error messages name instead of Resume Setup. */
   readonly command?: GuideCommand;
-  /** Once etcd has formed, refuses to start without quorum, and reports a lost quorum as the cause of a failure. */
+  /** Once the cluster has formed, refuses to start without quorum, and reports a lost quorum as the cause of a failure. */
   readonly needsQuorum?: boolean;
   /** With `needsQuorum`: the job changes nodes. Refuses if another computer has changed them since the journal was written. */
   readonly changesNodes?: boolean;
   /** Called before the first step, with the lock held. */
   readonly before?: (run: Run) => Promise<void>;
-  /** Called if etcd has a member that the journal lacks. True: it has changed the journal. */
+  /** Called if the cluster has a member that the journal lacks. True: it has changed the journal. */
   readonly correctRecords?: (run: Run) => Promise<boolean>;
   /** Called after a failure or a cancel, with the lock held. The error is still thrown. */
   readonly onFailure?: (run: Run, error: unknown) => Promise<void>;
@@ -77,7 +77,7 @@ export class Jobs {
       const plan = steps(run.journal, opened.platform);
       await before?.(run);
       if (needsQuorum && run.journal.data.isFormed === true) {
-        context.report('Checking the etcd quorum', 0);
+        context.report(`Checking the ${run.platform.consensus} quorum`, 0);
         const isOutdated = async (): Promise<boolean> =>
           (await ensureQuorum(run, { mayBeJoining: changesNodes })).isJournalOutdated === true && changesNodes;
         if (await isOutdated()) {
@@ -85,7 +85,7 @@ export class Jobs {
         }
       }
       try {
-        await runPlan(plan, run, {
+        await runPlan(stepsFor(run.provider, plan), run, {
           ownsSteps: activity !== 'working',
           onProgress: (message, done) => context.report(message, done),
           explain: needsQuorum ? explainFailure : ensureSameAccount,
@@ -111,7 +111,7 @@ export class Jobs {
       const run = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
       try {
         await before?.(run);
-        await runPlan(typeof steps === 'function' ? steps(run.platform) : steps, run, {
+        await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
           ownsSteps: false,
           onProgress: (message, done) => context.report(message, done),
           explain: needsQuorum ? explainFailure : ensureSameAccount,

@@ -72,7 +72,7 @@ async function findLeaving(run: Run): Promise<string[]> {
   const now = run.provider.clock.now();
   const isLeaving = ({ type, status, completedAt = 0 }: DropletAction): boolean =>
     status === 'in-progress' ? LEAVING.includes(type) : type === 'power_off' && now - completedAt < JUST_NOW_MS;
-  const actions = (await run.provider.cloud.listActions(run.signal)).sort((a, b) => b.id - a.id);
+  const actions = ((await run.provider.cloud.listActions?.(run.signal)) ?? []).sort((a, b) => b.id - a.id);
   return run.journal.data.nodes
     .filter(({ dropletId }) => {
       const latest = actions.find((action) => action.dropletId !== undefined && action.dropletId === dropletId);

@@ -2,9 +2,9 @@ import { baseOf, COREOS_IMAGE, DEBIAN_IMAGE } from '../../platforms/deis/bases/b
 import { ClusterError } from '../model/errors';
 import { cheapestFitting } from '../preflight/placeRules';
 import type { Region } from '../model/cloud';
-import { isBilled, type ProviderName } from '../model/cluster';
+import { isSimulated, type ProviderName } from '../model/cluster';
 import type { Choices, Suggestion, Preferences } from '../model/requests';
-import type { CloudApi } from '../ports/cloud';
+import type { Cloud, CloudApi } from '../ports/cloud';
 
 /** The guide's values, used where DigitalOcean still offers them. */
 const GUIDE = { image: COREOS_IMAGE, regionSlug: 'nyc3', sizeSlug: '512mb' } as const;
@@ -12,7 +12,8 @@ const GUIDE = { image: COREOS_IMAGE, regionSlug: 'nyc3', sizeSlug: '512mb' } as 
 /** The feature `metadata` means user data. Private networking is not checked: every region has it. */
 const hasUserData = ({ features }: Region): boolean => features.includes('metadata');
 
-export async function readChoices(cloud: CloudApi, signal?: AbortSignal): Promise<Choices> {
+export async function readChoices(given: Cloud, signal?: AbortSignal): Promise<Choices> {
+  const cloud = given as CloudApi;
   const [account, dropletNames, regions, sizes, coreos] = await Promise.all([
     cloud.getAccount(signal),
     listNames(cloud, signal),
@@ -49,7 +50,7 @@ export function suggest(provider: ProviderName, choices: Choices, preferences: P
   const regionSlug = preferences.regionSlug ?? suggestRegion(choices, preferences.sizeSlug);
   const sizeSlug = preferences.sizeSlug ?? suggestSize(choices, regionSlug) ?? GUIDE.sizeSlug;
   // The public discovery service is unreliable, so only practice clusters with CoreOS use one by default.
-  const defaultBootstrap = isBilled({ provider }) || base.name === 'debian' ? 'static' : 'discovery';
+  const defaultBootstrap = !isSimulated({ provider }) || base.name === 'debian' ? 'static' : 'discovery';
   const bootstrap = preferences.bootstrap ?? defaultBootstrap;
   return { chosen: { image, regionSlug, sizeSlug, bootstrap }, baseTitle: base.title };
 }

@@ -5,6 +5,7 @@ import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
 import { isWithin, type DomainRecord } from '../model/dnsRecords';
 import { clientsOf } from '../../platforms/deis/clients/clients';
+import { partOf } from '../ports/cloud';
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
 const AT_ONCE = 4;
@@ -48,7 +49,7 @@ interface Platform {
 /** Undefined: the apps are unknown. */
 export async function resolveApps(run: Run, platform: Platform): Promise<AppName[] | undefined> {
   const { domain, choice, isControllerUp } = platform;
-  const { names, cloud } = run.provider;
+  const { names } = run.provider;
   const apps = (isControllerUp ? await listApps(run) : undefined) ?? (await listAppsInFleet(run));
   if (apps === undefined) return undefined;
   const left = apps.toSorted().map((app) => `${app}.${domain}`);
@@ -59,7 +60,9 @@ export async function resolveApps(run: Run, platform: Platform): Promise<AppName
   const found: AppName[] = [];
   while (left.length > 0) found.push(...(await Promise.all(left.splice(0, AT_ONCE).map(resolve))));
   if (choice.kind !== 'digitalocean' || found.every(({ addresses }) => addresses.length > 0)) return found;
-  const records = await tolerate(run, 'the DNS records', () => cloud.listDomainRecords(choice.zone, run.signal));
+  const records = await tolerate(run, 'the DNS records', () =>
+    partOf(run.provider, 'domains').listDomainRecords(choice.zone, run.signal),
+  );
   return found.map((app) => {
     const hiddenBy = app.addresses.length > 0 ? undefined : records?.find(({ name }) => isWithin(name, app.name));
     return hiddenBy === undefined ? app : { ...app, hiddenBy };

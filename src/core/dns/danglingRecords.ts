@@ -1,4 +1,4 @@
-import type { CloudApi } from '../ports/cloud';
+import { offers, type Cloud } from '../ports/cloud';
 import type { Log } from '../ports/log';
 
 /** By cluster, for the message after Destroy Cluster. */
@@ -15,8 +15,9 @@ export const danglingRecordsOf = (clusterId: string): readonly string[] => dangl
 export async function noteDangling(
   clusterId: string,
   addresses: readonly (string | undefined)[],
-  { cloud, log, signal }: { readonly cloud: CloudApi; readonly log: Log; readonly signal: AbortSignal },
+  { cloud, log, signal }: { readonly cloud: Cloud; readonly log: Log; readonly signal: AbortSignal },
 ): Promise<void> {
+  if (!offers(cloud, 'domains')) return;
   const names = new Set<string>();
   try {
     for (const domain of await cloud.listDomains(signal)) {

@@ -1,10 +1,10 @@
 import { ClusterError } from '../model/errors';
 import { readPlatformConfig } from '../../platforms/deis/setup/configureStep';
-import { isBilled, type ClusterSpec, type ProviderName } from '../model/cluster';
+import { isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
 import type { Run } from '../ports/step';
-import type { CloudApi } from '../ports/cloud';
+import { offers, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/disposable';
 import { listApps } from './appNames';
 import { checkDns, type DnsReport } from './checkDns';
@@ -63,14 +63,15 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const follower = new RecordFollower(parts);
   const checks = new Map<string, DnsReport>();
 
-  const cloudOf = async (provider: ProviderName): Promise<CloudApi> => (await deps.openProvider(provider)).cloud;
+  const cloudOf = async (provider: ProviderName): Promise<Cloud> => (await deps.openProvider(provider)).cloud;
   const open = async (clusterId: string, signal = new AbortController().signal): Promise<Run> =>
     await jobs.open(clusterId, signal);
 
   const listZones = async (provider: ProviderName, signal?: AbortSignal): Promise<readonly string[]> => {
     const cloud = await cloudOf(provider);
+    if (!offers(cloud, 'domains')) return [];
     const zones = await cloud.listDomains(signal);
-    if (zones.length > 0 || isBilled({ provider })) return zones.toSorted();
+    if (zones.length > 0 || !isSimulated({ provider })) return zones.toSorted();
     await cloud.createDomain(PRACTICE_ZONE, signal);
     return [PRACTICE_ZONE];
   };
@@ -82,11 +83,11 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
     listZones,
 
     async suggestDomain(provider, zone, signal) {
-      return freeDomain((await (await cloudOf(provider)).listDomainRecords(zone, signal)) ?? [], zone);
+      return freeDomain((await (await cloudOf(provider)).listDomainRecords?.(zone, signal)) ?? [], zone);
     },
 
     async problemOf(provider, name, { clusterId, signal } = {}) {
-      const records = await (await cloudOf(provider)).listDomainRecords(name.dnsZone, signal);
+      const records = await (await cloudOf(provider)).listDomainRecords?.(name.dnsZone, signal);
       const own = clusterId === undefined ? [] : (clusterStore.get(clusterId)?.dnsRecords ?? []);
       const others = records?.filter((record) => !wasCreatedFor(own, name.dnsZone, record));
       return checkDnsRecords(others, name)[0]?.message;
@@ -127,8 +128,8 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
           { code: 'invalidInput', remedy: 'configurePlatform' },
         );
       }
-      const isSimulated = !isBilled(run.journal.data.spec);
-      return renderRecords({ clusterId, domain, addresses: await findAddresses(run), isSimulated });
+      const { spec } = run.journal.data;
+      return renderRecords({ clusterId, domain, addresses: await findAddresses(run), isSimulated: isSimulated(spec) });
     },
 
     async hosts(clusterId, signal) {

@@ -13,6 +13,7 @@ import {
   hasOwnersDomain,
   keepRecords,
 } from './syncRecords';
+import { partOf } from '../ports/cloud';
 
 const LISTED_MS = 30_000;
 
@@ -96,6 +97,7 @@ export const deleteDnsSteps = (deletions: Deletions): readonly Step[] => [
   {
     id: 'deleteDnsRecords',
     title: 'Delete the DNS records',
+    needs: 'domains',
     observe: (run) => Promise.resolve(run.journal.data.dnsRecords === undefined),
     async apply(run) {
       const { own, changed } = await findRecords(run);
@@ -103,7 +105,7 @@ export const deleteDnsSteps = (deletions: Deletions): readonly Step[] => [
       await ensureSameAccount(run);
       for (const { zone, id, isShared } of own) {
         if (isShared) continue;
-        await deletions.effect(run, (signal) => run.provider.cloud.deleteDomainRecord(zone, id, signal));
+        await deletions.effect(run, (signal) => partOf(run.provider, 'domains').deleteDomainRecord(zone, id, signal));
       }
       noteChanged(run, changed);
       await keepRecords(run, () => false);

@@ -1,6 +1,7 @@
 import type { JournalRecord } from '../model/journal';
 import type { Run } from '../ports/step';
 import { isSameRecord, type StoredRecord } from '../model/dnsRecords';
+import { partOf } from '../ports/cloud';
 
 /** A record that exists in the account. */
 export type Existing = StoredRecord & { readonly zone: string };
@@ -37,7 +38,7 @@ export async function findRecords(run: Run): Promise<FoundRecords> {
   const zones = [...new Set(known.map(({ zone }) => zone))];
   const found = await Promise.all(
     zones.map(async (zone): Promise<FoundRecords> => {
-      const listed = (await run.provider.cloud.listDomainRecords(zone, run.signal)) ?? [];
+      const listed = (await partOf(run.provider, 'domains').listDomainRecords(zone, run.signal)) ?? [];
       const created = known.filter((one) => one.zone === zone);
       const isOwn = (record: StoredRecord): boolean => created.some((one) => isSameRecord(one, record));
       const others = listed.filter((record) => !isOwn(record));

@@ -6,6 +6,7 @@ import { checkDnsRecords } from './checkDnsRecords';
 import { findRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from './ownRecords';
 import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
+import { partOf } from '../ports/cloud';
 
 /** A name whose DNS records this cluster manages. */
 export interface ManagedDomain {
@@ -69,7 +70,7 @@ export async function applyRecords(run: Run, { wanted, missing, surplus, changed
     for (const record of missing) await createRecord(run, target.zone, record);
   }
   for (const record of surplus) {
-    await effect(run, (signal) => run.provider.cloud.deleteDomainRecord(record.zone, record.id, signal));
+    await effect(run, (signal) => partOf(run.provider, 'domains').deleteDomainRecord(record.zone, record.id, signal));
   }
   // Also forgets records that the user has deleted.
   await keepRecords(
@@ -85,7 +86,7 @@ export async function deleteAddress(run: Run, address: string | undefined): Prom
   const { own } = await findRecords(run);
   for (const { zone, id, data, isShared } of own) {
     if (data !== address || isShared) continue;
-    await effect(run, (signal) => run.provider.cloud.deleteDomainRecord(zone, id, signal));
+    await effect(run, (signal) => partOf(run.provider, 'domains').deleteDomainRecord(zone, id, signal));
   }
   await keepRecords(run, ({ data }) => data !== address);
 }
@@ -98,7 +99,7 @@ const isChanged = (record: JournalRecord, changed: FoundRecords['changed']): boo
  * @throws ClusterError invalidInput
  */
 export async function refuseTaken(run: Run, { domain, zone }: ManagedDomain): Promise<void> {
-  const records = await run.provider.cloud.listDomainRecords(zone, run.signal);
+  const records = await partOf(run.provider, 'domains').listDomainRecords(zone, run.signal);
   const others = records?.filter((record) => !wasCreatedFor(recordsOf(run), zone, record));
   const [problem] = checkDnsRecords(others, { domain, dnsZone: zone });
   if (problem !== undefined) {
@@ -115,7 +116,7 @@ async function createRecord(run: Run, zone: string, { type, name, data }: Domain
     journal.dnsRecords = [...others, { zone, type, name, data }];
   });
   const { id } = await effect(run, (signal) =>
-    run.provider.cloud.createDomainRecord(zone, { type, name, data }, signal),
+    partOf(run.provider, 'domains').createDomainRecord(zone, { type, name, data }, signal),
   );
   await run.journal.change((journal) => {
     journal.dnsRecords = (journal.dnsRecords ?? []).map((one) =>

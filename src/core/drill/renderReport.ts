@@ -15,18 +15,19 @@ interface Input {
   readonly measured: DrillMeasurement;
   readonly availability: Readonly<Record<Part, Availability>>;
   readonly isBilled: boolean;
+  readonly isSimulated: boolean;
   /** Of a practice cloud. */
   readonly speed: Speed | undefined;
 }
 
 export function renderReport(input: Input): string {
-  const { facts, measured, isBilled, speed } = input;
+  const { facts, measured, isSimulated, speed } = input;
   const advice = findAdvice(measured);
   return [
     `# Fault drill on ${facts.cluster}`,
-    isBilled
-      ? undefined
-      : `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`,
+    isSimulated
+      ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
+      : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
     explainName(measured),
     advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,

@@ -1,4 +1,4 @@
-import { isBilled, type ClusterSpec } from '../model/cluster';
+import { isBilled, isSimulated, type ClusterSpec } from '../model/cluster';
 import type { Speed } from '../ports/speed';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
@@ -52,7 +52,14 @@ export function createReport(
     notBack: measured.notBack,
     ...(measured.data === undefined ? {} : { data: measured.data }),
   };
-  const markdown = renderReport({ facts, measured, availability, isBilled: isBilled(spec), speed });
+  const markdown = renderReport({
+    facts,
+    measured,
+    availability,
+    isBilled: isBilled(spec),
+    isSimulated: isSimulated(spec),
+    speed,
+  });
   return { ...facts, markdown };
 }
 

@@ -20,6 +20,7 @@ import { describeRestoredPower, findStillOff, restorePower, type LeftOff } from 
 import { AdaptiveTimeout } from './adaptiveTimeout';
 import { waitForData } from './storedData';
 import { waitForRecovery } from './waitForRecovery';
+import { offers } from '../ports/cloud';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;
@@ -158,6 +159,10 @@ function describeWaiting(units: readonly string[], silent: readonly Part[]): str
 /** Resolves with the moment at which the provider reported the power-off as completed. */
 async function powerOff(run: PlatformRun, name: string): Promise<number> {
   const { cloud, clock } = run.provider;
+  if (!offers(cloud, 'actions')) {
+    await runNodePlan(run, name, 'power_off');
+    return clock.now();
+  }
   let stillOnAt = 0;
   let offAt: number | undefined;
   const getAction: typeof cloud.getAction = async (id, signal) => {

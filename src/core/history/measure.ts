@@ -97,7 +97,7 @@ export async function measure(
 /** Whether the provider's API answers, even with a refusal. */
 export async function isOnline({ cloud }: Provider, signal: AbortSignal): Promise<boolean> {
   try {
-    await cloud.getAccount(signal);
+    await cloud.getAccount?.(signal);
     return true;
   } catch (error) {
     signal.throwIfAborted();

@@ -1,5 +1,5 @@
 import { isCancelled } from '../model/errors';
-import { isBilled } from '../model/cluster';
+import { isSimulated } from '../model/cluster';
 import type { ClusterSnapshot, ClusterState, NodeVitals } from '../model/snapshot';
 import type { Disposable } from '../ports/disposable';
 import type { Log } from '../ports/log';
@@ -115,7 +115,7 @@ export class Sampler implements Disposable {
     for (const cluster of clusters) {
       const { id } = cluster;
       // Checking a simulated cluster would start its simulation, only for this.
-      const isExpected = isPolled ? isMeasurable(cluster) : isBilled(cluster) && !isBusy(cluster.state);
+      const isExpected = isPolled ? isMeasurable(cluster) : !isSimulated(cluster) && !isBusy(cluster.state);
       if (isExpected && this.#isDue(id) && !this.#running.has(id)) {
         this.#running.add(id);
         const work = (): Promise<void> => this.#deps.exclusively(id, () => this.#sample(id, isPolled, signal));

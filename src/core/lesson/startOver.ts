@@ -3,7 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import { ClusterError } from '../model/errors';
-import { isBilled, type ClusterSpec, type ProviderName } from '../model/cluster';
+import { isDisposable, type ClusterSpec, type ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { writeFileAtomically } from '../plan/atomicFile';
@@ -76,7 +76,7 @@ export class StartOver {
 
   async run(from: string | ClusterSpec, context: OperationContext): Promise<ClusterSnapshot> {
     const spec = typeof from === 'string' ? (await this.parts.clusterStore.open(from)).data.spec : from;
-    if (isBilled(spec)) {
+    if (!isDisposable(spec)) {
       throw new ClusterError(
         'Start Over only replaces practice clusters. For real droplets, run Destroy Cluster and then Create Cheap Cluster.',
         { code: 'invalidInput' },
@@ -99,7 +99,7 @@ export class StartOver {
   }
 
   #practiceIds(): string[] {
-    return this.parts.clusterStore.all().flatMap(({ id, spec }) => (isBilled(spec) ? [] : [id]));
+    return this.parts.clusterStore.all().flatMap(({ id, spec }) => (isDisposable(spec) ? [id] : []));
   }
 }
 

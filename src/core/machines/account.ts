@@ -4,13 +4,15 @@ import type { Account } from '../model/cloud';
 import type { Run } from '../ports/step';
 import { firewallName } from '../model/names';
 import { compareOwner, ownerOf, wrongOwner } from './owner';
+import { partOf } from '../ports/cloud';
 
 /**
  * With another team's token, running droplets would look deleted, and new ones would be created in the wrong account.
  * @throws ClusterError wrongAccount
  */
 export async function ensureSameAccount(run: Run): Promise<void> {
-  const account = await run.provider.cloud.getAccount(run.signal);
+  const account = await run.provider.cloud.getAccount?.(run.signal);
+  if (account === undefined) return;
   switch (compareOwner(run.journal.data, account)) {
     case 'same':
       return;
@@ -31,7 +33,7 @@ export async function effect<T>(run: Run, act: (signal: AbortSignal) => Promise<
 /** Saves the token's team in a journal without one, but only when the token shows a resource of the cluster. */
 async function saveOwner(run: Run, account: Account): Promise<void> {
   const isOurs = (await isSeen(run)) || (!mayHaveDroplets(run) && account.uuid === run.journal.data.accountUuid);
-  const now = await run.provider.cloud.getAccount(run.signal);
+  const now = await partOf(run.provider, 'account').getAccount(run.signal);
   if (now.uuid !== account.uuid || now.team?.uuid !== account.team?.uuid) {
     // The token changed in between: the resources may belong to the other team.
     await ensureSameAccount(run);
@@ -53,14 +55,14 @@ async function saveOwner(run: Run, account: Account): Promise<void> {
 async function isSeen(run: Run): Promise<boolean> {
   const { cloud } = run.provider;
   const { firewallId } = run.journal.data;
-  if (await cloud.hasTag(clusterTag(run.clusterId), run.signal)) {
+  if ((await cloud.hasTag?.(clusterTag(run.clusterId), run.signal)) === true) {
     return true;
   }
   const droplets = await Promise.all(dropletIds(run).map((id) => cloud.getDroplet(id, run.signal)));
   if (droplets.some((droplet) => droplet !== undefined)) {
     return true;
   }
-  const firewalls = await cloud.listFirewalls(run.signal);
+  const firewalls = (await cloud.listFirewalls?.(run.signal)) ?? [];
   return firewalls.some(({ id, name }) => id === firewallId || name === firewallName(run.clusterId));
 }
 

@@ -9,6 +9,7 @@ import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { mayStillAppear } from './droplets';
 import { findFirewall } from './firewall';
+import { partOf } from '../ports/cloud';
 
 const TIMEOUT_MS = 5 * 60_000;
 /** The API shows a delete or an earlier create after a moment. */
@@ -118,11 +119,12 @@ async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
 const deleteFirewall = (deletions: Deletions): Step => ({
   id: 'deleteFirewall',
   title: 'Delete the cloud firewall',
+  needs: 'firewalls',
   observe: async (run) => await isGone(run, await findFirewall(run)),
   async apply(run) {
     const firewall = await findFirewall(run);
     if (firewall !== undefined) {
-      await deletions.effect(run, (signal) => run.provider.cloud.deleteFirewall(firewall.id, signal));
+      await deletions.effect(run, (signal) => partOf(run.provider, 'firewalls').deleteFirewall(firewall.id, signal));
     }
   },
   verify: () => Promise.resolve(),
@@ -131,26 +133,34 @@ const deleteFirewall = (deletions: Deletions): Step => ({
 const deleteTag = (deletions: Deletions): Step => ({
   id: 'deleteTag',
   title: 'Delete the tag',
-  observe: async (run) => await isGone(run, await run.provider.cloud.hasTag(clusterTag(run.clusterId), run.signal)),
-  apply: (run) => deletions.effect(run, (signal) => run.provider.cloud.deleteTag(clusterTag(run.clusterId), signal)),
+  needs: 'tags',
+  observe: async (run) =>
+    await isGone(run, await partOf(run.provider, 'tags').hasTag(clusterTag(run.clusterId), run.signal)),
+  apply: (run) =>
+    deletions.effect(run, (signal) => partOf(run.provider, 'tags').deleteTag(clusterTag(run.clusterId), signal)),
   verify: () => Promise.resolve(),
 });
 
 const deleteSshKey = (deletions: Deletions): Step => ({
   id: 'deleteSshKey',
   title: 'Delete the SSH key from the account',
+  needs: 'sshKeys',
   async observe(run) {
     const { sshKey } = run.journal.data;
     // A key that was in the account before is kept.
     return (
-      sshKey?.isOurs !== true || (await isGone(run, await run.provider.cloud.getSshKey(sshKey.fingerprint, run.signal)))
+      sshKey?.isOurs !== true ||
+      (await isGone(run, await partOf(run.provider, 'sshKeys').getSshKey(sshKey.fingerprint, run.signal)))
     );
   },
   async apply(run) {
     const { sshKey } = run.journal.data;
-    const key = sshKey === undefined ? undefined : await run.provider.cloud.getSshKey(sshKey.fingerprint, run.signal);
+    const key =
+      sshKey === undefined
+        ? undefined
+        : await partOf(run.provider, 'sshKeys').getSshKey(sshKey.fingerprint, run.signal);
     if (key !== undefined) {
-      await deletions.effect(run, (signal) => run.provider.cloud.deleteSshKey(key.id, signal));
+      await deletions.effect(run, (signal) => partOf(run.provider, 'sshKeys').deleteSshKey(key.id, signal));
     }
   },
   verify: () => Promise.resolve(),

@@ -1,4 +1,4 @@
-import { clusterTag, isBilled } from '../model/cluster';
+import { clusterTag, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import type { Droplet } from '../model/cloud';
 import type { Run, Step } from '../ports/step';
@@ -6,6 +6,8 @@ import { effect } from './account';
 import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
 import type { PlatformSetup } from '../ports/platformSetup';
+import { describeKey, readPrivateKey } from '../keys/privateKey';
+import { offers } from '../ports/cloud';
 
 const POLL_MS = 2_000;
 
@@ -53,7 +55,7 @@ const missing = (run: Run, found: ReadonlyMap<string, Droplet>): string[] =>
 
 async function create(run: Run, names: readonly string[], userData: string): Promise<void> {
   const { spec, sshKey } = run.journal.data;
-  if (sshKey?.id === undefined) {
+  if (sshKey?.id === undefined && offers(run.provider.cloud, 'sshKeys')) {
     throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
   }
   const vpcUuid = await findNetwork(run);
@@ -62,7 +64,9 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     regionSlug: spec.regionSlug,
     sizeSlug: spec.sizeSlug,
     image: spec.image,
-    sshKeyIds: [sshKey.id],
+    ...(sshKey?.id === undefined
+      ? { sshKeyIds: [], publicKey: describeKey(await readPrivateKey(run)).publicLine }
+      : { sshKeyIds: [sshKey.id] }),
     tags: [clusterTag(run.clusterId)],
     userData,
     ...(vpcUuid === undefined ? {} : { vpcUuid }),
@@ -121,8 +125,8 @@ function refuseInFormedCluster(run: Run, names: readonly string[]): void {
   if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {
     const [verb, them, each] =
       names.length === 1 ? ['no longer exists', 'it', 'it'] : ['no longer exist', 'them', 'each of them'];
-    // A practice cluster exists on one computer only.
-    const advice = isBilled(spec)
+    // Other clusters exist on one computer only.
+    const advice = isPublic(spec)
       ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`
       : 'Run';
     throw new ClusterError(`${names.join(', ')} ${verb}. ${advice} Replace Node on ${each}.`, {

@@ -8,6 +8,7 @@ import type { Run } from '../ports/step';
 import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
 import { effect } from './account';
 import { firewallName } from '../model/names';
+import { offers, partOf } from '../ports/cloud';
 
 const ANYWHERE = ['0.0.0.0/0', '::/0'];
 /** The step's id. Journals of earlier versions record opened ports only by this step. */
@@ -42,6 +43,7 @@ export function firewallSpec(clusterId: string, publicPorts: readonly number[]):
 /** Looks by the id in the journal, then by name: the reply with the id may have been lost. */
 export async function findFirewall(run: Run): Promise<Firewall | undefined> {
   const { cloud } = run.provider;
+  if (!offers(cloud, 'firewalls')) return undefined;
   const { firewallId } = run.journal.data;
   if (firewallId !== undefined) {
     const firewall = await cloud.getFirewall(firewallId, run.signal);
@@ -66,7 +68,7 @@ export type FirewallGap = 'firewall' | 'tag' | 'inside';
 export async function findFirewallGaps(run: Run): Promise<FirewallGap[]> {
   const firewall = await findFirewall(run);
   if (firewall === undefined) {
-    return (await isCoveredByOthers(run)) ? [] : ['firewall'];
+    return !offers(run.provider.cloud, 'firewalls') || (await isCoveredByOthers(run)) ? [] : ['firewall'];
   }
   return [
     ...(firewall.tags.includes(clusterTag(run.clusterId)) ? [] : (['tag'] as const)),
@@ -76,7 +78,7 @@ export async function findFirewallGaps(run: Run): Promise<FirewallGap[]> {
 
 /** Creates the firewall or adds what it lacks. Existing rules are not changed. */
 export async function closeFirewallGaps(run: Run): Promise<void> {
-  const { cloud } = run.provider;
+  const cloud = partOf(run.provider, 'firewalls');
   const firewall = await findFirewall(run);
   if (firewall === undefined) {
     const spec = firewallSpec(run.clusterId, openedPorts(run));
@@ -126,7 +128,7 @@ export async function refuseOpenDroplet(run: Run): Promise<void> {
   }
   const tag = clusterTag(run.clusterId);
   const droplets = await readDroplets(run);
-  const covering = (await run.provider.cloud.listFirewalls(run.signal)).filter((firewall) =>
+  const covering = (await partOf(run.provider, 'firewalls').listFirewalls(run.signal)).filter((firewall) =>
     droplets.some((droplet) => coversDroplet(firewall, droplet)),
   );
   if (!covering.some(({ tags }) => tags.includes(tag))) {
@@ -144,12 +146,14 @@ async function readDroplets(run: Run): Promise<Droplet[]> {
   return droplets.filter((droplet) => droplet !== undefined);
 }
 
-/** What all firewalls together allow from the Internet. Undefined when the cluster has no droplets. */
+/** What all firewalls together allow from the Internet. Undefined when the cluster has no droplets or its provider no firewalls. */
 async function readExposure(run: Run): Promise<Exposure | undefined> {
+  const { cloud } = run.provider;
+  if (!offers(cloud, 'firewalls')) return undefined;
   const droplets = await readDroplets(run);
   return droplets.length === 0
     ? undefined
-    : findExposure(droplets, await run.provider.cloud.listFirewalls(run.signal), run.platform.ports);
+    : findExposure(droplets, await cloud.listFirewalls(run.signal), run.platform.ports);
 }
 
 /**

@@ -16,11 +16,13 @@ import {
   rememberOpenedPorts,
 } from './firewall';
 import { listPorts } from '../model/portNumbers';
+import { partOf } from '../ports/cloud';
 
 /** Makes sure that a firewall covers the cluster. Users may change its rules. */
 export const firewallStep: Step = {
   id: 'firewall',
   title: 'Create the cloud firewall',
+  needs: 'firewalls',
 
   async observe(run) {
     if (willCreateDroplet(run.journal.data)) {
@@ -48,6 +50,7 @@ type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRul
 
 const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => ({
   id: OPEN_PORTS,
+  needs: 'firewalls',
   title: `Open ports ${listPorts(ports)}`,
 
   observe: async (run) => hasOpenedPorts(run.journal.data) || (await arePortsOpen(run, findMissing)),
@@ -61,7 +64,7 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
       });
     }
     const rules = findMissing(firewall, ports);
-    await effect(run, (signal) => run.provider.cloud.addFirewallRules(firewall.id, rules, signal));
+    await effect(run, (signal) => partOf(run.provider, 'firewalls').addFirewallRules(firewall.id, rules, signal));
   },
 
   async verify(run) {

@@ -4,6 +4,7 @@ import { SSH_PORT } from '../model/portNumbers';
 import { probePorts, waitUntilClosed } from '../nodes/portProbe';
 import { findFirewall, opensPorts } from './firewall';
 import type { PlatformSetup } from '../ports/platformSetup';
+import { offers } from '../ports/cloud';
 
 const PROPAGATION_MS = 60_000;
 /** Docker's API without TLS. No user data of ours opens it. */
@@ -26,12 +27,14 @@ export function createPortCheck(setup: PlatformSetup): PortCheck {
   let exposed: Promise<string[]> | undefined;
   return {
     start(run) {
+      if (!offers(run.provider.cloud, 'firewalls')) return;
       exposed ??= findExposed(run);
       exposed.catch(() => undefined); // The step awaits it and reports the error.
     },
     step: {
       id: 'outside',
       title: 'Check the open ports',
+      needs: 'firewalls',
 
       observe: () => Promise.resolve(false),
 

@@ -12,6 +12,7 @@ import { readMemberStatus } from './memberStatus';
 import { nodeNamed, withNode } from '../nodes/nodes';
 import { noticeLostQuorum } from './noticeLostQuorum';
 import type { PlatformSetup } from '../ports/platformSetup';
+import { offers } from '../ports/cloud';
 
 const ACTION_MS = 5 * 60_000;
 /** Includes booting, sshd, the vote, and a scheduler that may need another minute after that. */
@@ -67,12 +68,12 @@ const verbOf = (type: DropletActionType): string => type.replaceAll('_', ' ');
 async function performAction(run: Run, nodeName: string, type: DropletActionType): Promise<void> {
   const { cloud, clock, nodes } = run.provider;
   const dropletId = dropletIdOf(run, nodeName);
-  const { id } = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
+  const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(nodeName, error) : error;
   });
   await waitUntil(
     async () => {
-      const action = await cloud.getAction(id, run.signal);
+      const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
       if (action?.status === 'errored') {
         throw new ClusterError(`DigitalOcean could not ${verbOf(type)} ${nodeName}. Refresh, then try again.`, {
           code: 'cloudRefused',

@@ -4,15 +4,17 @@ import type { Run, Step } from '../ports/step';
 import { effect } from './account';
 import { sshKeyName } from '../model/names';
 import { describeKey, readPrivateKey } from '../keys/privateKey';
+import { partOf } from '../ports/cloud';
 
 /** Uploads the public key, which the account must have before droplets are created with it. */
 export const sshKeyStep: Step = {
   id: 'sshKey',
   title: 'Upload the SSH key',
+  needs: 'sshKeys',
 
   async observe(run) {
     const { fingerprint } = describeKey(await readPrivateKey(run));
-    const key = await run.provider.cloud.getSshKey(fingerprint, run.signal);
+    const key = await partOf(run.provider, 'sshKeys').getSshKey(fingerprint, run.signal);
     if (key === undefined) {
       return false;
     }
@@ -28,7 +30,7 @@ export const sshKeyStep: Step = {
     });
     const comment = sshKeyName(run.clusterId);
     const key = await effect(run, (signal) =>
-      run.provider.cloud.createSshKey(comment, `${publicLine} ${comment}`, signal),
+      partOf(run.provider, 'sshKeys').createSshKey(comment, `${publicLine} ${comment}`, signal),
     );
     await adopt(run, key);
   },

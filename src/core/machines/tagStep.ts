@@ -4,6 +4,7 @@ import type { Droplet } from '../model/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';
 import { tryAgain } from '../plan/tryAgain';
+import { partOf } from '../ports/cloud';
 
 /**
  * Existing droplets of the journal that lack the cluster's tag. Deleting a tag removes it from every droplet. Lists by
@@ -25,7 +26,7 @@ export async function findUntagged(run: Run): Promise<Droplet[]> {
 
 /** Creates the tag if it is missing and adds it to the cluster's droplets. Returns the droplets that lacked it. */
 export async function restoreTag(run: Run): Promise<Droplet[]> {
-  const { cloud } = run.provider;
+  const cloud = partOf(run.provider, 'tags');
   const tag = clusterTag(run.clusterId);
   const untagged = await findUntagged(run);
   if (!(await cloud.hasTag(tag, run.signal))) {
@@ -42,10 +43,12 @@ export async function restoreTag(run: Run): Promise<Droplet[]> {
 export const tagStep: Step = {
   id: 'tag',
   title: 'Create the tag',
+  needs: 'tags',
 
   async observe(run) {
     return (
-      (await run.provider.cloud.hasTag(clusterTag(run.clusterId), run.signal)) && (await findUntagged(run)).length === 0
+      (await partOf(run.provider, 'tags').hasTag(clusterTag(run.clusterId), run.signal)) &&
+      (await findUntagged(run)).length === 0
     );
   },
 

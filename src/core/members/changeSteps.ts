@@ -19,6 +19,7 @@ import { leaveSteps } from '../../platforms/deis/members/leaveSteps';
 import { movedUnitsStep } from '../../platforms/deis/members/movedUnitsStep';
 import { findMaxRouters, fitRoutersStep } from '../../platforms/deis/members/fitRoutersStep';
 import { spreadStep } from '../../platforms/deis/members/spreadStep';
+import { offers } from '../ports/cloud';
 
 const POLL_MS = 2_000;
 
@@ -139,6 +140,7 @@ async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, nam
   const { cloud } = run.provider;
   const { spec } = run.journal.data;
   await userDataOf(run);
+  if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) return;
   const [account, count, old, sizes, regions, image] = await Promise.all([
     cloud.getAccount(run.signal),
     cloud.countDroplets(run.signal),

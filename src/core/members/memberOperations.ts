@@ -111,7 +111,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
         isNodeUp: isNodeMember && own !== undefined && isUp(own),
       });
       const { cloud } = await deps.openProvider(data.spec.provider);
-      const size = (await cloud.listSizes(signal)).find(({ slug }) => slug === data.spec.sizeSlug);
+      const size = (await cloud.listSizes?.(signal))?.find(({ slug }) => slug === data.spec.sizeSlug);
       const recorded = verb === 'add' ? undefined : data.nodes.find(({ name }) => name === node);
       const namesakeIds = recorded === undefined ? [] : await findNamesakes(run, recorded);
       return {

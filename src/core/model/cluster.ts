@@ -2,9 +2,9 @@ import type { ImageRef } from './cloud';
 
 /**
  * Where droplets are created. `practice` uses the catalogue in the settings (2016 by default); `practice-today` always uses
- * today's, in a separate process, so that both can be used at once.
+ * today's, in a separate process, so that both can be used at once. `local`: containers on this computer's Docker.
  */
-export const PROVIDER_NAMES = ['digitalocean', 'practice', 'practice-today'] as const;
+export const PROVIDER_NAMES = ['digitalocean', 'practice', 'practice-today', 'local'] as const;
 export type ProviderName = (typeof PROVIDER_NAMES)[number];
 
 export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
@@ -13,14 +13,37 @@ export type PlatformName = (typeof PLATFORM_NAMES)[number];
 /** Clusters and programs of earlier versions name no platform. */
 export const platformNameOf = ({ platform }: { readonly platform?: PlatformName }): PlatformName => platform ?? 'deis';
 
-/** Deis needs three nodes. More than nine would slow down etcd. */
+/** A majority that survives a failure needs three nodes. More than nine would slow down its votes. */
 export const MIN_NODES = 3;
 export const MAX_NODES = 9;
 /** Two of them may fail. */
 export const GUIDE_NODES = 5;
 
-/** Practice droplets cost nothing. */
-export const isBilled = ({ provider }: { readonly provider: ProviderName }): boolean => provider === 'digitalocean';
+/** Separate facts about a provider. None follows from another. */
+type Fact = 'billed' | 'simulated' | 'disposable' | 'public' | 'controlPanel' | 'powerOn' | 'split';
+
+const FACTS: Record<ProviderName, readonly Fact[]> = {
+  digitalocean: ['billed', 'public', 'controlPanel', 'powerOn'],
+  practice: ['simulated', 'disposable', 'powerOn', 'split'],
+  'practice-today': ['simulated', 'disposable', 'powerOn', 'split'],
+  local: ['powerOn', 'split'],
+};
+
+const has =
+  (fact: Fact) =>
+  ({ provider }: { readonly provider: ProviderName }): boolean =>
+    FACTS[provider].includes(fact);
+
+export const isBilled = has('billed');
+/** Machines and time are those of a practice cloud: no code of the user runs. */
+export const isSimulated = has('simulated');
+/** Holds nothing of value, so Start Over may destroy it. */
+export const isDisposable = has('disposable');
+/** The nodes can be reached from the Internet, and so from other computers. */
+export const isPublic = has('public');
+export const hasControlPanel = has('controlPanel');
+export const canPowerOn = has('powerOn');
+export const canSplitNetwork = has('split');
 
 /** The end of a sentence that advises to destroy a cluster. */
 export const billedNote = (spec: { readonly provider: ProviderName }): string =>
@@ -28,9 +51,9 @@ export const billedNote = (spec: { readonly provider: ProviderName }): string =>
 
 /** From where the open ports of the nodes can be reached. */
 export const reachedFrom = (spec: { readonly provider: ProviderName }): string =>
-  isBilled(spec) ? 'the Internet' : 'this computer';
+  isPublic(spec) ? 'the Internet' : 'this computer';
 
-/** How etcd finds its members: with the guide's discovery URL, or from addresses that are written over SSH after the creation. */
+/** How the members find each other: with the guide's discovery URL, or from addresses that are written over SSH after the creation. */
 export type Bootstrap = 'discovery' | 'static';
 
 /** The configuration of a cluster, fixed when it is created. */

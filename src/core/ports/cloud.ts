@@ -14,26 +14,49 @@ import type {
   Size,
   SshKey,
 } from '../model/cloud';
+import { ClusterError } from '../model/errors';
 
 /**
- * DigitalOcean's API v2. Every call rejects with a ClusterError: tokenMissing, tokenRejected, tokenForbidden, rateLimited,
- * cloudRefused (4xx, with the API's message), cloudUnavailable, badReply, or, for a POST whose reply was lost,
- * outcomeUnknown. Reads are retried; a POST only if the rate limit refused it. `get…` resolves with undefined for 404;
- * `delete…` treats 404 as success.
+ * The machines, which every provider has. The words are those of DigitalOcean's API v2: a machine is a droplet.
+ *
+ * Every call in this file rejects with a ClusterError: tokenMissing, tokenRejected, tokenForbidden, rateLimited, cloudRefused
+ * (4xx, with the API's message), cloudUnavailable, badReply, or, for a POST whose reply was lost, outcomeUnknown. Reads are
+ * retried; a POST only if the rate limit refused it. `get…` resolves with undefined for 404; `delete…` treats 404 as success.
  */
-export interface CloudApi {
+export interface Machines {
+  /** Reads all pages. Refuses an empty tag, which would mean every droplet in the account. */
+  listDropletsByTag(tag: string, signal?: AbortSignal): Promise<Droplet[]>;
+  getDroplet(id: number, signal?: AbortSignal): Promise<Droplet | undefined>;
+  createDroplets(request: DropletRequest, signal?: AbortSignal): Promise<Droplet[]>;
+  deleteDroplet(id: number, signal?: AbortSignal): Promise<void>;
+  /** A provider without `actions` resolves when the action is completed. `power_on` needs the fact `canPowerOn`. */
+  actOnDroplet(id: number, type: DropletActionType, signal?: AbortSignal): Promise<DropletAction>;
+}
+
+interface Accounts {
   getAccount(signal?: AbortSignal): Promise<Account>;
   /** Counts all droplets in the account, in any state. */
   countDroplets(signal?: AbortSignal): Promise<number>;
+  /** The names of all droplets in the account. */
+  listDropletNames(signal?: AbortSignal): Promise<string[]>;
+  listDropletsByName(name: string, signal?: AbortSignal): Promise<Droplet[]>;
+}
+
+interface Catalogue {
   listRegions(signal?: AbortSignal): Promise<Region[]>;
   listSizes(signal?: AbortSignal): Promise<Size[]>;
   getImage(ref: ImageRef, signal?: AbortSignal): Promise<Image | undefined>;
+}
 
+interface SshKeys {
   listSshKeys(signal?: AbortSignal): Promise<readonly SshKey[]>;
   getSshKey(fingerprint: string, signal?: AbortSignal): Promise<SshKey | undefined>;
   createSshKey(name: string, publicKey: string, signal?: AbortSignal): Promise<SshKey>;
   deleteSshKey(id: number, signal?: AbortSignal): Promise<void>;
+}
 
+/** Tags as resources of their own. Without them, a droplet still has the tags that it was created with. */
+interface Tags {
   /** The names of all tags. They also show clusters that were created on other computers. */
   listTags(signal?: AbortSignal): Promise<string[]>;
   hasTag(name: string, signal?: AbortSignal): Promise<boolean>;
@@ -41,7 +64,9 @@ export interface CloudApi {
   /** The tag must exist. Droplets that already have it keep it. */
   tagDroplets(name: string, dropletIds: readonly number[], signal?: AbortSignal): Promise<void>;
   deleteTag(name: string, signal?: AbortSignal): Promise<void>;
+}
 
+interface Firewalls {
   listFirewalls(signal?: AbortSignal): Promise<Firewall[]>;
   getFirewall(id: string, signal?: AbortSignal): Promise<Firewall | undefined>;
   createFirewall(spec: FirewallSpec, signal?: AbortSignal): Promise<Firewall>;
@@ -49,22 +74,18 @@ export interface CloudApi {
   addFirewallRules(id: string, inbound: readonly FirewallRule[], signal?: AbortSignal): Promise<void>;
   addFirewallTags(id: string, tags: readonly string[], signal?: AbortSignal): Promise<void>;
   deleteFirewall(id: string, signal?: AbortSignal): Promise<void>;
+}
 
-  /** Reads all pages. Refuses an empty tag, which would mean every droplet in the account. */
-  listDropletsByTag(tag: string, signal?: AbortSignal): Promise<Droplet[]>;
-  listDropletsByName(name: string, signal?: AbortSignal): Promise<Droplet[]>;
-  /** The names of all droplets in the account. */
-  listDropletNames(signal?: AbortSignal): Promise<string[]>;
-  getDroplet(id: number, signal?: AbortSignal): Promise<Droplet | undefined>;
-  createDroplets(request: DropletRequest, signal?: AbortSignal): Promise<Droplet[]>;
-  deleteDroplet(id: number, signal?: AbortSignal): Promise<void>;
-  actOnDroplet(id: number, type: DropletActionType, signal?: AbortSignal): Promise<DropletAction>;
+/** The record of what was done to droplets. */
+interface Actions {
   getAction(id: number, signal?: AbortSignal): Promise<DropletAction | undefined>;
   /** The latest actions in the account, newest first, at most 200. */
   listActions(signal?: AbortSignal): Promise<DropletAction[]>;
   /** All actions of one droplet. */
   listDropletActions(id: number, signal?: AbortSignal): Promise<DropletAction[]>;
+}
 
+interface Domains {
   /** The names of the account's domains. */
   listDomains(signal?: AbortSignal): Promise<string[]>;
   createDomain(name: string, signal?: AbortSignal): Promise<void>;
@@ -73,4 +94,40 @@ export interface CloudApi {
   /** Only A and CNAME. */
   createDomainRecord(domain: string, record: DomainRecord, signal?: AbortSignal): Promise<StoredRecord>;
   deleteDomainRecord(domain: string, id: number, signal?: AbortSignal): Promise<void>;
+}
+
+/** A cloud with every part, such as DigitalOcean. */
+export type CloudApi = Machines & Accounts & Catalogue & SshKeys & Tags & Firewalls & Actions & Domains;
+
+/** A provider has the machines, and each other part whole or not at all. */
+export type Cloud = Machines & Partial<CloudApi>;
+
+interface Parts {
+  readonly account: Accounts;
+  readonly catalogue: Catalogue;
+  readonly sshKeys: SshKeys;
+  readonly tags: Tags;
+  readonly firewalls: Firewalls;
+  readonly actions: Actions;
+  readonly domains: Domains;
+}
+export type CloudPart = keyof Parts;
+
+const FIRST_CALL: { readonly [P in CloudPart]: keyof Parts[P] & keyof CloudApi } = {
+  account: 'getAccount',
+  catalogue: 'listSizes',
+  sshKeys: 'getSshKey',
+  tags: 'hasTag',
+  firewalls: 'listFirewalls',
+  actions: 'getAction',
+  domains: 'listDomains',
+};
+
+export const offers = <P extends CloudPart>(cloud: Cloud, part: P): cloud is Cloud & Parts[P] =>
+  cloud[FIRST_CALL[part]] !== undefined;
+
+/** For code that runs only where the part exists, such as a step that `needs` it. @throws ClusterError invalidInput */
+export function partOf<P extends CloudPart>({ cloud }: { readonly cloud: Cloud }, part: P): Cloud & Parts[P] {
+  if (offers(cloud, part)) return cloud;
+  throw new ClusterError(`The provider of this cluster has no ${part}.`, { code: 'invalidInput' });
 }

@@ -1,4 +1,4 @@
-/** The service that hands out discovery URLs (etcd's discovery protocol v2). Rejects with discoveryFailed. */
+/** The service that hands out discovery URLs, through which new members find each other. Rejects with discoveryFailed. */
 export interface DiscoveryApi {
   create(size: number, signal?: AbortSignal): Promise<string>;
   /** Reads the cluster size that is stored for the URL. */

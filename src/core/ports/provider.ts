@@ -1,5 +1,5 @@
 import type { Clock } from './clock';
-import type { CloudApi } from './cloud';
+import type { Cloud } from './cloud';
 import type { Dialer } from './dialer';
 import type { DiscoveryApi } from './discovery';
 import type { FaultApi } from './faults';
@@ -15,7 +15,7 @@ export interface Provider {
   readonly clock: Clock;
   /** Steps also use it to check which ports are open to the Internet. */
   readonly dialer: Dialer;
-  readonly cloud: CloudApi;
+  readonly cloud: Cloud;
   readonly discovery: DiscoveryApi;
   readonly outside: OutsideApi;
   readonly nodes: NodeGateway;

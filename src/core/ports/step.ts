@@ -5,6 +5,7 @@ import type { Provider } from './provider';
 import type { SecretStore } from './secrets';
 import type { Journal } from '../model/journal';
 import { ClusterError } from '../model/errors';
+import { offers, type CloudPart } from './cloud';
 
 /** Settings that change how the steps work. */
 export interface GuideSettings {
@@ -47,6 +48,8 @@ export interface Run {
 export interface Step {
   readonly id: string;
   readonly title: string;
+  /** The step is left out if the provider lacks this part. */
+  readonly needs?: CloudPart;
   /** Whether the step is already done. Changes nothing but the journal, where it may store ids and addresses. */
   observe(run: Run): Promise<boolean>;
   apply(run: Run): Promise<void>;
@@ -56,6 +59,9 @@ export interface Step {
 
 /** The `verify` of a step whose result `observe` can't tell. Each use says why. */
 export const unverified = (): Promise<void> => Promise.resolve();
+
+export const stepsFor = ({ cloud }: Provider, steps: readonly Step[]): Step[] =>
+  steps.filter(({ needs }) => needs === undefined || offers(cloud, needs));
 
 export async function verifyStep(step: Step, run: Run): Promise<void> {
   if (step.verify !== undefined) {
@@ -68,6 +74,7 @@ export async function verifyStep(step: Step, run: Run): Promise<void> {
 
 /** The same step for some nodes only. It has a different id, because the steps in the journal are for all nodes. */
 export const inScope = (names: readonly string[], step: Step): Step => ({
+  ...(step.needs !== undefined && { needs: step.needs }),
   id: `${names.join('+')}.${step.id}`,
   title: `${step.title} (${names.join(', ')})`,
   observe: (run) => step.observe({ ...run, scope: names }),

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { SPEED_RULE, SpeedSchema } from '../../../practice/src/protocol';
 import { ClusterError } from '../model/errors';
-import { isBilled, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
+import { isSimulated, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
 import type { OperatorParts } from '../cluster/operatorParts';
 import type { Speed } from '../ports/speed';
 
@@ -17,7 +17,7 @@ export interface SpeedOperations {
 }
 
 export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'deps' | 'changed'>): SpeedOperations {
-  for (const provider of PROVIDER_NAMES.filter((name) => !isBilled({ provider: name }))) {
+  for (const provider of PROVIDER_NAMES.filter((name) => isSimulated({ provider: name }))) {
     deps.speedOf?.(provider)?.onDidChange(changed);
   }
   return {
@@ -25,7 +25,7 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
     slowedTo: (provider) => deps.speedOf?.(provider)?.slowedTo?.(),
     async change(provider, speed, signal) {
       const wanted = parseSpeed(speed);
-      const api = isBilled({ provider }) ? undefined : (await deps.openProvider(provider)).speed;
+      const api = isSimulated({ provider }) ? (await deps.openProvider(provider)).speed : undefined;
       if (api === undefined) {
         throw new ClusterError('Only the practice cloud has a speed.', { code: 'invalidInput' });
       }

@@ -8,6 +8,7 @@ import type { Finding } from '../ports/outside';
 import type { Provider } from '../ports/provider';
 import { neededArchives, neededImages, neededUnitFiles } from '../../platforms/deis/setup/needs';
 import { startTimeLimit, type TimeLimit } from './timeLimit';
+import { partOf, type CloudApi } from '../ports/cloud';
 
 /** The answer to one question, or why there is none. */
 export type Answer<T> = { readonly value: T } | { readonly failure: ClusterError };
@@ -57,7 +58,9 @@ export async function takeSurvey(
   }
 }
 
-async function askAll({ cloud, discovery, outside }: Provider, spec: ClusterSpec, limit: TimeLimit): Promise<Survey> {
+async function askAll(provider: Provider, spec: ClusterSpec, limit: TimeLimit): Promise<Survey> {
+  const { discovery, outside } = provider;
+  const cloud = { ...partOf(provider, 'account'), ...partOf(provider, 'catalogue') } as CloudApi;
   const { signal } = limit;
   const findBases = async (): Promise<string[]> => {
     const bases = [COREOS_IMAGE, DEBIAN_IMAGE];

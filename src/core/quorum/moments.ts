@@ -96,7 +96,7 @@ async function readAction(
   types: readonly string[],
 ): Promise<number | undefined> {
   const isPower = (type: string): boolean => [...POWER_OFF, ...POWER_ON].some((each) => each === type);
-  const latest = (await provider.cloud.listActions(signal))
+  const latest = ((await provider.cloud.listActions?.(signal)) ?? [])
     .filter((action) => action.dropletId === dropletId && isPower(action.type) && action.status === 'completed')
     .sort((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))
     .at(-1);

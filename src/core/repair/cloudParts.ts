@@ -16,7 +16,7 @@ export const tagPart: Part = {
     if (untagged.length > 0) {
       return { missing: [`the tag ${tag} on ${untagged.map(({ name }) => name).join(', ')}`], left: [] };
     }
-    const isThere = await run.provider.cloud.hasTag(tag, run.signal);
+    const isThere = (await run.provider.cloud.hasTag?.(tag, run.signal)) ?? true;
     return { missing: isThere ? [] : [`the tag ${tag}`], left: [] };
   },
 

@@ -32,6 +32,7 @@ import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 import { waitForAnswer } from './waitForAnswer';
 import { DEIS_PORTS } from '../../platforms/deis/model/ports';
+import { offers } from '../ports/cloud';
 
 const CLOUD_MS = 20_000;
 /** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */
@@ -195,6 +196,7 @@ async function checkFirewalls(
   droplets: readonly DropletSeen[],
   signal: AbortSignal,
 ): Promise<Pick<Observation, 'exposure' | 'areNodesSeparated'>> {
+  if (!offers(deps.provider.cloud, 'firewalls')) return {};
   try {
     const firewalls = await withDeadline(deps.provider, CLOUD_MS, signal, (until) =>
       deps.firewalls.read(cluster.spec.provider, deps.provider, until),

@@ -2,6 +2,7 @@ import type { Firewall } from '../model/cloud';
 import type { ProviderName } from '../model/cluster';
 import type { Provider } from '../ports/provider';
 import type { UserTime } from './pollInterval';
+import { partOf } from '../ports/cloud';
 
 const INTERVAL_MS = 60_000;
 
@@ -22,12 +23,12 @@ export class FirewallList {
   }
 
   /** Rejects like the last call until the next one is due. */
-  async read(name: ProviderName, { cloud }: Provider, signal: AbortSignal): Promise<readonly Firewall[]> {
+  async read(name: ProviderName, provider: Provider, signal: AbortSignal): Promise<readonly Firewall[]> {
     const last = this.#readings.get(name);
     if (last !== undefined && this.time.now() - last.at < INTERVAL_MS) {
       return await last.firewalls;
     }
-    const reading = { at: this.time.now(), firewalls: cloud.listFirewalls(signal) };
+    const reading = { at: this.time.now(), firewalls: partOf(provider, 'firewalls').listFirewalls(signal) };
     this.#readings.set(name, reading);
     return await reading.firewalls;
   }

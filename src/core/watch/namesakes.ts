@@ -15,7 +15,7 @@ export async function readUntaggedNamesakes(
   const gone = cluster.nodes.filter(({ dropletId }) =>
     droplets.some(({ id, status }) => id === dropletId && status === 'gone'),
   );
-  const found = await Promise.all(gone.map(({ name }) => cloud.listDropletsByName(name, signal)));
+  const found = await Promise.all(gone.map(async ({ name }) => (await cloud.listDropletsByName?.(name, signal)) ?? []));
   return found
     .flat()
     .filter(({ tags }) => !tags.some((tag) => tag.startsWith(clusterTag(''))))

@@ -69,7 +69,8 @@ async function checkOwner(
   if (cluster.owner === undefined) {
     return undefined;
   }
-  const account = await provider.cloud.getAccount(signal);
+  const account = await provider.cloud.getAccount?.(signal);
+  if (account === undefined) return undefined;
   const outcome = compareOwner(cluster.owner, account);
   if (outcome === 'same') {
     return undefined;

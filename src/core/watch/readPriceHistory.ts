@@ -29,7 +29,7 @@ export async function readPriceHistory(
     signal.throwIfAborted();
     return undefined;
   };
-  const resizes = (await cloud.listDropletActions(droplet.id, signal).catch(orUnknown))
+  const resizes = (await cloud.listDropletActions?.(droplet.id, signal).catch(orUnknown))
     ?.filter(({ type, status }) => type === 'resize' && status !== 'errored')
     .map(({ completedAt = to }) => Math.min(completedAt, to))
     .filter((at) => at > from);
@@ -38,7 +38,7 @@ export async function readPriceHistory(
   const price = priceOf(droplet, 1);
   let before: Price | undefined = last === undefined ? price : priceOf(last, 1);
   if (last === undefined && !isSame) {
-    const size = (await cloud.listSizes(signal).catch(orUnknown))?.find(({ slug }) => slug === firstSize);
+    const size = (await cloud.listSizes?.(signal).catch(orUnknown))?.find(({ slug }) => slug === firstSize);
     before = size === undefined ? undefined : priceOf(size, 1);
   }
   return extendHistory(history, { from, to, before, after: price, resizes: resizes ?? [] });

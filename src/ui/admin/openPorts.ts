@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled, reachedFrom } from '../../core/model/cluster';
+import { hasControlPanel, reachedFrom } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
@@ -24,7 +24,7 @@ export const openPorts: Command = async ({ operator }, call) => {
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const where = reachedFrom(cluster);
-  const closing = isBilled(cluster)
+  const closing = hasControlPanel(cluster)
     ? ' To close the ports again, delete their rules from the cloud firewall in the control panel.'
     : '';
   const detail = `Apps, the Deis controller and git push are then reachable from ${where}.${closing}`;

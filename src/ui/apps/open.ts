@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
-import { isBilled } from '../../core/model/cluster';
+import { isPublic } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { HTTP_PORT } from '../../core/model/portNumbers';
 import type { Operator } from '../../core/operator';
@@ -58,7 +58,7 @@ async function findUrl(
 ): Promise<string | undefined> {
   const core = await operator.get();
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
-  const host = cluster.domain === undefined || !isBilled(cluster) ? undefined : `${app}.${cluster.domain}`;
+  const host = cluster.domain === undefined || !isPublic(cluster) ? undefined : `${app}.${cluster.domain}`;
   if (host !== undefined && (await hasAddress(host))) return `http://${host}/`;
   const port = await openLocalRouter({ operator: core, clusterId: cluster.id, log, context });
   return `http://${app}.localhost:${port}/`;

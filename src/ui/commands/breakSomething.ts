@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
-import { isBilled, type ProviderName } from '../../core/model/cluster';
+import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { SimulatedFailure } from '../../core/model/requests';
 import {
   askForApiFault,
@@ -40,8 +39,6 @@ export const breakSomething: Command = async (services, call) => {
   void offerToEnd(services, active);
   return active;
 };
-
-const isPractice = (cluster: ClusterSnapshot): boolean => !isBilled(cluster);
 
 interface FaultRequest {
   readonly provider: ProviderName;
@@ -84,7 +81,7 @@ async function askForNodeFault(
 ): Promise<FaultRequest | undefined> {
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to break?',
-    cluster: isPractice,
+    cluster: isSimulated,
     node: hasDroplet,
     none: NO_PRACTICE_CLUSTER,
   });
@@ -105,7 +102,7 @@ async function askForNodeFault(
 async function askForNetworkSplit({ operator }: Services, call: Call): Promise<FaultRequest | undefined> {
   const found = await resolveTarget(operator, call, {
     question: "Which cluster's network do you want to split?",
-    cluster: isPractice,
+    cluster: isSimulated,
     needsState: true,
     none: NO_PRACTICE_CLUSTER,
   });

@@ -6,7 +6,7 @@ import type {
   NodeChangeResult,
   NodeVerb,
 } from '../../core/members/memberOperations';
-import { isBilled } from '../../core/model/cluster';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withProgress } from '../progress';
@@ -47,7 +47,7 @@ export async function confirmChange({ forecast, title, button, sentences }: Ques
 
 /** The price of one node: `$0.007 an hour ($5 a month)`. */
 export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeForecast): string {
-  if (!isBilled(cluster)) return 'free (simulated)';
+  if (!isBilled(cluster)) return isSimulated(cluster) ? 'free (simulated)' : 'free';
   return price === undefined ? 'unknown' : formatPrice(price);
 }
 

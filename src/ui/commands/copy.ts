@@ -2,7 +2,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
-import { isBilled } from '../../core/model/cluster';
+import { hasControlPanel } from '../../core/model/cluster';
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import type { NodeAccess } from '../../core/cluster/nodeAccess';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
@@ -87,12 +87,12 @@ export const openInControlPanel: Command = async ({ operator }, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'node');
   const found = await resolveTarget(operator, call, {
     question: 'Which droplet do you want to open?',
-    cluster: isBilled,
+    cluster: hasControlPanel,
     node: ({ dropletId }) => dropletId !== 0,
     anyDroplet: true,
     none: NO_PAGE,
   });
   if (found?.node === undefined) return;
-  if (!isBilled(found.cluster)) throw notFound(NO_PAGE);
+  if (!hasControlPanel(found.cluster)) throw notFound(NO_PAGE);
   await vscode.env.openExternal(vscode.Uri.parse(`https://cloud.digitalocean.com/droplets/${found.node.dropletId}`));
 };

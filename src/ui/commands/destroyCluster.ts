@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { choose } from '../choose';
-import { isBilled } from '../../core/model/cluster';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -90,7 +90,7 @@ function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const { name, nodes } = cluster;
-  const kind = isBilled(cluster) ? 'droplet' : 'simulated droplet';
+  const kind = isSimulated(cluster) ? 'simulated droplet' : 'droplet';
   const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const prompt = `This permanently deletes ${droplets}. ${describeSavings(cluster)} Type ${name} to confirm.`;
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);

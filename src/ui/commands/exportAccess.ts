@@ -1,7 +1,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { isBilled } from '../../core/model/cluster';
+import { isPublic } from '../../core/model/cluster';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
@@ -16,7 +16,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   }
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to export access to?',
-    cluster: isBilled,
+    cluster: isPublic,
     none: "Practice clusters exist only on this computer, so their access can't be exported.",
   });
   if (found === undefined) {

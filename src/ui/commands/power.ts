@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
-import { isBilled } from '../../core/model/cluster';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
@@ -58,7 +58,9 @@ const TEXTS: Readonly<Record<PowerVerb, Texts>> = {
 function describePowerOff(cluster: ClusterSnapshot, { sentence, breaksQuorum }: PowerOffForecast): string {
   const billed = isBilled(cluster)
     ? 'Powered-off droplets are still billed.'
-    : 'This droplet is simulated and free. Real droplets are still billed while powered off.';
+    : isSimulated(cluster)
+      ? 'This droplet is simulated and free. Real droplets are still billed while powered off.'
+      : 'Its container is killed. Its disk is kept.';
   const platform = isPlatformInstalled(cluster)
     ? ' The database and the controller may be down for up to 5 minutes.'
     : '';

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { isWithin } from '../../core/model/dnsRecords';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
-import { isBilled, type ProviderName } from '../../core/model/cluster';
+import { hasControlPanel, isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
@@ -67,7 +67,7 @@ export const kindItems = ({
   },
   {
     label: '$(cloud) DNS records at DigitalOcean…',
-    description: isBilled({ provider }) ? 'free' : 'free, simulated',
+    description: isSimulated({ provider }) ? 'free, simulated' : 'free',
     detail: 'For a domain in the account. Requests go to every node with a router, even after nodes have changed.',
     value: 'digitalocean',
   },
@@ -133,7 +133,7 @@ async function askForZone({ provider, dns, before }: DomainQuestion, info: StepI
           : 'Which domain of the account do you want to use?',
       items: [
         ...zones.map((zone) => ({ label: zone, value: zone })),
-        ...(isBilled({ provider })
+        ...(hasControlPanel({ provider })
           ? [
               {
                 label: '$(link-external) Add a domain…',

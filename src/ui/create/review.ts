@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { choose } from '../choose';
 import type { Remedy } from '../../core/model/errors';
 import { formatPrice } from '../../core/model/cost';
-import { isBilled, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
+import { isBilled, isPublic, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Obstacle, PlanPreview } from '../../core/model/requests';
 import { REMEDIES, runRemedy } from '../reportError';
@@ -81,7 +81,7 @@ function createItems(spec: ClusterSpec): Item[] {
   };
   const closed: Item = {
     label: '$(lock) Create Cluster with Closed Ports',
-    description: `only SSH is open${isBilled(spec) ? ' to the Internet' : ''}`,
+    description: `only SSH is open${isPublic(spec) ? ' to the Internet' : ''}`,
     detail: 'Run Open Router Ports when you want to use apps in a browser.',
     answer: 'closed',
   };

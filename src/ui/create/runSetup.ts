@@ -11,7 +11,7 @@ import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { describeCancelled } from './describeCancelled';
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 
 interface Setup {
   readonly title: string;
@@ -120,7 +120,7 @@ function describeResult(cluster: ClusterSnapshot): string {
 }
 
 function describeNext(cluster: ClusterSnapshot): string {
-  return isBilled(cluster) && isPlatformInstalled(cluster)
+  return !isSimulated(cluster) && isPlatformInstalled(cluster)
     ? 'You are the administrator of its platform. Next: run Deploy App, or run Add User to add a colleague.'
     : 'Next: open a terminal and run fleetctl list-machines, or power off a node and watch its units move.';
 }

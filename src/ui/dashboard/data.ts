@@ -2,7 +2,7 @@ import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../c
 import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import { findPeriods, type Period } from '../../core/history/availability';
 import type { Sample } from '../../core/history/sample';
-import { isBilled } from '../../core/model/cluster';
+import { hasControlPanel, isBilled, isSimulated } from '../../core/model/cluster';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
@@ -93,9 +93,10 @@ export function describeHistory(
 /** `$12.40 since the cluster was created. Now $0.037 an hour ($25 a month).` */
 function costSoFar({ provider, cost }: ClusterSnapshot): string {
   const price = cost.hourly === 0 ? undefined : formatPrice(cost);
-  if (!isBilled({ provider })) {
+  if (isSimulated({ provider })) {
     return `Free, because the droplets are simulated.${price === undefined ? '' : ` Real droplets would cost ${price}.`}`;
   }
+  if (!isBilled({ provider })) return 'Free.';
   if (cost.isUnknown === true) {
     return 'The price is unknown until the account has been read. The droplets are billed.';
   }
@@ -147,7 +148,7 @@ function describeClosest(cluster: ClusterSnapshot, closest: ClosestNode): NonNul
   const use = `${node}: ${resource === 'disk' ? 'disk' : 'memory and swap'} ${Math.round(share * 100)} % full (${size}).`;
   if (remedy === undefined) return { node, isHigh: false, text: `No node is close to a limit. The closest is ${use}` };
   const help = REMEDIES[remedy];
-  const canResize = isBilled(cluster) || help.action !== 'openControlPanel';
+  const canResize = hasControlPanel(cluster) || help.action !== 'openControlPanel';
   return {
     node,
     isHigh: true,

@@ -2,7 +2,7 @@ import os from 'node:os';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { DrillPlan, DrillReport, DrillRequest } from '../../core/drill/drillOperations';
-import { isBilled } from '../../core/model/cluster';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Speed } from '../../core/ports/speed';
 import { choose } from '../choose';
@@ -24,7 +24,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   if (found === undefined) return undefined;
   const { cluster } = found;
   const { drills, speeds } = await operator.get();
-  const speed = (): Speed | undefined => (isBilled(cluster) ? 1 : speeds.current(cluster.provider));
+  const speed = (): Speed | undefined => (isSimulated(cluster) ? speeds.current(cluster.provider) : 1);
   const request = fromProgram ?? (await askForRequest(cluster, (chosen) => preview(chosen), speed));
   if (request === undefined) return undefined;
 
@@ -128,7 +128,8 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     `${plan.quorum} ${count === 0 ? 'No unit has to move' : `${count} ${count === 1 ? 'unit moves' : 'units move'} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
     `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(speed)}.`,
-    isBilled(cluster) ? 'Powered-off droplets are still billed.' : 'The droplets are simulated and free.',
+    ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
+    ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),
   ].join('\n\n');
 }
 
@@ -141,7 +142,8 @@ function describeDuration(speed: Speed = 'max'): string {
 async function offerToSave(cluster: ClusterSnapshot, report: DrillReport): Promise<void> {
   const save = 'Save Report…';
   const show = report.keptAnswering ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
-  if ((await show(`${report.summary}${isBilled(cluster) ? '' : ' The times are simulated.'}`, save)) !== save) return;
+  if ((await show(`${report.summary}${isSimulated(cluster) ? ' The times are simulated.' : ''}`, save)) !== save)
+    return;
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file(os.homedir());
   const file = await vscode.window.showSaveDialog({
     title: 'Save Report',

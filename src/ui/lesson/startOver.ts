@@ -1,5 +1,5 @@
 import { ClusterError } from '../../core/model/errors';
-import { isBilled, type ClusterSpec } from '../../core/model/cluster';
+import { isDisposable, isSimulated, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import { readArguments } from '../arguments';
 import type { Command } from '../calls/command';
@@ -21,7 +21,7 @@ export const startOver: Command = async (services, call) => {
     isInteractive: call.by === 'user',
     async run(context) {
       const provider = typeof from === 'string' ? services.operator.find(from)?.provider : from.provider;
-      if (provider !== undefined && !isBilled({ provider })) {
+      if (provider !== undefined && isSimulated({ provider })) {
         // In slow motion, as at the end of a lesson, the new cluster would take half an hour.
         await core.speeds.change(provider, readEngineSettings().practiceSpeed, context.signal);
       }
@@ -37,7 +37,7 @@ async function findStart(
   call: Call,
   core: Operator,
 ): Promise<string | ClusterSpec | undefined> {
-  const practice = operator.snapshots().filter((cluster) => !isBilled(cluster));
+  const practice = operator.snapshots().filter(isDisposable);
   const isChosen = call.by === 'program' ? call.args.has('cluster') : call.target !== undefined;
   if (!isChosen) {
     const spec = (await core.lessons.unfinished()) ?? (practice.length === 0 ? await guideSpec(core) : undefined);
@@ -52,7 +52,7 @@ async function findStart(
   }
   const found = await resolveTarget(operator, call, {
     question: 'Which practice cluster do you want to replace?',
-    cluster: (cluster) => !isBilled(cluster),
+    cluster: isDisposable,
   });
   return found?.cluster.id;
 }

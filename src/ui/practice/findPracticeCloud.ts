@@ -1,4 +1,4 @@
-import { isBilled, PROVIDER_NAMES as PROVIDERS, type ProviderName } from '../../core/model/cluster';
+import { isSimulated, PROVIDER_NAMES as PROVIDERS, type ProviderName } from '../../core/model/cluster';
 import { choose } from '../choose';
 import type { LazyOperator } from '../lazyOperator';
 import { resolveTarget, type Call } from '../target';
@@ -11,7 +11,7 @@ export async function findPracticeCloud(
 ): Promise<ProviderName | undefined> {
   const clicked = target && operator.find(target.clusterId)?.provider;
   if (clicked !== undefined) return clicked;
-  const clusters = operator.snapshots().filter((cluster) => !isBilled(cluster));
+  const clusters = operator.snapshots().filter(isSimulated);
   const providers = [...new Set(clusters.map(({ provider }) => provider))];
   if (providers.length < 2) return providers[0] ?? 'practice';
   const items = providers.map((provider) => ({ label: PROVIDER_NAMES[provider], provider }));

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled, PROVIDER_NAMES } from '../../core/model/cluster';
+import { isSimulated, PROVIDER_NAMES } from '../../core/model/cluster';
 import type { Services } from '../calls/services';
 import { reportError } from '../reportError';
 import { readEngineSettings } from '../settings';
@@ -10,7 +10,7 @@ export function followSpeedSetting({ operator, log }: Services): vscode.Disposab
     const speeds = operator.loaded?.speeds;
     if (speeds === undefined || !event.affectsConfiguration('deis.practice.speed')) return;
     const { practiceSpeed } = readEngineSettings();
-    for (const provider of PROVIDER_NAMES.filter((name) => !isBilled({ provider: name }))) {
+    for (const provider of PROVIDER_NAMES.filter((name) => isSimulated({ provider: name }))) {
       if (speeds.current(provider) === undefined) continue;
       speeds.change(provider, practiceSpeed).catch((error: unknown) => void reportError(error, log));
     }

@@ -1,4 +1,4 @@
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 import { describeTolerance } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { Speed } from '../../core/ports/speed';
@@ -44,7 +44,7 @@ export function describeQuorum(
       nodes.slice(i + 1).flatMap((b): [string, string][] => (reach(cluster, a, b) ? [[a.name, b.name]] : [])),
     ),
     ...(record === undefined ? {} : { lines: record.lines.map(describeLine) }),
-    ...(isBilled(cluster)
+    ...(!isSimulated(cluster)
       ? {}
       : {
           practice: {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled } from '../../core/model/cluster';
+import { canSplitNetwork } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { isAlone } from '../../core/quorum/sides';
 import type { Services } from '../calls/services';
@@ -40,7 +40,7 @@ function itemsFor({ operator }: Services, cluster: ClusterSnapshot, node: NodeSn
       : [];
   if (node.state === 'gone' || node.isNoMember === true)
     return [command('$(sync) Replace Node', 'deis.node.replace'), ...power];
-  if (isBilled(cluster) || node.state === 'missing') return power;
+  if (!canSplitNetwork(cluster) || node.state === 'missing') return power;
   const cut = findCutOff(cluster);
   const isCut = cut.includes(node.dropletId);
   if (!isCut && isAlone(cluster, node)) return power;

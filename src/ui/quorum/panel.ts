@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../calls/services';
@@ -97,7 +97,7 @@ class QuorumPanel implements ClusterPanel {
     if (message.type === 'node') {
       const node = cluster.nodes.find(({ name }) => 'node' in message && name === message.node);
       if (node !== undefined) await showNodeMenu(this.services, cluster, node);
-    } else if (isBilled(cluster)) {
+    } else if (!isSimulated(cluster)) {
       return; // Real networks are not split, and real time has one speed.
     } else if (message.type === 'split') {
       await cutOff(core, cluster, chooseMinority(cluster));

@@ -1,4 +1,4 @@
-import { isBilled } from '../../core/model/cluster';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import type * as vscode from 'vscode';
 import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -17,11 +17,11 @@ import { speedRow } from './speedRow';
 import { tooltip } from './tooltip';
 
 /** Menus offer simulated failures on rows with this suffix in their `contextValue`. */
-const practiceSuffix = (cluster: ClusterSnapshot): string => (isBilled(cluster) ? '' : '.practice');
+const practiceSuffix = (cluster: ClusterSnapshot): string => (isSimulated(cluster) ? '.practice' : '');
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: string): Row {
   const stale = lastSeen(cluster);
-  const parts = [describeState(cluster), stale && `seen ${stale}`, isBilled(cluster) ? undefined : 'practice'];
+  const parts = [describeState(cluster), stale && `seen ${stale}`, isSimulated(cluster) ? 'practice' : undefined];
   return new Row({
     id: `cluster/${cluster.id}`,
     label: cluster.name,
@@ -139,7 +139,7 @@ function costRow(cluster: ClusterSnapshot): Row {
       : tooltip(
           'Free',
           cost.hourly === 0 ? [] : [['Price of real droplets', formatPrice(cost)]],
-          'The droplets are simulated on this computer. Nothing is billed.',
+          `The ${isSimulated(cluster) ? 'droplets are simulated' : 'nodes are containers'} on this computer. Nothing is billed.`,
         ),
   });
 }

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 import { clusterRow } from './clusterRow';
 import { faultsRow } from './faultRows';
 import { FAILURE_ICON } from './icons';
@@ -121,7 +121,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
       failures.length === 0 ? undefined : { value: failures.length, tooltip: failures.slice(0, 10).join('\n') };
     void vscode.commands.executeCommand('setContext', 'deis.hasClusters', clusters.length > 0);
     // API failures stay active without a cluster, and the user must be able to end them.
-    const hasPractice = this.operator.faults().length > 0 || clusters.some((cluster) => !isBilled(cluster));
+    const hasPractice = this.operator.faults().length > 0 || clusters.some(isSimulated);
     void vscode.commands.executeCommand('setContext', 'deis.hasPractice', hasPractice);
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
     const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;

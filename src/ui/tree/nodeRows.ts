@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { nodeTarget, Target } from '../target';
 import { ETCD_ROLES, NO_MEMBER, NODE_STATES } from '../words';
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 import { withoutSuffix } from '../../platforms/deis/model/units';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
 import { lastSeen } from '../lastSeen';
@@ -60,7 +60,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     label: node.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
     icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
-    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${isBilled(cluster) ? '' : '.practice'}`,
+    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${isSimulated(cluster) ? '.practice' : ''}`,
     target: nodeTarget(cluster, node),
     tooltip: nodeTooltip(node, units, stale),
     screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `etcd ${role}`]

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { SecuritySeen } from '../../platforms/deis/admin/adminOperations';
-import { isBilled, reachedFrom } from '../../core/model/cluster';
+import { hasControlPanel, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -117,7 +117,7 @@ function cloudFacts(cluster: ClusterSnapshot): Fact[] {
           text: `${services} should be closed`,
           state: 'wrong',
           explanation: `The cloud firewall opens ${services} to the Internet. Delete the rule in the control panel.`,
-          ...(isBilled(cluster) ? { remedy: FIREWALL_PAGE } : {}),
+          ...(hasControlPanel(cluster) ? { remedy: FIREWALL_PAGE } : {}),
         }
       : bare.length > 0
         ? {

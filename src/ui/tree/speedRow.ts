@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled } from '../../core/model/cluster';
+import { isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
@@ -11,7 +11,7 @@ const ICON = new vscode.ThemeIcon('watch');
 
 /** How fast the practice cloud runs. Undefined for real clusters, and while the practice cloud is not open. */
 export function speedRow(cluster: ClusterSnapshot, { speeds }: Pick<Operator, 'speeds'>): Row | undefined {
-  const speed = isBilled(cluster) ? undefined : speeds.current(cluster.provider);
+  const speed = isSimulated(cluster) ? speeds.current(cluster.provider) : undefined;
   if (speed === undefined) return undefined;
   const target = new Target(cluster.id);
   const slowdown = describeSlowdown(speeds.slowedTo?.(cluster.provider));

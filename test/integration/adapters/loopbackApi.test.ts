@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { createProviders, type Providers } from '../../../src/providers/providers';
+import { createProviders, type Providers } from './cloudProviders';
 import type { SecretStore } from '../../../src/core/ports/secrets';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { SETTINGS } from '../../samples';

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import { createProviders, type Providers } from '../../../src/providers/providers';
+import { createProviders, type Providers } from './cloudProviders';
 import type { EngineOptions } from '../../../src/core/ports/engine';
 import type { SecretStore } from '../../../src/core/ports/secrets';
 import { removeFolder } from '../removeFolder';

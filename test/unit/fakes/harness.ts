@@ -11,6 +11,7 @@ import type { Journal } from '../../../src/core/model/journal';
 import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
 import { FakeWorld } from './fakeWorld';
 import { SETTINGS } from '../../samples';
+import { partOf } from '../../../src/core/ports/cloud';
 
 /** Generated once, because RSA keys are slow. */
 export const OWN_KEY = { privateKey: await generatePrivateKey() };
@@ -88,7 +89,7 @@ export class Harness {
     const operator = await createOperator({
       openProvider: () => Promise.resolve(world.provider),
       platformOf: () => world.platform,
-      accountOf: () => world.provider.cloud.getAccount(),
+      accountOf: () => partOf(world.provider, 'account').getAccount(),
       settings: () => SETTINGS,
       storageFolder: folder,
       secrets,

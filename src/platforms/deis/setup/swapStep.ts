@@ -73,7 +73,7 @@ export async function isSwapLaunched(run: Run): Promise<boolean> {
 
 async function refuseSmallDisk(run: Run): Promise<void> {
   const { sizeSlug, swapSizeMb } = run.journal.data.spec;
-  const size = (await run.provider.cloud.listSizes(run.signal)).find(({ slug }) => slug === sizeSlug);
+  const size = (await run.provider.cloud.listSizes?.(run.signal))?.find(({ slug }) => slug === sizeSlug);
   if (size !== undefined && size.diskGb < MIN_DISK_GB) {
     throw new ClusterError(
       `The disk of ${sizeSlug} is too small: ${size.diskGb} GB, at least ${MIN_DISK_GB} GB needed for ${swapSizeMb} MB of swap, ` +

@@ -16,6 +16,7 @@ import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { securityRow } from '../../src/ui/tree/securityRows';
 import { answerBoxes } from './window';
+import { DEIS } from '../software';
 
 const PROTECTED: Exposure = { bare: [], opened: [], publicPorts: [22, 80, 443, 2222] };
 const SEEN: SecuritySeen = {
@@ -37,6 +38,7 @@ const cluster: ClusterSnapshot = {
   nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', etcd: 'follower' })),
   units: [],
   missingUnits: [],
+  software: DEIS,
   platform: { state: 'complete', missing: [], stopped: [] },
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },

@@ -18,6 +18,7 @@ import { otherUnitsRow } from '../../src/ui/tree/platformRows';
 import type { Row } from '../../src/ui/tree/row';
 import { unitSeen } from '../samples';
 import { answerBoxes } from './window';
+import { DEIS } from '../software';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -29,6 +30,7 @@ const cluster: ClusterSnapshot = {
   nodes: [1, 2].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', etcd: 'follower' })),
   units: [unitSeen('shop_v3.web.1.service', 'active running'), unitSeen('shop_v3.web.2.service', 'active running', 2)],
   missingUnits: [],
+  software: DEIS,
   platform: { state: 'complete', missing: [], stopped: [] },
   steps: [],
   cost: { hourly: 0, monthly: 0, sinceCreation: 0 },

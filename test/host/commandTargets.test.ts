@@ -17,6 +17,7 @@ import { LazyOperator } from '../../src/ui/lazyOperator';
 import { nodeTarget, Target, type Call } from '../../src/ui/target';
 import { answerBoxes } from './window';
 import { partOf } from './partOf';
+import { DEIS } from '../software';
 
 const createCluster = (id: string, ...states: NodeState[]): ClusterSnapshot => ({
   id,
@@ -27,6 +28,7 @@ const createCluster = (id: string, ...states: NodeState[]): ClusterSnapshot => (
   nodes: states.map((state, i) => ({ name: `deis-${i + 1}`, dropletId: i + 1, state, etcd: 'follower' })),
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
 });

@@ -16,6 +16,7 @@ import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { answerBoxes } from './window';
 import { partOf } from './partOf';
+import { DEIS } from '../software';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -26,6 +27,7 @@ const cluster: ClusterSnapshot = {
   nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', etcd: 'follower' })),
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },
 };

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Services } from '../../src/ui/calls/services';
 import { dashboardPanels } from '../../src/ui/dashboard/panel';
+import { DEIS } from '../software';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -13,6 +14,7 @@ const cluster: ClusterSnapshot = {
   nodes: [],
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },
 };

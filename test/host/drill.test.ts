@@ -17,6 +17,7 @@ import { LazyOperator } from '../../src/ui/lazyOperator';
 import { PlanDocuments } from '../../src/ui/planDocument';
 import { Target } from '../../src/ui/target';
 import { answerBoxes, tabOpened } from './window';
+import { DEIS } from '../software';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -27,6 +28,7 @@ const cluster: ClusterSnapshot = {
   nodes: [1, 2, 3, 4, 5].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', etcd: 'follower' })),
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },
 };

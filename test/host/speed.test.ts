@@ -10,6 +10,7 @@ import { changeSpeed } from '../../src/ui/practice/changeSpeed';
 import { followSpeedSetting } from '../../src/ui/practice/speedSetting';
 import { Target } from '../../src/ui/target';
 import { speedRow } from '../../src/ui/tree/speedRow';
+import { DEIS } from '../software';
 
 const cluster = (provider: ClusterSnapshot['provider']): ClusterSnapshot => ({
   id: `${provider}-1`,
@@ -20,6 +21,7 @@ const cluster = (provider: ClusterSnapshot['provider']): ClusterSnapshot => ({
   nodes: [],
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },
 });

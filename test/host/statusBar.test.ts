@@ -7,6 +7,7 @@ import type { UnknownCluster } from '../../src/core/model/requests';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { ClusterStatusBar } from '../../src/ui/window/statusBar';
 import { partOf } from './partOf';
+import { DEIS } from '../software';
 
 const cluster = (name: string, provider: ClusterSnapshot['provider']): ClusterSnapshot => ({
   id: name,
@@ -18,6 +19,7 @@ const cluster = (name: string, provider: ClusterSnapshot['provider']): ClusterSn
   nodes: [],
   units: [],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 1 },
 });

@@ -6,6 +6,7 @@ import { clusterRow } from '../../src/ui/tree/clusterRow';
 import { faultsRow } from '../../src/ui/tree/faultRows';
 import { failuresOf } from '../../src/ui/tree/failures';
 import type { Row } from '../../src/ui/tree/row';
+import { DEIS } from '../software';
 
 const node = (n: number, changes: Partial<NodeSnapshot> = {}): NodeSnapshot => ({
   name: `deis-${n}`,
@@ -48,6 +49,7 @@ const healthy: ClusterSnapshot = {
     unit('deis-controller.service', 3),
   ],
   missingUnits: [],
+  software: DEIS,
   steps: [],
   cost: { hourly: 0.0372, monthly: 25, sinceCreation: 0.05 },
   get seenAt() {

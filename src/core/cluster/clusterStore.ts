@@ -9,11 +9,12 @@ import type { Log } from '../ports/log';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
-import type { ProviderName } from '../model/cluster';
+import type { ClusterSpec, ProviderName } from '../model/cluster';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
 import { JournalFile, JournalFolder } from '../plan/journalFile';
 import { lockedFor, type Activity } from '../plan/lock';
 import type { Observer, TrackedCluster } from '../watch/tracked';
+import type { Platform } from '../ports/platform';
 
 interface Deps {
   readonly storageFolder: string;
@@ -21,6 +22,7 @@ interface Deps {
   readonly log: Log;
   readonly observer: Observer;
   openProvider(name: ProviderName): Promise<Provider>;
+  platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
   activityOf(clusterId: string): Activity | undefined;
 }
 
@@ -119,7 +121,7 @@ export class ClusterStore {
       this.#deps.log.error(`Can't use the journal of ${id}`, error);
       this.#known.delete(id);
       this.#damaged.add(id);
-      this.#deps.observer.track(damagedCluster(id, error));
+      this.#deps.observer.track(damagedCluster(id, error, this.#deps.platformOf({})));
     }
   }
 
@@ -197,6 +199,7 @@ export class ClusterStore {
       id: journal.id,
       name: journal.id,
       spec: journal.spec,
+      platform: this.#deps.platformOf(journal.spec),
       nodes: clusterNodes(journal),
       steps: stepSnapshots({ steps }).map((step) =>
         step.state === 'running' && detail !== undefined ? { ...step, detail } : step,
@@ -227,7 +230,7 @@ const runningStep = (journal: Journal | undefined): string | undefined =>
   journal?.steps.find(({ state }) => state === 'running')?.id;
 
 /** A cluster whose journal is damaged stays in the list: its droplets may still be billed. */
-function damagedCluster(id: string, error: unknown): TrackedCluster {
+function damagedCluster(id: string, error: unknown, platform: Platform): TrackedCluster {
   const problem = error instanceof Error ? error.message : String(error);
   return {
     id,
@@ -247,6 +250,7 @@ function damagedCluster(id: string, error: unknown): TrackedCluster {
       installPlatform: false,
       openPorts: false,
     },
+    platform,
     nodes: [],
     steps: [],
     createdAt: 0,

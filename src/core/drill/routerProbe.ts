@@ -12,7 +12,7 @@ export interface RouterSites {
 }
 
 export function findRouterSites(
-  cluster: Pick<ClusterSnapshot, 'nodes' | 'units'>,
+  cluster: Pick<ClusterSnapshot, 'software' | 'nodes' | 'units'>,
   off: readonly string[],
 ): RouterSites {
   const ready = cluster.nodes.filter(({ state }) => state === 'ready');

@@ -3,11 +3,11 @@ import { quorumSize } from '../model/quorum';
 import { waitUntil } from '../plan/poll';
 import { findCause } from '../plan/runPlan';
 import type { Run } from '../ports/step';
-import { OUTDATED_RECORDS } from '../watch/describeNodes';
 import { ensureSameAccount } from './account';
 import { explainSilence } from './firewall';
 import { readMemberStatus, type MemberStatus } from './memberStatus';
 import { endpointOf } from '../nodes/nodes';
+import { OUTDATED_RECORDS } from '../model/members';
 
 /** An election takes a few seconds, even on nodes that swap. */
 const ELECTION_MS = 60_000;
@@ -30,7 +30,7 @@ export const explained = <T>(run: Run, answer: Promise<T>): Promise<T> =>
   });
 
 /**
- * Without quorum, deisctl and fleet fail late or hang. `mayBeJoining`: also resolves while a single member waits for the second
+ * Without quorum, a platform's programs fail late or hang. `mayBeJoining`: also resolves while a single member waits for the second
  * one to start. @throws ClusterError quorumLost
  */
 export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Promise<MemberStatus> {
@@ -44,7 +44,7 @@ export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Pro
       clock: run.provider.clock,
       signal: run.signal,
       timeoutMs: ELECTION_MS,
-      onTimeout: () => ({ message: `Cluster ${run.clusterId} has no etcd quorum.` }),
+      onTimeout: () => ({ message: `Cluster ${run.clusterId} has no ${run.platform.consensus} quorum.` }),
     },
   ).catch(async (error: unknown) => {
     run.signal.throwIfAborted();
@@ -55,7 +55,7 @@ export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Pro
 export const outdatedRecords = (): ClusterError => new ClusterError(OUTDATED_RECORDS, { code: 'invalidInput' });
 
 async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError> {
-  const { answering, members, outside = [], isSilent = false } = status;
+  const { consensus, answering, members, outside = [], isSilent = false } = status;
   const nodes = run.journal.data.nodes.filter(({ name }) => !outside.includes(name));
   if (answering.length === 0 && nodes[0] !== undefined) await endpointOf(run, nodes[0].name); // Rejects without the SSH key.
   const needed = quorumSize(members);
@@ -70,14 +70,14 @@ async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError>
   if (answering.length === 0 && silent.length > 0) await explainSilence(run);
   if (isSilent && silent.length >= needed) {
     return new ClusterError(
-      'None of the nodes answers on SSH, so it is unknown whether etcd has quorum. ' +
+      `None of the nodes answers on SSH, so it is unknown whether ${consensus} has quorum. ` +
         'Check whether your network and the cloud firewall allow port 22. If they do, reboot a node.',
       { code: 'sshBlocked', remedy: 'refresh' },
     );
   }
   const canReturn = nodes.length - deleted.length >= needed;
   const sentences = [
-    `etcd has lost its quorum: ${answering.length} of ${members} members are up, ${needed} needed. The cluster can't be changed until then.`,
+    `${consensus} has lost its quorum: ${answering.length} of ${members} members are up, ${needed} needed. The cluster can't be changed until then.`,
     deleted.length > 0 ? `Deleted: ${deleted.join(', ')}.` : undefined,
     off.length > 0 ? `Powered off: ${off.join(', ')}.` : undefined,
     silent.length > 0 ? `No answer from ${silent.join(', ')}.` : undefined,

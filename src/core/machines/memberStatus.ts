@@ -1,12 +1,9 @@
-import { baseOf } from '../../platforms/deis/bases/base';
 import { ClusterError } from '../model/errors';
 import { Stopwatch } from '../plan/stopwatch';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
-import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
-import { memberOf } from '../watch/describeNodes';
 import { withNode } from '../nodes/nodes';
-import { clientsOf } from '../../platforms/deis/clients/clients';
+import { isJoining, memberOf, type Member } from '../model/members';
 
 /** A node that takes longer counts as not answering. */
 const TIMEOUT_MS = 10_000;
@@ -14,16 +11,18 @@ const TIMEOUT_MS = 10_000;
 const MIN_ELECTION_MS = 6_000;
 const PAUSE_MS = 500;
 
-/** The current state of the etcd members, read from each of them. */
+/** The current state of the members, read from each of them. */
 export interface MemberStatus {
   readonly clusterId: string;
+  /** The platform's word for the program whose members vote. */
+  readonly consensus: string;
   /** Configured members, dead ones included. */
   readonly members: number;
   /** Nodes whose member answers. */
   readonly answering: readonly string[];
   /** Those of them whose member has quorum. */
   readonly inQuorum: readonly string[];
-  /** Nodes that have left etcd or have not joined it yet. */
+  /** Nodes that have left the members or have not joined them yet. */
   readonly outside?: readonly string[];
   /** A single member waits for the second one to start. Until then it has no quorum. */
   readonly isJoining?: boolean;
@@ -41,7 +40,7 @@ export interface MemberStatus {
  */
 export async function readMemberStatus(run: Run): Promise<MemberStatus> {
   const stopwatch = new Stopwatch(run.provider.clock);
-  const electionMs = Math.max(MIN_ELECTION_MS, baseOf(run.journal.data.spec.image).electionMs);
+  const electionMs = Math.max(MIN_ELECTION_MS, run.platform.votes.electionMs(run.journal.data.spec));
   for (;;) {
     const status = await readOnce(run);
     if (status.answering.length === 0 || status.inQuorum.length > 0 || stopwatch.elapsedMs >= electionMs) {
@@ -51,20 +50,16 @@ export async function readMemberStatus(run: Run): Promise<MemberStatus> {
   }
 }
 
-/** A member has no name until it has started. */
-export const isJoining = (members: readonly EtcdMember[]): boolean =>
-  members.length === 2 && members.some(({ name }) => name === '');
-
-function isRecorded({ journal }: Run, member: EtcdMember): boolean {
+function isRecorded({ journal }: Run, member: Member): boolean {
   const { nodes, nodeChange } = journal.data;
   const known = [...nodes, ...(nodeChange?.leaving === undefined ? [] : [nodeChange.leaving])];
-  return known.some(({ privateAddress }) => memberOf([member], privateAddress, undefined) !== undefined);
+  return known.some(({ privateAddress }) => memberOf([member], { privateAddress }) !== undefined);
 }
 
 interface Answer {
   readonly name: string;
   readonly hasQuorum: boolean;
-  readonly members: readonly EtcdMember[];
+  readonly members: readonly Member[];
 }
 
 async function readOnce(run: Run): Promise<MemberStatus> {
@@ -81,7 +76,7 @@ async function readOnce(run: Run): Promise<MemberStatus> {
     } catch (error) {
       run.signal.throwIfAborted();
       if (ClusterError.is(error, 'hostKeyChanged', 'sshAuthFailed')) isSilent = false;
-      run.log.debug(`${run.clusterId}: etcd on ${name} does not answer: ${String(error)}`);
+      run.log.debug(`${run.clusterId}: ${run.platform.consensus} on ${name} does not answer: ${String(error)}`);
       problem ??= ClusterError.is(error) ? error.message : undefined;
       return undefined;
     }
@@ -91,19 +86,20 @@ async function readOnce(run: Run): Promise<MemberStatus> {
     // A member without quorum may have an outdated list.
     const { members = [] } = answers.find(({ hasQuorum }) => hasQuorum) ?? answers[0] ?? {};
     const outside = nodes
-      .filter(({ privateAddress }) => members.length > 0 && memberOf(members, privateAddress, undefined) === undefined)
+      .filter(({ privateAddress }) => members.length > 0 && memberOf(members, { privateAddress }) === undefined)
       .map(({ name }) => name);
     // A proxy answers too, but has no vote.
     const voting = answers.filter(({ name }) => !outside.includes(name));
     return {
       clusterId: run.clusterId,
+      consensus: run.platform.consensus,
       members: members.length === 0 ? spec.instances : members.length,
       answering: voting.map(({ name }) => name),
       inQuorum: voting.filter(({ hasQuorum }) => hasQuorum).map(({ name }) => name),
       outside,
       isSilent,
       isJoining: isJoining(members),
-      isJournalOutdated: members.some((member) => member.name !== '' && !isRecorded(run, member)),
+      isJournalOutdated: members.some((member) => member.hasStarted && !isRecorded(run, member)),
       ...(problem === undefined ? {} : { problem }),
     };
   } finally {
@@ -111,8 +107,7 @@ async function readOnce(run: Run): Promise<MemberStatus> {
   }
 }
 
-async function askMember({ platform, signal }: Run, node: NodeConnection): Promise<Answer> {
-  const { etcd } = clientsOf({ platform });
-  const [hasQuorum, members] = await Promise.all([etcd.isHealthy(node, signal), etcd.listMembers(node, signal)]);
+async function askMember({ platform: { votes }, signal }: Run, node: NodeConnection): Promise<Answer> {
+  const [hasQuorum, members] = await Promise.all([votes.hasQuorum(node, signal), votes.listMembers(node, signal)]);
   return { name: node.endpoint.name, hasQuorum, members };
 }

@@ -12,12 +12,12 @@ export function forecastPowerOff(
   nodeName: string,
   leaving: readonly string[] = [],
 ): PowerOffForecast {
-  const { members, answering, inQuorum } = status;
+  const { consensus, members, answering, inQuorum } = status;
   const hasQuorum = inQuorum.length > 0;
   const up = hasQuorum ? inQuorum : answering;
   const membersUpAfter = up.filter((name) => name !== nodeName && !leaving.includes(name)).length;
   const tolerance = remainingTolerance(members, membersUpAfter);
-  const after = `After this ${membersUpAfter} of ${members} etcd members are up`;
+  const after = `After this ${membersUpAfter} of ${members} ${consensus} members are up`;
   return {
     membersUpAfter,
     members,
@@ -25,7 +25,7 @@ export function forecastPowerOff(
     breaksQuorum: !hasQuorum || tolerance < 0,
     sentence:
       answering.length === 0
-        ? 'No etcd member answers, so the quorum is unknown.'
+        ? `No ${consensus} member answers, so the quorum is unknown.`
         : hasQuorum
           ? `${after}; ${describeQuorum(members, membersUpAfter)}.`
           : `Quorum is already lost. ${after}; quorum needs ${quorumSize(members)} that can reach each other.`,
@@ -44,14 +44,14 @@ export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, fore
   if (isUnknown === true) {
     const reason = status.problem === undefined ? '' : ` ${status.problem}`;
     return new ClusterError(
-      `No etcd member of ${status.clusterId} answers, so the quorum without ${nodeName} is unknown.${reason} ` +
+      `No ${status.consensus} member of ${status.clusterId} answers, so the quorum without ${nodeName} is unknown.${reason} ` +
         'Power on the nodes that are off, or wait until one answers.',
       { code: 'breaksQuorum', remedy: 'refresh' },
     );
   }
   const state = status.inQuorum.length === 0 ? 'Quorum is already lost' : 'This would break the quorum';
   return new ClusterError(
-    `${state}: without ${nodeName}, ${membersUpAfter} of ${members} etcd members are up, ${quorumSize(members)} needed. ` +
+    `${state}: without ${nodeName}, ${membersUpAfter} of ${members} ${status.consensus} members are up, ${quorumSize(members)} needed. ` +
       'Power on or repair another node first.',
     { code: 'breaksQuorum', remedy: 'powerOnNode' },
   );

@@ -1,4 +1,4 @@
-/** Quorum of etcd. Counts the configured members, including dead ones but not proxies (etcd administration guide). */
+/** Quorum counts the configured members, including dead ones but not proxies. */
 
 /** Members that must be up for a write: ⌊n / 2⌋ + 1. */
 export const quorumSize = (members: number): number => Math.floor(members / 2) + 1;

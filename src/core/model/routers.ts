@@ -1,12 +1,14 @@
-import { isRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from './snapshot';
 import { healthOf } from './unitHealth';
 
 /** A router answers it with 200 at its HTTP port. */
 export const HEALTH_CHECK_PATH = '/health-check';
 
+export const isRouter = ({ software }: Pick<ClusterSnapshot, 'software'>, unit: string): boolean =>
+  unit.split(/[@.]/)[0] === software.router;
+
 /** The nodes on which a router runs. */
-export function nodesWithRouter({ units, nodes }: Pick<ClusterSnapshot, 'units' | 'nodes'>): NodeSnapshot[] {
-  const names = units.filter((unit) => isRouter(unit.name) && healthOf(unit) === 'running').map(({ node }) => node);
-  return nodes.filter(({ name }) => names.includes(name));
+export function nodesWithRouter(cluster: Pick<ClusterSnapshot, 'software' | 'units' | 'nodes'>): NodeSnapshot[] {
+  const routers = cluster.units.filter((unit) => isRouter(cluster, unit.name) && healthOf(unit) === 'running');
+  return cluster.nodes.filter(({ name }) => routers.some(({ node }) => node === name));
 }

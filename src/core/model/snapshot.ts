@@ -1,7 +1,6 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
-import type { ProviderName } from './cluster';
+import type { PlatformName, ProviderName } from './cluster';
 import type { Exposure } from './exposure';
-import type { UnitInstance } from '../../platforms/deis/model/units';
 
 /** Everything that the tree shows, as plain JSON. Part of the public automation API (apiVersion 1). */
 export type ClusterState =
@@ -28,16 +27,26 @@ export interface NodeVitals {
   readonly load?: number;
 }
 
+/** `member`: it answers, but reports no quorum. `proxy`: it answers, but is no member. */
+export type Vote = 'leader' | 'follower' | 'member' | 'proxy' | 'down' | 'unknown';
+
+/** Programs read the vote as `etcd` on every platform. */
+export const voteOf = ({ etcd }: Pick<NodeSnapshot, 'etcd'>): Vote => etcd;
+export const withVote = (etcd: Vote): Pick<NodeSnapshot, 'etcd'> => ({ etcd });
+
+/** How stored timelines say that a node answers, but its member does not. */
+export const MEMBER_DOWN = 'etcdDown';
+
 export interface NodeSnapshot {
   readonly name: string;
   readonly dropletId: number;
   readonly state: NodeState;
   readonly publicAddress?: string;
   readonly privateAddress?: string;
-  readonly etcd: 'leader' | 'follower' | 'member' | 'proxy' | 'down' | 'unknown';
-  /** The node answers, but its etcd can't reach enough other members, so nothing can be changed through it. */
+  readonly etcd: Vote;
+  /** The node answers, but its member can't reach enough others, so nothing can be changed through it. */
   readonly lacksQuorum?: boolean;
-  /** The droplet has the name of a member of etcd, but is another machine. Replace Node makes it a member. */
+  /** The droplet has the name of a member, but is another machine. Replace Node makes it a member. */
   readonly isNoMember?: boolean;
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
@@ -56,13 +65,13 @@ export interface StepSnapshot {
 
 export interface PlatformSnapshot {
   readonly state: 'notInstalled' | 'stopped' | 'incomplete' | 'complete';
-  /** Units that deisctl installs but fleet does not have. */
+  /** Units that belong to the platform but are not installed. */
   readonly missing: readonly string[];
   /** Units that are installed but not launched. */
   readonly stopped: readonly string[];
 }
 
-/** The votes of etcd. */
+/** The votes of the members. */
 export interface QuorumSnapshot {
   /** Configured members, including dead ones. */
   readonly members: number;
@@ -86,41 +95,76 @@ export interface CostSnapshot {
   readonly isUnknown?: boolean;
 }
 
+/** A unit on one machine, with systemd's three states: a part of the platform, or a process of an app. */
+export interface UnitInstance {
+  readonly name: string;
+  readonly machineId: string;
+  readonly load: string;
+  readonly active: string;
+  readonly sub: string;
+  readonly hash: string;
+}
+
+export interface ObservedUnit extends UnitInstance {
+  readonly node?: string;
+  readonly isGlobal: boolean;
+  readonly isStale: boolean;
+  /** Why the unit is unavailable, if the platform runs without it. */
+  readonly unavailable?: string;
+  /** Since when the unit keeps crashing, in milliseconds since the epoch. It may be running at the moment. */
+  readonly restartingSince?: number;
+  /** It has restarted, but has not run for long enough to tell whether it stays up. */
+  readonly isRecovering?: boolean;
+  /** It has just been loaded on this node and is about to start. */
+  readonly isMoving?: boolean;
+}
+
+/** What a platform calls the things that it runs. */
+export interface UnitNames {
+  /** As in "so units can't be changed or moved". */
+  readonly work: 'units' | 'processes';
+  /** The name of a router's unit, up to `@` or `.`. */
+  readonly router: string;
+  /** Short names of the units that run once and that users miss when they stop, by unit. */
+  readonly keyUnits?: Readonly<Record<string, string>>;
+  /** What each unit does, if every node runs the same ones and none of them moves. */
+  readonly nodeParts?: Readonly<Record<string, string>>;
+}
+
+/** The platform that a cluster runs: its words, and what it can do. */
+export interface Software extends UnitNames {
+  readonly name: PlatformName;
+  readonly title: string;
+  /** The program whose members vote. */
+  readonly consensus: string;
+  /** The optional members of `Platform` that it lacks. */
+  readonly lacks: readonly string[];
+}
+
 export interface ClusterSnapshot {
   readonly id: string;
   readonly name: string;
   readonly provider: ProviderName;
+  readonly software: Software;
   readonly state: ClusterState;
   /** The sentence beside the state, such as "4 of 5 etcd members are up; 1 more may fail". */
   readonly summary: string;
   /** The worst problem apart from members that are down, such as "3 units failed". It is part of the summary. Absent: none. */
   readonly trouble?: string;
   readonly domain?: string;
-  /** Absent while no etcd member answers, unless too many nodes are known to be off. */
+  /** Absent while no member answers, unless too many nodes are known to be off. */
   readonly quorum?: QuorumSnapshot;
   readonly nodes: readonly NodeSnapshot[];
-  readonly units: readonly (UnitInstance & {
-    readonly node?: string;
-    readonly isGlobal: boolean;
-    readonly isStale: boolean;
-    /** Why deis-builder is unavailable, if the platform runs without it. */
-    readonly unavailable?: string;
-    /** Since when the unit keeps crashing, in milliseconds since the epoch. It may be running at the moment. */
-    readonly restartingSince?: number;
-    /** It has restarted, but has not run for long enough to tell whether it stays up. */
-    readonly isRecovering?: boolean;
-    /** fleet has just loaded it on this node and is about to start it. */
-    readonly isMoving?: boolean;
-  })[];
+  readonly units: readonly ObservedUnit[];
   /** Launched units without an instance: no node fits, or they are not scheduled yet. */
   readonly missingUnits: readonly string[];
-  /** Units outside the platform that are missing in fleet, such as `swapon.service`. Absent: none. */
+  /** Units outside the platform that are no longer installed, such as `swapon.service`. Absent: none. */
   readonly lostUnits?: readonly string[];
   /** Machines on which a global unit should run but has no instance, though it runs elsewhere. */
   readonly missingRows?: readonly { readonly name: string; readonly machineId: string; readonly node?: string }[];
   /** When the units were last read, in milliseconds since the epoch. Absent while they are current or were never read. */
   readonly unitsSeenAt?: number;
-  /** Absent if no platform is expected, while a setup or destroy runs, and until fleet has been read. */
+  /** Absent if no platform is expected, while a setup or destroy runs, and until the units have been read. */
   readonly platform?: PlatformSnapshot;
   readonly steps: readonly StepSnapshot[];
   readonly cost: CostSnapshot;

@@ -1,6 +1,5 @@
-import { isDeisUnit } from '../../platforms/deis/model/platformUnits';
-import type { ClusterSnapshot } from './snapshot';
-import type { UnitInstance } from '../../platforms/deis/model/units';
+import type { ObservedUnit, UnitInstance } from './snapshot';
+import { isDeisUnit } from './units';
 
 type SystemdState = Pick<UnitInstance, 'name' | 'load' | 'active' | 'sub'>;
 
@@ -36,9 +35,6 @@ export const hasFailed = (unit: SystemdState): boolean => conditionOf(unit) === 
  * the platform runs without it.
  */
 export type UnitHealth = UnitCondition | 'unavailable' | 'missing' | 'stale';
-
-/** An instance in a snapshot. */
-export type ObservedUnit = ClusterSnapshot['units'][number];
 
 export function healthOf(
   unit: SystemdState & Pick<ObservedUnit, 'isStale' | 'unavailable' | 'restartingSince' | 'isRecovering' | 'isMoving'>,

@@ -1,5 +1,7 @@
 import type { PlatformName } from '../model/cluster';
 import type { PlatformPorts } from '../model/exposure';
+import type { UnitNames } from '../model/snapshot';
+import type { Votes } from './votes';
 
 /** What every step may ask of the cluster's platform. `Platform` adds the steps themselves. */
 export interface PlatformTraits {
@@ -8,6 +10,8 @@ export interface PlatformTraits {
   readonly title: string;
   /** The program whose members vote, as messages name it: "3 of 5 … members are up". */
   readonly consensus: string;
+  readonly votes: Votes;
+  readonly unitNames: UnitNames;
   /** What may be open in the firewall. */
   readonly ports: PlatformPorts;
 }

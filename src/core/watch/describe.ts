@@ -10,6 +10,7 @@ import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countQuorum, evaluate, type Quorum } from './verdict';
+import { describeSoftware } from './software';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
@@ -34,6 +35,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     id: cluster.id,
     name: cluster.name,
     provider: cluster.spec.provider,
+    software: describeSoftware(cluster.platform),
     ...verdict,
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),

@@ -5,6 +5,7 @@ import { lacksQuorum as isWithoutQuorum } from './cutOff';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import { findLeader } from './leader';
 import type { TrackedCluster } from './tracked';
+import { OUTDATED_RECORDS } from '../model/members';
 
 /** How long an active droplet may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
@@ -163,10 +164,6 @@ function shortage(vitals: NodeVitals): string | undefined {
   }
   return undefined;
 }
-
-export const OUTDATED_RECORDS =
-  'The records on this computer are outdated, because the nodes were changed on another computer. ' +
-  'Run Export Access there, then Import Access here.';
 
 /**
  * What to do about droplets with the cluster's tag that are not in the journal. A setup uses only as many as it still needs. A

@@ -3,12 +3,14 @@ import type { ClusterNode, ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot, StepSnapshot } from '../model/snapshot';
 import type { Disposable } from '../ports/disposable';
 import type { NodeConnection } from '../ports/nodeConnection';
+import type { Platform } from '../ports/platform';
 
 /** The data of a cluster from its journal. Passed to `track` after each change. */
 export interface TrackedCluster {
   readonly id: string;
   readonly name: string;
   readonly spec: ClusterSpec;
+  readonly platform: Platform;
   readonly nodes: readonly ClusterNode[];
   readonly steps: readonly StepSnapshot[];
   /** The setup or destroy that is running in any window. */

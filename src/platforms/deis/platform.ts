@@ -2,6 +2,8 @@ import type { Platform } from '../../core/ports/platform';
 import { type Clients, createClients } from './clients/clients';
 import { DEIS_PORTS } from './model/ports';
 import { deisSetup } from './setup/setup';
+import { UNIT_NAMES } from './model/platformUnits';
+import { createVotes } from './watch/votes';
 
 /** Deis V1 on etcd, fleet and Ceph, as the 2016 guide sets it up. */
 export const createDeisPlatform = (clients = createClients()): Platform & { readonly clients: Clients } => ({
@@ -14,6 +16,8 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   setup: deisSetup,
 
   // Watch
+  votes: createVotes(clients.etcd),
+  unitNames: UNIT_NAMES,
 
   // Change nodes
 

@@ -12,6 +12,7 @@ import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
 import { FakeWorld } from './fakeWorld';
 import { SETTINGS } from '../../samples';
 import { partOf } from '../../../src/core/ports/cloud';
+import { describeSoftware } from '../../../src/core/watch/software';
 
 /** Generated once, because RSA keys are slow. */
 export const OWN_KEY = { privateKey: await generatePrivateKey() };
@@ -45,6 +46,7 @@ export class FakeObserver implements Observer {
       nodes: cluster.nodes.map((node) => ({ ...node, state: 'ready', etcd: 'member' })),
       units: [],
       missingUnits: [],
+      software: describeSoftware(cluster.platform),
       steps: cluster.steps,
       cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
       ...(cluster.problem === undefined ? {} : { problem: cluster.problem }),

@@ -1,6 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
-import { isJoining } from '../../../core/machines/memberStatus';
 import type { JournalNode } from '../../../core/model/journal';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run } from '../../../core/ports/step';
@@ -8,6 +7,8 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
 import { forecastVotes, type Votes } from '../../../core/members/forecastVotes';
 import { clientsOf } from '../clients/clients';
+import { isJoining } from '../../../core/model/members';
+import { toMember } from '../watch/votes';
 
 /** Calls `work` with a node whose etcd has quorum. A member without quorum may have an old list. */
 export const onHealthyMember = async <T>(run: Run, work: (node: NodeConnection) => Promise<T>): Promise<T> =>
@@ -38,7 +39,7 @@ export async function listForJoin(run: Run): Promise<EtcdMember[]> {
     if (!isTransient(error)) throw error;
     return await onAnyNode(run, async (node) => {
       const members = await clientsOf(run).etcd.listMembers(node, run.signal);
-      if (!isJoining(members)) throw error;
+      if (!isJoining(members.map(toMember))) throw error;
       return members;
     });
   }

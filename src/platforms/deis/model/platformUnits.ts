@@ -1,5 +1,5 @@
-import { isAppUnit } from '../../../core/model/apps';
-import type { ClusterSnapshot } from '../../../core/model/snapshot';
+import { isDeisUnit, isPlatformInstalled } from '../../../core/model/units';
+import type { UnitNames } from '../../../core/model/snapshot';
 
 /** The units that `deisctl install platform` creates (Deis 1.13, deisctl/cmd/cmd.go). */
 
@@ -61,12 +61,7 @@ export const addressKey = (unit: string, privateAddress: string): string | undef
 /** An optional unit that `deisctl start|stop|uninstall platform` ignores. */
 const STORE_ADMIN = 'deis-store-admin.service';
 
-/** Whether the unit runs a component of Deis. An app may be called deis-shop. */
-export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') && !isAppUnit(name);
-
-/** Also true if it is stopped. During a setup, the units tell. */
-export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, 'platform' | 'units'>): boolean =>
-  platform === undefined ? units.some(({ name }) => isDeisUnit(name)) : platform.state !== 'notInstalled';
+export { isDeisUnit, isPlatformInstalled };
 
 /** Whether `deisctl start|stop|uninstall platform` acts on the unit. */
 export const isPlatformUnit = (name: string): boolean => isDeisUnit(name) && name !== STORE_ADMIN;
@@ -91,3 +86,14 @@ export const isKnownAsGlobal = (name: string): boolean => GLOBAL_UNITS.has(name)
  * not work, but images can still be released.
  */
 export const BUILDER = 'deis-builder.service';
+
+export const UNIT_NAMES: UnitNames = {
+  work: 'units',
+  router: 'deis-router',
+  keyUnits: {
+    'deis-database.service': 'database',
+    'deis-controller.service': 'controller',
+    'deis-registry@1.service': 'registry',
+    [BUILDER]: 'builder',
+  },
+};

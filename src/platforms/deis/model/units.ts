@@ -25,18 +25,8 @@ export interface Unit {
   readonly options: readonly UnitOption[];
 }
 
-/** One row of `fleetctl list-units`: a unit on one machine, with systemd's three states. */
-export interface UnitInstance {
-  readonly name: string;
-  readonly machineId: string;
-  readonly load: string;
-  readonly active: string;
-  readonly sub: string;
-  readonly hash: string;
-}
-
-/** `deis-router@1` for `deis-router@1.service`. */
-export const withoutSuffix = (unit: string): string => unit.replace(/\.service$/, '');
+export type { UnitInstance } from '../../../core/model/snapshot';
+export { withoutSuffix } from '../../../core/model/units';
 
 /** The last `Global` option counts, as in fleet, which accepts `true`, `yes`, `1`, `on` and `t` in any case. */
 export function isGlobal(unit: Pick<Unit, 'options'>): boolean {

@@ -4,7 +4,6 @@ import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { EtcdMember } from '../clients/etcdApi';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
-import { memberOf } from '../../../core/watch/describeNodes';
 import { outdatedRecords } from '../../../core/machines/explain';
 import { lastJournalLines } from '../../../core/nodes/command';
 import { describeFullDisk } from '../../../core/nodes/freeDisk';
@@ -12,6 +11,8 @@ import { onEachNode, throwPermanentError, withNode } from '../../../core/nodes/n
 import { startStaticMembers } from './staticMembersStart';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { clientsOf } from '../clients/clients';
+import { memberOf } from '../../../core/model/members';
+import { toMember } from '../watch/votes';
 
 /**
  * Members form a cluster within seconds once all are up. An etcd that fails to start is restarted every ten seconds.
@@ -95,7 +96,9 @@ function wrongSize({ journal }: Run, name: string, members: readonly EtcdMember[
   }
   const has = `etcd on ${name} has ${size} member${size === 1 ? '' : 's'} instead of ${spec.instances}.`;
   if (isFormed === true) {
-    const missing = nodes.filter(({ privateAddress }) => memberOf(members, privateAddress, undefined) === undefined);
+    const missing = nodes.filter(
+      ({ privateAddress }) => memberOf(members.map(toMember), { privateAddress }) === undefined,
+    );
     const names = missing.map((node) => node.name).join(' and ');
     return new ClusterError(
       `${has} Power off ${names}, then run Replace Node on ${missing.length === 1 ? 'it' : 'each'}.`,

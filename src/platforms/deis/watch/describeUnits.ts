@@ -1,7 +1,7 @@
 import { isAppUnit } from '../../../core/model/apps';
 import { BUILDER } from '../model/platformUnits';
-import type { NodeSnapshot, PlatformSnapshot } from '../../../core/model/snapshot';
-import { healthOf, isRunning, type ObservedUnit } from '../../../core/model/unitHealth';
+import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
+import { healthOf, isRunning } from '../../../core/model/unitHealth';
 import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
 import { describePlatform, type PlatformPlan } from './describePlatform';

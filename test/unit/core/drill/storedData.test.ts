@@ -15,6 +15,7 @@ import { ceph, storeOnFourNodes, type Store } from '../../../../practice/test/un
 import { installed, type NodesRun } from '../../../nodesRun';
 import { unitSeen } from '../../../samples';
 import { runOnHosts } from '../../platforms/deis/members/hostsRun';
+import { DEIS } from '../../../software';
 
 const MINUTE = 60_000;
 const plan = { nodes: ['deis-4'], reason: '', quorum: '', moving: [], stopping: [], probed: '' };
@@ -61,6 +62,7 @@ describe("The platform's data in a fault drill", () => {
       nodes: store.hosts.map(({ name }, i) => ({ name, dropletId: i, state: 'ready', etcd: 'follower' })),
       units: [unitSeen('deis-router@1.service', 'active running', 1)],
       missingUnits: [],
+      software: DEIS,
       steps: [],
       cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
     };

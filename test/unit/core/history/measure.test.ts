@@ -10,6 +10,7 @@ import type { Provider } from '../../../../src/core/ports/provider';
 import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';
 import { FakeWorld } from '../watch/fakeWorld';
+import { DEIS } from '../../../software';
 
 const { signal } = new AbortController();
 
@@ -88,6 +89,7 @@ describe('Measuring availability', () => {
       nodes: [{ name: 'deis-1', publicAddress: '203.0.113.1' }],
       units: [unitSeen(unit(1), 'active running'), unitSeen(unit(3), 'inactive dead'), unitSeen('etcd.service', 'x y')],
       missingUnits: [unit(2)],
+      software: DEIS,
       platform: { state: 'complete', missing: [], stopped: [unit(3)] },
     } as unknown as ClusterSnapshot;
 

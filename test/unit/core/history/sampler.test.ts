@@ -6,6 +6,7 @@ import { Sampler } from '../../../../src/core/history/sampler';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
+import { DEIS } from '../../../software';
 
 const MINUTE = 60_000;
 const VITALS = {
@@ -46,6 +47,7 @@ class World {
         summary: '',
         units: [],
         missingUnits: [],
+        software: DEIS,
         steps: [],
         cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
         // Always current.

@@ -9,6 +9,7 @@ import {
 } from '../../../../src/core/lesson/reachedSteps';
 import { failureTolerance, quorumSize } from '../../../../src/core/model/quorum';
 import type { ClusterSnapshot, ClusterState, NodeState } from '../../../../src/core/model/snapshot';
+import { DEIS } from '../../../software';
 
 interface Seen {
   readonly state: ClusterState;
@@ -47,6 +48,7 @@ function cluster({ state, nodes: all, isFinished = true }: Seen): ClusterSnapsho
     })),
     units: [],
     missingUnits: [],
+    software: DEIS,
     steps: [{ id: 'platform', title: 'Start the platform', state: isFinished ? 'done' : 'running' }],
     cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
   };

@@ -14,7 +14,11 @@ describe('Power commands', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   afterEach(() => harness.dispose());
 
@@ -191,7 +195,11 @@ describe('Power commands that would break the quorum', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   afterEach(() => harness.dispose());
 
@@ -228,7 +236,9 @@ describe('Power commands that would break the quorum', () => {
         if (method === 'getAction' && cloud.count('actOnDroplet') === 2) resolve();
       };
     });
-    const first = Promise.all(['deis-1', 'deis-2'].map((name) => operator.nodes.power(id, name, 'power_off', context())));
+    const first = Promise.all(
+      ['deis-1', 'deis-2'].map((name) => operator.nodes.power(id, name, 'power_off', context())),
+    );
     await areRequested;
 
     await assert.rejects(other.nodes.power(id, 'deis-3', 'power_off', context()), code('breaksQuorum'));
@@ -276,6 +286,7 @@ describe('Forecast of a power-off', () => {
   const NAMES = ['deis-1', 'deis-2', 'deis-3', 'deis-4', 'deis-5'];
   const statusOf = (members: number, inQuorum: readonly string[], answering = inQuorum): MemberStatus => ({
     clusterId: 'deis-abcde',
+    consensus: 'etcd',
     members,
     answering,
     inQuorum,

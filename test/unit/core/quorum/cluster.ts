@@ -1,4 +1,5 @@
 import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import { DEIS } from '../../../software';
 
 type Changes = Readonly<Record<number, Partial<NodeSnapshot>>>;
 
@@ -24,6 +25,7 @@ export function clusterOf(changes: Changes = {}, rest: Partial<ClusterSnapshot> 
     nodes,
     units: [unit('deis-database.service', 'deis-2')],
     missingUnits: [],
+    software: DEIS,
     steps: [],
     cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
     ...rest,

@@ -11,6 +11,8 @@ import type { TrackedCluster } from '../../../../src/core/watch/tracked';
 import type { CrashingUnit } from '../../platforms/deis/watch/crashingUnit';
 import { FakeTime } from './fakeTime';
 import { PRACTICE_SPEC } from '../../../samples';
+import { createClients, type Clients } from '../../../../src/platforms/deis/clients/clients';
+import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
 
 export const machineId = (i: number): string => String(i).repeat(32);
 /** Of the member on a node: `deis-3` has 3333333333333333. */
@@ -20,6 +22,10 @@ export const silentLog: Log = {
   info: () => undefined,
   warn: () => undefined,
   error: () => undefined,
+};
+
+const missing = (): never => {
+  throw new Error('not part of this test');
 };
 
 interface FakeNode {
@@ -122,6 +128,7 @@ export class FakeWorld {
       id: 'deis-ab12c',
       name: 'deis-ab12c',
       spec: { ...PRACTICE_SPEC, installPlatform: false },
+      platform: createDeisPlatform({ ...createClients(), ...this.#clients() }),
       nodes: this.droplets.map((droplet) => ({
         name: droplet.name,
         dropletId: droplet.id,
@@ -136,9 +143,6 @@ export class FakeWorld {
   }
 
   provider(): Provider {
-    const missing = (): never => {
-      throw new Error('not part of this test');
-    };
     const asked = <T>(call: string, answer: () => T): Promise<T> => {
       this.calls.push(call);
       if (this.isCloudMute) {
@@ -175,6 +179,12 @@ export class FakeWorld {
       outside: { findImage: missing, findFile: missing, sha256: missing, urlForNodes: missing },
       discovery: { create: missing, readSize: missing, listMembers: missing },
       nodes: { connect: missing, forget: missing, dispose: () => undefined },
+      ...this.#clients(),
+    };
+  }
+
+  #clients(): Pick<Clients, 'fleet' | 'etcd'> {
+    return {
       fleet: {
         listMachines: (node, signal) => this.#askFleet(node, signal, () => this.machines),
         listUnits: (node, signal) => this.#askFleet(node, signal, () => this.units),
@@ -254,9 +264,6 @@ export class FakeWorld {
       throw new ClusterError(`The host key of ${name} has changed.`, { code: 'hostKeyChanged' });
     }
     this.leases += 1;
-    const missing = (): never => {
-      throw new Error('not part of this test');
-    };
     return {
       endpoint: { clusterId: 'c', name, address: '203.0.113.1', trustedHostKeys: ['k'], privateKey: '' },
       hostKey: 'k',

@@ -1,0 +1,10 @@
+import type { Software } from '../model/snapshot';
+import type { Platform } from '../ports/platform';
+
+/** The optional members of `Platform` that menus depend on. */
+const ABILITIES: readonly string[] = [];
+
+export function describeSoftware(platform: Platform): Software {
+  const { name, title, consensus, unitNames } = platform;
+  return { name, title, consensus, ...unitNames, lacks: ABILITIES.filter((ability) => !(ability in platform)) };
+}

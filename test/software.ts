@@ -1,0 +1,5 @@
+import { describeSoftware } from '../src/core/watch/software';
+import { createDeisPlatform } from '../src/platforms/deis/platform';
+
+/** `software` of a snapshot that a test writes by hand. */
+export const DEIS = describeSoftware(createDeisPlatform());

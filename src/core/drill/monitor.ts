@@ -13,8 +13,8 @@ import type { VisitedName } from './visitedName';
 import { Visitor, type NameChange } from './visitor';
 import { requestPage, type PageAnswer, type WebTarget } from './webProbe';
 import type { UnitInstance } from '../../platforms/deis/model/units';
-import { readUnitStart } from '../../platforms/deis/units/readUnitStart';
 import { clientsOf } from '../../platforms/deis/clients/clients';
+import { readUnitStart } from '../nodes/systemctl';
 
 /** Between two probes of a part, in the provider's time. */
 export const INTERVAL_MS = 1_000;

@@ -1,11 +1,11 @@
-/** Colours and other CSI sequences. deisctl writes them even without a terminal. */
+/** Colours and other CSI sequences. Some programs write them even without a terminal. */
 // eslint-disable-next-line no-control-regex -- the escape character is what we look for
 const COLOURS = /\u001b\[[0-9;?]*[A-Za-z]/g;
 
 export const stripColours = (text: string): string => text.replaceAll(COLOURS, '');
 
 /**
- * Splits at LF, CR LF and single CR, with which deisctl rewrites its progress line. Removes colours, trailing spaces and
+ * Splits at LF, CR LF and single CR, with which a program rewrites its progress line. Removes colours, trailing spaces and
  * empty lines.
  */
 export function splitLines(text: string): string[] {
@@ -39,9 +39,4 @@ export function createLineReader(): LineReader {
       return splitLines(last);
     },
   };
-}
-
-/** Messages of `journalctl -o cat`, without journalctl's own lines such as `-- No entries --`. */
-export function parseJournal(text: string): string[] {
-  return splitLines(text).filter((line) => !(line.startsWith('-- ') && line.endsWith(' --')));
 }

@@ -3,10 +3,10 @@ import { readExactTime } from '../plan/readExactTime';
 import { withNode } from '../nodes/nodes';
 import type { DropletActionType } from '../model/cloud';
 import type { Run } from '../ports/step';
-import { readUnitStart } from '../../platforms/deis/units/readUnitStart';
 import type { Change } from './changes';
 import type { NodeCondition, Scene } from './scene';
 import { clientsOf } from '../../platforms/deis/clients/clients';
+import { readUnitStart } from '../nodes/systemctl';
 
 /** When something happened, in the provider's milliseconds since the epoch. */
 export interface Moment {

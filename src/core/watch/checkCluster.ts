@@ -22,7 +22,7 @@ import {
   type NodeSeen,
   type Observation,
 } from './observation';
-import { probeNode, readUpTimes, readVitals, withDeadline } from './probeNode';
+import { probeNode, readVitals, withDeadline } from './probeNode';
 import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
 import type { UserTime } from './pollInterval';
@@ -33,6 +33,7 @@ import type { TrackedCluster } from './tracked';
 import { waitForAnswer } from './waitForAnswer';
 import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 import { offers } from '../ports/cloud';
+import { readUpTimes } from '../nodes/systemctl';
 
 const CLOUD_MS = 20_000;
 /** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */

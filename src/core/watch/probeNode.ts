@@ -3,7 +3,6 @@ import type { NodeVitals } from '../model/snapshot';
 import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo } from '../parse/proc';
-import { parseUpTimes } from '../parse/upTime';
 import { readExactTime } from '../plan/readExactTime';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Provider } from '../ports/provider';
@@ -109,19 +108,6 @@ function readLoad(line: string): number | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** How long units of the node have been active, in milliseconds by name. */
-export async function readUpTimes(
-  connection: NodeConnection,
-  names: readonly string[],
-  signal: AbortSignal,
-): Promise<Map<string, number>> {
-  const run = async (command: readonly string[]): Promise<string> =>
-    (await connection.exec(command, { signal, timeoutMs: COMMAND_MS })).stdout;
-  const properties = ['-p', 'Id', '-p', 'ActiveState', '-p', 'ActiveEnterTimestampMonotonic'];
-  const shown = await run(['systemctl', 'show', ...properties, ...names]);
-  return parseUpTimes(await run(['cat', '/proc/uptime']), shown);
 }
 
 /** Runs one call with a deadline in provider time. Rejects with timedOut after it. */

@@ -10,6 +10,7 @@ import { withLoginStep } from '../terminals/loginStep';
 import { resolveTarget, Target, type Call } from '../target';
 import { openNodeTerminal } from '../terminals/openNodeTerminal';
 import type { Command } from '../calls/command';
+import { followJournal } from '../../core/nodes/journalctl';
 
 const JOURNAL_LINES = 200;
 
@@ -97,7 +98,7 @@ export const showJournal: Command = async (services, call) => {
       clusterId: found.cluster.id,
       nodeName: node,
       log: services.log,
-      command: ['journalctl', '-u', found.unit, '-n', String(JOURNAL_LINES), '-f', '--all', '--no-pager'],
+      command: followJournal(found.unit, JOURNAL_LINES),
     },
     `${withoutSuffix(found.unit)} on ${node}`,
   );

@@ -14,6 +14,7 @@ import { fileSecrets, openReadyClusterOn } from '../readyCluster';
 import { Computer, context } from './window';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
+import { systemctl } from '../../../src/core/nodes/systemctl';
 
 const run = promisify(execFile);
 const ROUTER = 'deis-router@1.service';
@@ -55,7 +56,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   it('Start Unit starts a unit that was stopped with systemctl on its node', async () => {
     const home = cluster.units.find(({ name }) => name === ROUTER)?.node ?? assert.fail('no router');
     const node = await operator.nodes.connect(cluster.id, home);
-    await node.exec(['sudo', 'systemctl', 'stop', ROUTER]);
+    await node.exec(systemctl.stop(ROUTER));
     node.dispose();
     const end = performance.now() + MAX_WAIT_MS;
     while (stateOf(ROUTER) !== 'inactive') {

@@ -135,7 +135,7 @@ export class FakeNode {
           return ok('MainPID=0\nResult=exit-code\nSubState=start-post\n');
         }
         if (args.includes('Id')) {
-          return ok(this.cluster.showStarts(this, args.slice(args.lastIndexOf('-p') + 2)));
+          return ok(this.cluster.showStarts(this, args.slice(1, args.indexOf('-p'))));
         }
         return ok(`ActiveState=${this.#isActive(args[1] ?? '') ? 'active' : 'inactive'}\n`);
       case 'is-failed':

@@ -16,6 +16,7 @@ import { parseDockerfile } from '../../../core/apps/dockerfile';
 import { forBuildah, type Rewritten } from './forBuildah';
 import { installBuildah } from './installBuildah';
 import { neededImages, readStages, type NeededImage } from './stages';
+import { systemctl } from '../../../core/nodes/systemctl';
 
 /** One build at a time on a node: it has little memory, and cleaning up would hit the other build. */
 const LOCK = '/run/deis-build.lock';
@@ -162,7 +163,7 @@ class Build {
       });
     } catch (error) {
       // A command notices that its caller is gone only when it next prints something.
-      await quietly(this.#node, ['sudo', 'systemctl', 'stop', `${scope}.scope`]);
+      await quietly(this.#node, systemctl.stop(`${scope}.scope`));
       throw error;
     }
   }

@@ -9,6 +9,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { hasCeph } from './cephClient';
 import { listMembers, memberAt, withQuorum } from './etcdMembers';
 import { clientsOf } from '../clients/clients';
+import { systemctl, isRunning } from '../../../core/nodes/systemctl';
 
 const UNIT = 'deis-store-monitor';
 /** A container may take ten seconds to stop, and much longer on a node that swaps. */
@@ -126,13 +127,12 @@ async function runOnStopped(run: Run, node: NodeConnection, folder: string, args
   const { signal } = run;
   const command = ['ceph-mon', '-i', await hostName(run, node), ...args];
   for (let tries = 1; ; tries++) {
-    await runCommand(node, ['sudo', 'systemctl', 'stop', UNIT], { signal, timeoutMs: COMMAND_MS });
+    await runCommand(node, systemctl.stop(UNIT), { signal, timeoutMs: COMMAND_MS });
     try {
       await runTool(run, node, folder, command);
       return;
     } catch (error) {
-      const { stdout } = await node.exec(['systemctl', 'is-active', UNIT], { signal });
-      if (tries === MAX_TRIES || /^(?:inactive|failed|unknown)\b/.test(stdout)) throw error;
+      if (tries === MAX_TRIES || !(await isRunning(node, `${UNIT}.service`, signal))) throw error;
     }
   }
 }
@@ -180,4 +180,4 @@ async function injectMonmap(run: Run, node: NodeConnection, made: { folder: stri
 
 /** Starts the OSD as well: after a stop of the platform it would stay down, and with it the remaining data. */
 const startStore = (run: Run, node: NodeConnection): Promise<string> =>
-  runCommand(node, ['sudo', 'systemctl', 'start', '--no-block', UNIT, 'deis-store-daemon'], { signal: run.signal });
+  runCommand(node, systemctl.start(UNIT, 'deis-store-daemon'), { signal: run.signal });

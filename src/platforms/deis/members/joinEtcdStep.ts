@@ -1,14 +1,17 @@
-import { renderStaticMembers } from '../bases/shared/staticMembers';
+import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
 import { ClusterError } from '../../../core/model/errors';
-import { describeLog, lastJournalLines, runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/nodes/command';
 import { nodeNamed, withNode } from '../../../core/nodes/nodes';
-import { startEtcd, writeMembers } from '../setup/staticMembersStart';
+import { startEtcd } from '../setup/staticMembersStart';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
 import { hostOf, listForJoin, memberAt, onHealthyMember, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
 import { clientsOf } from '../clients/clients';
+import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
+import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
+import { readLine } from '../../../core/nodes/files';
 
 /** A new member loads all data of etcd, which is slow on a node that swaps. */
 const TIMEOUT_MS = 10 * 60_000;
@@ -73,7 +76,7 @@ async function ensureAdded(run: Run, name: string): Promise<void> {
   // Deletes data of a removed member, with which etcd would stop: "permanently removed".
   await withNode(run, name, async (node) => {
     const { signal } = run;
-    await runCommand(node, ['sudo', 'systemctl', 'stop', 'etcd2'], { signal, timeoutMs: 120_000 });
+    await runCommand(node, systemctl.stop('etcd2'), { signal, timeoutMs: 120_000 });
     await runCommand(node, ['sudo', 'rm', '-rf', `${DATA}/member`, `${DATA}/proxy`], { signal });
   });
   await onHealthyMember(run, (node) => clientsOf(run).etcd.addMember(node, peerUrlOf(privateAddress), run.signal));
@@ -106,9 +109,9 @@ async function startMember(run: Run, name: string): Promise<void> {
   const members = await listForJoin(run);
   await withNode(run, name, async (node) => {
     const { signal } = run;
-    const machineId = (await runCommand(node, ['cat', '/etc/machine-id'], { signal })).trim();
+    const machineId = await readLine(node, '/etc/machine-id', signal);
     const text = renderStaticMembers(run.clusterId, namedMembers(members, addressOf(run, name), machineId), 'existing');
-    await writeMembers(node, text, signal);
+    await writeDropIn(node, STATIC_MEMBERS_FILE, text, signal);
     await startEtcd(node, signal);
   });
 }

@@ -12,6 +12,7 @@ import { listMembers, memberAt, onHealthyMember } from './etcdMembers';
 import { refuseToLeave } from './refuseToLeave';
 import { releaseMonitor, removeSpareMonitor } from './removeMonitor';
 import { clientsOf } from '../clients/clients';
+import { systemctl } from '../../../core/nodes/systemctl';
 
 const DELETE_MS = 5 * 60_000;
 /** fleet stops each unit, and a container may take ten seconds. */
@@ -58,7 +59,7 @@ const handOverStep = (name: string): Step => ({
       await moveData(run, { name, privateAddress, check });
       await releaseMonitor(run, { name, privateAddress });
     }
-    const stop = ['sudo', 'systemctl', 'stop', 'fleet'];
+    const stop = systemctl.stop('fleet');
     await withNode(run, name, (node) => node.exec(stop, { signal: run.signal, timeoutMs: STOP_MS }));
   },
   verify: () => Promise.resolve(),

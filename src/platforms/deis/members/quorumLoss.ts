@@ -6,8 +6,8 @@ import type { Run } from '../../../core/ports/step';
 import type { EtcdCopy, EtcdMember } from '../clients/etcdApi';
 import { memberAt } from './etcdMembers';
 import { clientsOf } from '../clients/clients';
-
-export const MEMBER_DATA = '/var/lib/etcd2/member';
+import { MEMBER_DATA } from '../bases/shared/staticMembers';
+import { isFolder } from '../../../core/nodes/files';
 
 export interface Survivor extends EtcdCopy {
   readonly node: string;
@@ -67,7 +67,7 @@ export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
       if (!ClusterError.is(error, 'etcdUnavailable')) {
         throw error;
       }
-      return { is: (await succeeds(node, ['sudo', 'test', '-d', MEMBER_DATA], run.signal)) ? 'mayReturn' : 'empty' };
+      return { is: (await isFolder(node, MEMBER_DATA, run.signal)) ? 'mayReturn' : 'empty' };
     }
   });
   const stores = await onEachNode(run, (node) =>

@@ -1,8 +1,8 @@
-import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
+import { renderStaticMembers, STATIC_MEMBERS_FILE, MEMBER_DATA } from '../bases/shared/staticMembers';
 import { baseOf } from '../bases/base';
 import { ClusterError } from '../../../core/model/errors';
 import { ensureSameAccount } from '../../../core/machines/account';
-import { runCommand, succeeds } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/nodes/command';
 import { readMemberStatus } from '../../../core/machines/memberStatus';
 import { isNodeFailure, nodeNamed, onEachNode, withNode } from '../../../core/nodes/nodes';
 import type { Journal } from '../../../core/model/journal';
@@ -15,9 +15,11 @@ import { joinEtcdStep } from './joinEtcdStep';
 import { keepFounderStep } from './cephFounder';
 import { recoverMonitorsStep } from './cephMonitors';
 import { forgetStoresStep, recreateLostDataStep } from './lostStores';
-import { canReturn, findDroplet, findQuorumLoss, MEMBER_DATA, wouldSaveData, type QuorumLoss } from './quorumLoss';
+import { canReturn, findDroplet, findQuorumLoss, wouldSaveData, type QuorumLoss } from './quorumLoss';
 import { spreadStep } from './spreadStep';
 import { clientsOf } from '../clients/clients';
+import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
+import { readLine, isFolder } from '../../../core/nodes/files';
 
 /** Resume Setup does not ask whether data may be lost. */
 const OTHERWISE = 'If that is not possible, run Recover Quorum and confirm the loss.';
@@ -153,7 +155,7 @@ const backupStep: Step = {
   title: 'Back up the etcd data',
   observe: async (run) =>
     (await isNewestNeedless(run)) ||
-    (await withNode(run, recoveryOf(run).newest, (node) => isFolder(run, node, backupFolder(run)))),
+    (await withNode(run, recoveryOf(run).newest, (node) => isFolder(node, backupFolder(run), run.signal))),
   apply: (run) =>
     withNode(run, recoveryOf(run).newest, async (node) => {
       const { signal } = run;
@@ -165,9 +167,6 @@ const backupStep: Step = {
     }),
   verify: () => Promise.resolve(),
 };
-
-const isFolder = (run: Run, node: NodeConnection, path: string): Promise<boolean> =>
-  succeeds(node, ['sudo', 'test', '-d', path], run.signal);
 
 const forceStep: Step = {
   id: 'recover.force',
@@ -182,9 +181,9 @@ const forceStep: Step = {
     await withNode(run, newest, async (node) => {
       const { signal } = run;
       if (!(await isHealthy(run, node))) {
-        await writeSettings(run, node, STATIC_MEMBERS_FILE, await singleMemberText(run, node));
-        await writeSettings(run, node, FORCE_FILE, FORCE_TEXT);
-        await runCommand(node, ['sudo', 'systemctl', 'restart', '--no-block', 'etcd2'], { signal });
+        await writeDropIn(node, STATIC_MEMBERS_FILE, await singleMemberText(run, node), signal);
+        await writeDropIn(node, FORCE_FILE, FORCE_TEXT, signal);
+        await runCommand(node, systemctl.restart('etcd2'), { signal });
         await waitUntil(async () => ((await isHealthy(run, node)) ? true : undefined), {
           clock: run.provider.clock,
           signal,
@@ -196,7 +195,7 @@ const forceStep: Step = {
         });
       }
       await runCommand(node, ['sudo', 'rm', '-f', FORCE_FILE], { signal });
-      await runCommand(node, ['sudo', 'systemctl', 'daemon-reload'], { signal });
+      await runCommand(node, systemctl.daemonReload(), { signal });
       // After a forced start it is the only member. Otherwise the lost nodes came back after they were asked.
       if ((await clientsOf(run).etcd.listMembers(node, signal)).length > 1) throw await endRecovery(run);
     });
@@ -209,23 +208,18 @@ const forceStep: Step = {
 };
 
 const isHealthy = async (run: Run, node: NodeConnection): Promise<boolean> =>
-  await clientsOf(run).etcd.isHealthy(node, run.signal).catch((error: unknown) => {
-    if (ClusterError.is(error, 'etcdUnavailable')) return false;
-    throw error;
-  });
+  await clientsOf(run)
+    .etcd.isHealthy(node, run.signal)
+    .catch((error: unknown) => {
+      if (ClusterError.is(error, 'etcdUnavailable')) return false;
+      throw error;
+    });
 
 /** A member list with this node alone. Without it, a node that loses its data would create a new cluster at its next boot. */
 async function singleMemberText(run: Run, node: NodeConnection): Promise<string> {
-  const machineId = (await runCommand(node, ['cat', '/etc/machine-id'], { signal: run.signal })).trim();
+  const machineId = await readLine(node, '/etc/machine-id', run.signal);
   const { privateAddress = '' } = nodeNamed(run, node.endpoint.name);
   return renderStaticMembers(run.clusterId, [{ machineId, privateAddress }], 'existing');
-}
-
-async function writeSettings(run: Run, node: NodeConnection, file: string, text: string): Promise<void> {
-  const { signal } = run;
-  await runCommand(node, ['sudo', 'mkdir', '-p', file.slice(0, file.lastIndexOf('/'))], { signal });
-  await runCommand(node, ['sudo', 'tee', file], { signal, stdin: text });
-  await runCommand(node, ['sudo', 'systemctl', 'daemon-reload'], { signal });
 }
 
 async function hasHealthyNode(run: Run, except: string): Promise<boolean> {
@@ -245,8 +239,8 @@ async function stopIfQuorumIsBack(run: Run): Promise<void> {
   }
   await withNode(run, newest, async (node) => {
     await runCommand(node, ['sudo', 'rm', '-f', FORCE_FILE], { signal: run.signal });
-    await runCommand(node, ['sudo', 'systemctl', 'daemon-reload'], { signal: run.signal });
-    await runCommand(node, ['sudo', 'systemctl', 'restart', '--no-block', 'etcd2'], { signal: run.signal });
+    await runCommand(node, systemctl.daemonReload(), { signal: run.signal });
+    await runCommand(node, systemctl.restart('etcd2'), { signal: run.signal });
   });
   throw await endRecovery(run);
 }
@@ -300,10 +294,10 @@ async function rejoin(run: Run, name: string): Promise<void> {
 async function backUpMemberData(run: Run, node: NodeConnection): Promise<void> {
   const { signal } = run;
   const folder = backupFolder(run);
-  if ((await isFolder(run, node, folder)) || !(await isFolder(run, node, MEMBER_DATA))) {
+  if ((await isFolder(node, folder, run.signal)) || !(await isFolder(node, MEMBER_DATA, run.signal))) {
     return;
   }
-  await runCommand(node, ['sudo', 'systemctl', 'stop', 'etcd2'], { signal, timeoutMs: STOP_MS });
+  await runCommand(node, systemctl.stop('etcd2'), { signal, timeoutMs: STOP_MS });
   await runCommand(node, ['sudo', 'mv', MEMBER_DATA, folder], { signal });
 }
 

@@ -7,6 +7,7 @@ import type { Run } from '../../../core/ports/step';
 import { refuseToLeaveCeph, returnData } from './ceph';
 import { refuseToBreakQuorum } from './etcdMembers';
 import { findDroplet } from './quorumLoss';
+import { systemctl } from '../../../core/nodes/systemctl';
 
 const ADVICE =
   'Power on the other nodes, or delete the droplet of a node that is lost for good. Then run Resume Setup.';
@@ -61,9 +62,7 @@ async function findLost(run: Run, leaving: string): Promise<string[]> {
 /** False if the node does not answer. */
 async function returnToWork(run: Run, name: string, privateAddress = ''): Promise<boolean> {
   try {
-    await withNode(run, name, (node) =>
-      runCommand(node, ['sudo', 'systemctl', 'start', 'fleet'], { signal: run.signal }),
-    );
+    await withNode(run, name, (node) => runCommand(node, systemctl.startAndWait('fleet'), { signal: run.signal }));
   } catch (error) {
     run.signal.throwIfAborted();
     if (!isNodeFailure(error)) throw error;

@@ -6,6 +6,7 @@ import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Part } from '../../../core/repair/part';
 import { verifyStep } from '../../../core/ports/step';
+import { systemctl, activeState } from '../../../core/nodes/systemctl';
 
 /** Without fallocate, creating the swap file takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -81,7 +82,7 @@ async function checkNodes(
 ): Promise<{ readonly problems: readonly MissingSwap[]; readonly unreachable: readonly string[] }> {
   const outcomes = await onEachNode(run, async (node): Promise<MissingSwap['kind'] | undefined> => {
     if (!(await hasSwap(run, node))) return 'swap';
-    return (await activeState(run, node)) === 'active' ? undefined : 'unit';
+    return (await activeState(node, SWAP_UNIT, run.signal)) === 'active' ? undefined : 'unit';
   });
   return {
     problems: outcomes.flatMap((outcome) =>
@@ -91,14 +92,9 @@ async function checkNodes(
   };
 }
 
-async function activeState(run: Run, node: NodeConnection): Promise<string> {
-  const { stdout } = await node.exec(['systemctl', 'show', SWAP_UNIT, '-p', 'ActiveState'], { signal: run.signal });
-  return stdout.trim().replace('ActiveState=', '');
-}
-
 /** Restarts the unit, which stays `active` after `swapoff`. A unit that is just starting is left alone. */
 async function restartSwapUnit(run: Run, node: NodeConnection): Promise<void> {
-  if ((await activeState(run, node)) !== 'activating') {
-    await node.exec(['sudo', 'systemctl', 'restart', '--no-block', SWAP_UNIT], { signal: run.signal });
+  if ((await activeState(node, SWAP_UNIT, run.signal)) !== 'activating') {
+    await node.exec(systemctl.restart(SWAP_UNIT), { signal: run.signal });
   }
 }

@@ -8,6 +8,8 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand, succeeds } from '../../../core/nodes/command';
 import { nodesInScope, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { systemctl } from '../../../core/nodes/systemctl';
+import { readLine } from '../../../core/nodes/files';
 
 /** Two boots, packages and three archives usually take two minutes. */
 const TIMEOUT_MS = 15 * 60_000;
@@ -91,8 +93,8 @@ async function checkStage(run: Run, name: string): Promise<string> {
       if (stage.startsWith(FAILED)) {
         // Without the file, Resume Setup starts the node's setup again.
         await runCommand(node, ['sudo', 'rm', '-f', STAGE_FILE], { signal: run.signal });
-      } else if (stage === '' && (await succeeds(node, ['systemctl', 'is-failed', '-q', SETUP_UNIT], run.signal))) {
-        await runCommand(node, ['sudo', 'systemctl', 'start', '--no-block', SETUP_UNIT], { signal: run.signal });
+      } else if (stage === '' && (await succeeds(node, systemctl.isFailed(SETUP_UNIT), run.signal))) {
+        await runCommand(node, systemctl.start(SETUP_UNIT), { signal: run.signal });
       }
       return stage;
     });
@@ -129,14 +131,14 @@ function describeStages(stages: ReadonlyMap<string, string>): string {
 }
 
 const hasSettings = async (run: Run, node: NodeConnection): Promise<boolean> =>
-  (await runCommand(node, ['cat', '/proc/sys/vm/swappiness'], { signal: run.signal })).trim() === SWAPPINESS;
+  (await readLine(node, '/proc/sys/vm/swappiness', run.signal)) === SWAPPINESS;
 
 /** On nodes of earlier versions, the services started before their settings were written. */
 async function applySettings(run: Run, node: NodeConnection): Promise<void> {
   const { signal } = run;
   if (await hasSettings(run, node)) return;
   await node.exec(['sudo', 'sysctl', '-q', '-p', SETTINGS_FILE], { signal });
-  await node.exec(['sudo', 'systemctl', 'restart', 'systemd-journald.service'], { signal });
+  await node.exec(systemctl.restartAndWait('systemd-journald.service'), { signal });
   if (!(await hasSettings(run, node))) {
     run.log.warn(`${run.clusterId}: ${node.endpoint.name} did not apply the settings in ${SETTINGS_FILE}`);
   }

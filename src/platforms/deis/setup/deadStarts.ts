@@ -3,9 +3,11 @@ import type { UnitInstance } from '../model/units';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { describeLog, lastJournalLines, runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/nodes/command';
 import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
 import { nodeOfMachine, type PlatformState } from '../units/platformState';
+import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
+import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
 /** Each check needs a login shell on a node that is busy. */
 const CHECK_MS = 5_000;
@@ -61,7 +63,7 @@ export class DeadStarts {
         const isFinal = this.#deaths.has(key);
         if (!isFinal) {
           log.warn(`${clusterId}: ${problem} It is restarted once.`);
-          await runCommand(node, ['sudo', 'systemctl', 'restart', '--no-block', unit], { signal });
+          await runCommand(node, systemctl.restart(unit), { signal });
         }
         this.#deaths.set(key, { unit, problem, isFinal });
       });
@@ -74,12 +76,11 @@ export class DeadStarts {
 }
 
 async function hasDied(node: NodeConnection, unit: string, signal: AbortSignal): Promise<boolean> {
-  const command = ['systemctl', 'show', unit, ...PROPERTIES.flatMap((property) => ['-p', property])];
-  const lines = (await runCommand(node, command, { signal })).split('\n');
-  const has = (...wanted: string[]): boolean => wanted.every((line) => lines.includes(line));
+  const shown = await runCommand(node, systemctl.show([unit], PROPERTIES), { signal });
+  const { SubState, MainPID, Result, Type, RemainAfterExit } = parseProperties(shown);
   // The main process of a oneshot unit ends before ExecStartPost.
-  const mustRun = has('Type=simple', 'RemainAfterExit=no');
-  return has('SubState=start-post', 'MainPID=0') && (mustRun || !has('Result=success'));
+  const mustRun = Type === 'simple' && RemainAfterExit === 'no';
+  return SubState === 'start-post' && MainPID === '0' && (mustRun || Result !== 'success');
 }
 
 /** @throws ClusterError unitFailed if a unit has died again after its restart */

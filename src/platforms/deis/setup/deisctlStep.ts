@@ -1,14 +1,16 @@
-import { renderDeisctl } from '../bases/deisctl/renderDeisctl';
 import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../bases/sources';
 import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/shared/installDeisctl';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { lastJournalLines, runCommand, succeeds } from '../../../core/nodes/command';
+import { runCommand, succeeds } from '../../../core/nodes/command';
 import { nodesToAsk, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { systemctl, activeState } from '../../../core/nodes/systemctl';
+import { lastJournalLines } from '../../../core/nodes/journalctl';
+import { renderDeisctl } from '../bases/deisctl/renderDeisctl';
 
 /** The service on the nodes starts at boot and gets this long before the first retry. */
 const FIRST_RETRY_MS = 5_000;
@@ -94,13 +96,12 @@ async function isReady(run: Run, node: NodeConnection): Promise<boolean> {
 async function retryInstall(run: Run): Promise<string | undefined> {
   const outcomes = await onEachNode(run, async (node) => {
     const { signal } = run;
-    const { stdout } = await node.exec(['systemctl', 'show', INSTALL_DEISCTL_UNIT, '-p', 'ActiveState'], { signal });
-    if (stdout.includes('activating')) {
+    if ((await activeState(node, INSTALL_DEISCTL_UNIT, signal)) === 'activating') {
       return undefined;
     }
     const [lastLine] = await lastJournalLines(node, INSTALL_DEISCTL_UNIT, 1);
     if (!usesBundledDeisctl(run)) {
-      await node.exec(['sudo', 'systemctl', 'restart', '--no-block', INSTALL_DEISCTL_UNIT], { signal });
+      await node.exec(systemctl.restart(INSTALL_DEISCTL_UNIT), { signal });
       return lastLine;
     }
     try {

@@ -5,7 +5,6 @@ import type { Run, Step } from '../../../core/ports/step';
 import type { EtcdMember } from '../clients/etcdApi';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
 import { outdatedRecords } from '../../../core/machines/explain';
-import { lastJournalLines } from '../../../core/nodes/command';
 import { describeFullDisk } from '../../../core/nodes/freeDisk';
 import { onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
 import { startStaticMembers } from './staticMembersStart';
@@ -13,6 +12,7 @@ import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { clientsOf } from '../clients/clients';
 import { memberOf } from '../../../core/model/members';
 import { toMember } from '../watch/votes';
+import { lastJournalLines } from '../../../core/nodes/journalctl';
 
 /**
  * Members form a cluster within seconds once all are up. An etcd that fails to start is restarted every ten seconds.

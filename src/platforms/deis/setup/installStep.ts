@@ -2,8 +2,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
-import { describeLog, lastJournalLines } from '../../../core/nodes/command';
-import { JobFollower } from '../../../core/nodes/jobFollower';
+import { JobFollower } from './jobFollower';
 import { withNode } from '../../../core/nodes/nodes';
 import {
   countRouters,
@@ -13,10 +12,11 @@ import {
   readPlatform,
   type PlatformState,
 } from '../units/platformState';
-import { jobState, startJob } from '../../../core/nodes/remoteJob';
+import { jobState, startJob } from './remoteJob';
 import { storeRouterCount } from '../units/storedRouterCount';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
 /** An installation usually takes 20 seconds. */
 const TIMEOUT_MS = 10 * 60_000;

@@ -2,6 +2,7 @@ import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { setImages } from './imageSettings';
 import { onEachNode } from '../../../core/nodes/nodes';
+import { systemctl, isRunning } from '../../../core/nodes/systemctl';
 
 const UNIT = 'deis-preseed';
 
@@ -22,7 +23,7 @@ export const preseedStep: Step = {
     const outcomes = await onEachNode(run, async (node) => {
       if (!(await hasStarted(run, node))) {
         // Stays active until the next boot, which marks it as done.
-        const command = ['sudo', 'systemd-run', `--unit=${UNIT}`, '--remain-after-exit', '/run/deis/bin/preseed'];
+        const command = systemctl.run(UNIT, '--remain-after-exit', '/run/deis/bin/preseed');
         const { exitCode, stderr } = await node.exec(command, { signal: run.signal });
         return exitCode === 0 ? undefined : stderr.trim();
       }
@@ -39,8 +40,4 @@ export const preseedStep: Step = {
   verify: () => Promise.resolve(),
 };
 
-async function hasStarted(run: Run, node: NodeConnection): Promise<boolean> {
-  const command = ['systemctl', 'show', `${UNIT}.service`, '-p', 'ActiveState'];
-  const { stdout } = await node.exec(command, { signal: run.signal });
-  return /ActiveState=(?:active|activating)\b/.test(stdout);
-}
+const hasStarted = (run: Run, node: NodeConnection): Promise<boolean> => isRunning(node, `${UNIT}.service`, run.signal);

@@ -7,8 +7,7 @@ import { SILENCE_MS } from '../../../core/plan/poll';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
-import { readUpTimes } from '../../../core/watch/probeNode';
-import { JobFollower } from '../../../core/nodes/jobFollower';
+import { JobFollower } from './jobFollower';
 import { DeadStarts, refuseDead } from './deadStarts';
 import { describeBuilder, describeStuck, StartWatchdog } from './startWatchdog';
 import {
@@ -21,9 +20,10 @@ import {
   type PlatformState,
 } from '../units/platformState';
 import { onAnyNode, withNode } from '../../../core/nodes/nodes';
-import { jobState, startJob } from '../../../core/nodes/remoteJob';
+import { jobState, startJob } from './remoteJob';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { clientsOf } from '../clients/clients';
+import { readUpTimes } from '../../../core/nodes/systemctl';
 
 const UNIT = 'deis-start-platform';
 const ATTEMPTS = 3;
@@ -220,7 +220,8 @@ class PlatformStart {
       await onAnyNode(this.#run, async (node) => {
         for (const { name, machineId } of rows.filter((row) => !this.#serving.has(row.name))) {
           const key = addressKey(name, machines.find(({ id }) => id === machineId)?.primaryIp ?? '');
-          const isServing = key === undefined || (await clientsOf(this.#run).etcd.getKey(node, key, signal)) !== undefined;
+          const isServing =
+            key === undefined || (await clientsOf(this.#run).etcd.getKey(node, key, signal)) !== undefined;
           if (isServing) this.#serving.add(name);
         }
       });

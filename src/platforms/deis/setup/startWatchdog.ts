@@ -5,10 +5,10 @@ import { BUILDER, isDeisUnit } from '../model/platformUnits';
 import { hasFailed, isRestarting, isRunning } from '../../../core/model/unitHealth';
 import type { UnitInstance } from '../model/units';
 import type { Clock } from '../../../core/ports/clock';
-import { describeLog, lastJournalLines } from '../../../core/nodes/command';
 import { withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from '../units/platformState';
+import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
 /** The longest TimeoutStartSec of the units, that of builder and registry: no unit stays longer in one state. */
 const STALL_MS = 30 * 60_000;

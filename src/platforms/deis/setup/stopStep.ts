@@ -3,7 +3,7 @@ import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { hasStopped } from '../../../core/model/unitHealth';
 import { readPlatform, type PlatformState } from '../units/platformState';
-import { jobState, startJob } from '../../../core/nodes/remoteJob';
+import { jobState, startJob } from './remoteJob';
 
 const UNIT = 'deis-stop-platform';
 /** deisctl stops the units in groups, and each container may use its full TimeoutStopSec. */

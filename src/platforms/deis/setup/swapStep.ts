@@ -4,13 +4,14 @@ import { parseSwaps } from '../../../core/parse/proc';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { lastJournalLines, runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/nodes/command';
 import { freeDiskMb } from '../../../core/nodes/freeDisk';
 import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
 import { MIN_DISK_GB } from './diskSize';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { hasWholeSwap, SWAP_UNIT, swapUnitOptions } from '../bases/shared/swapUnit';
 import { clientsOf } from '../clients/clients';
+import { lastJournalLines } from '../../../core/nodes/journalctl';
 
 /** Creating the file with dd, where fallocate is not supported, takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;

@@ -1,7 +1,7 @@
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';
-import { jobState, startJob } from '../../../core/nodes/remoteJob';
+import { jobState, startJob } from './remoteJob';
 import { throwIfAny } from './stopStep';
 
 const UNIT = 'deis-uninstall-platform';

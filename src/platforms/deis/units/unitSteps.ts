@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { describeLog, lastJournalLines, runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/nodes/command';
 import { onAnyNode, withNode } from '../../../core/nodes/nodes';
 import { nodeOfMachine } from './platformState';
 import { DeadStarts, refuseDead } from '../setup/deadStarts';
@@ -13,6 +13,8 @@ import type { Clock } from '../../../core/ports/clock';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { startStopped, type StoppedUnit } from './startStopped';
 import { clientsOf } from '../clients/clients';
+import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
+import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
 /** A platform unit may first have to pull its image. */
 const START_MS = 20 * 60_000;
@@ -148,11 +150,8 @@ const PROPERTIES = ['LoadState', 'ActiveState', 'SubState', 'ActiveEnterTimestam
 /** Restarts the unit with systemctl on its node: fleet might move it to another node. */
 function restartStep(unit: string, nodeName: string): Step {
   const read = async (node: NodeConnection, run: Run): Promise<{ since: string; row: UnitInstance }> => {
-    const command = ['systemctl', 'show', unit, ...PROPERTIES.flatMap((property) => ['-p', property])];
-    const text = await runCommand(node, command, { signal: run.signal });
-    const [load = '', active = '', sub = '', since = ''] = PROPERTIES.map(
-      (property) => new RegExp(`^${property}=(.*)$`, 'm').exec(text)?.[1],
-    );
+    const shown = parseProperties(await runCommand(node, systemctl.show([unit], PROPERTIES), { signal: run.signal }));
+    const [load = '', active = '', sub = '', since = ''] = PROPERTIES.map((property) => shown[property]);
     return { since, row: { name: unit, machineId: nodeName, load, active, sub, hash: '' } };
   };
   /** When the unit had started before the restart. */
@@ -167,7 +166,7 @@ function restartStep(unit: string, nodeName: string): Step {
         before ??= since;
         // Otherwise it has restarted, although the connection broke during an earlier attempt.
         if (since === before) {
-          await runCommand(node, ['sudo', 'systemctl', 'restart', '--no-block', unit], { signal: run.signal });
+          await runCommand(node, systemctl.restart(unit), { signal: run.signal });
         }
       });
       const isUp = stayUp(unit, run.provider.clock);

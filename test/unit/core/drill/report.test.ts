@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { DrillMeasurement } from '../../../../src/core/drill/measurement';
-import { parseStartTime } from '../../../../src/platforms/deis/units/readUnitStart';
 import { createReport } from '../../../../src/core/drill/report';
 import type { Sample } from '../../../../src/core/drill/samples';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';
+import { parseStartTime } from '../../../../src/core/nodes/systemctl';
 
 const [ON, OFF] = ['192.0.2.3', '192.0.2.2'];
 const OFF_AT = 100_000;

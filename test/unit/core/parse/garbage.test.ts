@@ -18,7 +18,6 @@ import {
   parseUnit,
   parseUnits,
 } from '../../../../src/platforms/deis/clients/fleet';
-import { parseJournal } from '../../../../src/core/parse/lines';
 import { parseLoadAverage, parseMeminfo, parseSwaps } from '../../../../src/core/parse/proc';
 import { trace } from './traces';
 
@@ -39,7 +38,6 @@ const PARSERS: Record<string, [(text: string) => unknown, string]> = {
   parseLoadAverage: [parseLoadAverage, 'system/loadavg.txt'],
   parseDf: [parseDf, 'system/df-P.txt'],
   parseDeisctl: [parseDeisctl, 'deisctl/start-one.txt'],
-  parseJournal: [parseJournal, 'fleetctl/journalctl-swapfail.txt'],
 };
 
 /** Random text, random JSON, and recorded output that was cut off, joined or partly replaced. */

@@ -28,3 +28,6 @@ Environment=ETCD_INITIAL_CLUSTER_STATE=${state}
 Environment=ETCD_INITIAL_CLUSTER_TOKEN=${token}
 `;
 }
+
+/** Exists when etcd has run before. It then has its members in there and ignores the drop-in. */
+export const MEMBER_DATA = '/var/lib/etcd2/member';

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createDeisctlReader, parseDeisctl, type DeisctlEvent } from '../../../../../src/platforms/deis/clients/deisctl';
-import { parseJournal } from '../../../../../src/core/parse/lines';
+import {
+  createDeisctlReader,
+  parseDeisctl,
+  type DeisctlEvent,
+} from '../../../../../src/platforms/deis/clients/deisctl';
 import { trace } from '../../../core/parse/traces';
 
 const ofKind = <K extends DeisctlEvent['kind']>(
@@ -72,10 +75,4 @@ describe('Parsing the progress of deisctl', () => {
   });
 });
 
-describe('Parsing a journal', () => {
-  it('journal messages are returned without the remarks of journalctl', () => {
-    const text = '-- No entries --\nstarting\n\u001b[0;33mdeis-router@1.service:\u001b[0m loaded   \r\n-- Reboot --\n';
-    assert.deepEqual(parseJournal(text), ['starting', 'deis-router@1.service: loaded']);
-    assert.ok(parseJournal(trace('fleet-api/poison-8-journal.txt')).length >= 6);
-  });
-});
+describe('Parsing a journal', () => {});

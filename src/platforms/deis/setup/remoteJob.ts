@@ -1,11 +1,12 @@
-import { ClusterError } from '../model/errors';
-import type { FleetMachine } from '../../platforms/deis/model/units';
-import type { Run } from '../ports/step';
-import type { NodeConnection } from '../ports/nodeConnection';
-import { commandFailed } from './command';
-import { DEISCTL } from '../../platforms/deis/bases/shared/installDeisctl';
-import { onNodeWithDeisctl } from '../../platforms/deis/setup/deisctlStep';
-import { withNode } from './nodes';
+import { ClusterError } from '../../../core/model/errors';
+import type { FleetMachine } from '../model/units';
+import type { Run } from '../../../core/ports/step';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { commandFailed } from '../../../core/nodes/command';
+import { DEISCTL } from '../bases/shared/installDeisctl';
+import { onNodeWithDeisctl } from './deisctlStep';
+import { withNode } from '../../../core/nodes/nodes';
+import { systemctl, isRunning } from '../../../core/nodes/systemctl';
 
 /**
  * Long work runs as a transient systemd unit on a node, so that it continues when the window closes and any window can
@@ -31,7 +32,7 @@ export async function jobState(run: Run, unit: string, machines: readonly FleetM
     return 'ended';
   }
   try {
-    const isUp = await withNode(run, job.node, (node) => isRunning(run, node, unit));
+    const isUp = await withNode(run, job.node, (node) => isRunning(node, `${unit}.service`, run.signal));
     return isUp ? 'running' : 'ended';
   } catch (error) {
     run.signal.throwIfAborted();
@@ -40,13 +41,6 @@ export async function jobState(run: Run, unit: string, machines: readonly FleetM
     }
     throw error;
   }
-}
-
-async function isRunning(run: Run, node: NodeConnection, unit: string): Promise<boolean> {
-  const { stdout } = await node.exec(['systemctl', 'show', `${unit}.service`, '-p', 'ActiveState'], {
-    signal: run.signal,
-  });
-  return /ActiveState=(?:active|activating|deactivating|reloading)\b/.test(stdout);
 }
 
 /** Starts the job on a node that has deisctl. */
@@ -60,10 +54,10 @@ async function startOn(run: Run, node: NodeConnection, spec: JobSpec): Promise<v
     journal.job = { unit: spec.unit, node: node.endpoint.name };
   });
   // A failed transient unit keeps its name until it is reset.
-  await node.exec(['sudo', 'systemctl', 'reset-failed', unit], { signal: run.signal });
-  const command = ['sudo', 'systemd-run', `--unit=${spec.unit}`, '--setenv=HOME=/root', DEISCTL, ...spec.args];
+  await node.exec(systemctl.resetFailed(unit), { signal: run.signal });
+  const command = systemctl.run(spec.unit, '--setenv=HOME=/root', DEISCTL, ...spec.args);
   const result = await node.exec(command, { signal: run.signal });
-  if (result.exitCode !== 0 && !(await isRunning(run, node, spec.unit))) {
+  if (result.exitCode !== 0 && !(await isRunning(node, unit, run.signal))) {
     throw commandFailed(node, command, result);
   }
 }

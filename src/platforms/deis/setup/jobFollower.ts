@@ -1,7 +1,8 @@
-import { createDeisctlReader, type DeisctlEvent } from '../../platforms/deis/clients/deisctl';
-import type { Run } from '../ports/step';
-import type { Disposable } from '../ports/disposable';
-import { withNode } from './nodes';
+import { createDeisctlReader, type DeisctlEvent } from '../clients/deisctl';
+import type { Run } from '../../../core/ports/step';
+import type { Disposable } from '../../../core/ports/disposable';
+import { withNode } from '../../../core/nodes/nodes';
+import { followJournal } from '../../../core/nodes/journalctl';
 
 /**
  * Follows the log of a job on its node, from any window. Losing the log is not an error: whether the work is done is
@@ -34,7 +35,7 @@ export class JobFollower implements Disposable {
     }
     const reader = createDeisctlReader();
     // Only new lines: an earlier job of that name may have printed "Done.".
-    const command = ['journalctl', '-u', `${this.#unit}.service`, '-o', 'cat', '-n', '0', '-f'];
+    const command = followJournal(`${this.#unit}.service`, 0, 'cat');
     const onStdout = (text: string): void => reader.push(text).forEach((event) => this.#handle(event));
     const signal = AbortSignal.any([this.#run.signal, following]);
     try {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { lastLogLines } from '../../../../src/core/parse/lastLogLines';
+import { lastLogLines } from '../../../../src/core/nodes/journalctl';
 
 const JOURNAL = `-- Logs begin at Tue 2016-06-07 10:00:00 UTC, end at Tue 2016-06-07 10:05:00 UTC. --
 Jun  7 10:04:50 deis-1 systemd[1]: Starting deis-router...

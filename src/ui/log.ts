@@ -1,6 +1,7 @@
 import type * as vscode from 'vscode';
 import type { Log } from '../core/ports/log';
-import { redactingLog, type Redactor } from '../core/model/redact';
+import { type Redactor } from '../core/model/redact';
+import { redactingLog } from './redactingLog';
 
 /** The log for core and adapters. The redactor removes secrets from every line. */
 export function createLog(channel: vscode.LogOutputChannel, redactor: Redactor): Log {

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import type { UserDataInput } from '../../src/platforms/deis/bases/userDataInput';
-import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../../src/platforms/deis/bases/sources';
+import type { UserDataInput } from '../../src/platforms/deis/bases/shared/userDataInput';
+import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../../src/platforms/deis/model/sources';
 import { INTERNET } from './network';
 
 export const MIRROR = `http://${INTERNET}`;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { DOCKER_HUB, QUAY, type Registry } from '../../platforms/deis/bases/sources';
+import { DOCKER_HUB, QUAY, type Registry } from '../../platforms/deis/model/sources';
 import type { Finding } from '../../core/ports/outside';
 import { describeStatus, findingOf, type Ask } from './ask';
 import { readText } from '../net/readText';

@@ -2,7 +2,6 @@ import { prepareDeploy } from '../../platforms/deis/apps/prepareDeploy';
 import { countServing } from '../../platforms/deis/apps/serving';
 import { withController } from '../../platforms/deis/apps/withController';
 import { ClusterError } from '../model/errors';
-import { readPlatformConfig } from '../../platforms/deis/setup/configureStep';
 import type { OperatorParts } from '../cluster/operatorParts';
 import type { Run } from '../ports/step';
 import { untilDestroyed } from '../plan/untilDestroyed';
@@ -23,6 +22,7 @@ import { findRegistry } from '../../platforms/deis/deploy/registry';
 import { releaseImage, type Release } from '../../platforms/deis/deploy/release';
 import { releasePush } from '../../platforms/deis/deploy/releasePush';
 import { waitForAnswer } from './waitForAnswer';
+import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
 
 const UNDO_MS = 2 * 60_000;
 const CREATE_MS = 60_000;

@@ -1,14 +1,13 @@
 import type { ClusterStore } from './clusterStore';
-import { ClusterError, type Remedy } from '../model/errors';
+import { ClusterError, type Remedy, type RetryCommand } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import { ensureQuorum, explainFailure, outdatedRecords } from '../machines/explain';
-import type { GuideCommand } from '../model/guideCommand';
 import type { ClusterSpec, ProviderName } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
 import type { Activity } from '../plan/lock';
 import type { Operations } from '../plan/operations';
 import { runPlan } from '../plan/runPlan';
-import { stepsFor, type GuideSettings, type OpenJournal, type Run, type Step } from '../ports/step';
+import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } from '../ports/step';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
@@ -18,7 +17,7 @@ export interface JobDeps {
   openProvider(name: ProviderName): Promise<Provider>;
   platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
   /** Read again for each operation. */
-  settings(): GuideSettings;
+  settings(): StepSettings;
   readonly secrets: SecretStore;
   readonly log: Log;
 }
@@ -30,7 +29,7 @@ export interface Job {
   /** Called with the lock held and the current journal. Throws if the state of the cluster does not allow the job. */
   readonly steps: (journal: OpenJournal, platform: Platform) => readonly Step[];
   /** The command that error messages name instead of Resume Setup. */
-  readonly command?: GuideCommand;
+  readonly command?: RetryCommand;
   /** Once the cluster has formed, refuses to start without quorum, and reports a lost quorum as the cause of a failure. */
   readonly needsQuorum?: boolean;
   /** With `needsQuorum`: the job changes nodes. Refuses if another computer has changed them since the journal was written. */
@@ -44,7 +43,7 @@ export interface Job {
 }
 
 /** For errors of commands on one node, unit or app. Resume Setup would run the whole setup, but not the command. */
-const SAME_COMMAND: GuideCommand = { title: 'the same command', remedy: 'refresh' };
+const SAME_COMMAND: RetryCommand = { title: 'the same command', remedy: 'refresh' };
 
 /** Runs plans, one at a time for each cluster. */
 export class Jobs {

@@ -6,7 +6,7 @@ import type { Account } from '../model/cloud';
 import type { ClusterSpec, ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { Operations } from '../plan/operations';
-import type { GuideSettings } from '../ports/step';
+import type { StepSettings } from '../ports/step';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
@@ -27,7 +27,7 @@ export interface OperatorDeps {
   /** Reads folders and runs git for a deploy. */
   readonly deployTools?: DeployTools;
   /** Read again for each operation. */
-  settings(): GuideSettings;
+  settings(): StepSettings;
   readonly storageFolder: string;
   readonly secrets: SecretStore;
   readonly log: Log;

@@ -1,5 +1,4 @@
 import { ClusterError } from '../model/errors';
-import { readPlatformConfig } from '../../platforms/deis/setup/configureStep';
 import { isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
@@ -16,6 +15,7 @@ import { changedRecordsOf, wasCreatedFor } from './ownRecords';
 import { RecordFollower } from './recordFollower';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
+import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
 
 /** A name for a platform with records at DigitalOcean. */
 export type DnsName = Required<Pick<ClusterSpec, 'domain' | 'dnsZone'>>;

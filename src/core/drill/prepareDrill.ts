@@ -2,7 +2,7 @@ import { dnsChoiceOf } from '../dns/dnsChoice';
 import { ClusterError } from '../model/errors';
 import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
-import { domainOf, readPlatformConfig } from '../../platforms/deis/setup/configureStep';
+import { domainOf } from '../../platforms/deis/setup/configureStep';
 import { failureTolerance } from '../model/quorum';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -17,6 +17,7 @@ import { checkStoredData, type StoredDataState } from './storedData';
 import { describeAddresses, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
+import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {

@@ -10,12 +10,12 @@ import { fingerprintOf, rsaPublicLine } from './sshFormat';
 const generate = promisify(generateKeyPair);
 
 /**
- * 2048 bits work with sshd of 2016, deisctl and the Deis controller's paramiko, and take a fraction of a second to
+ * 2048 bits work with the SSH programs of 2016, and take a fraction of a second to
  * generate; 4096 bits take several seconds.
  */
 const MODULUS_BITS = 2_048;
 
-/** The only format that both deisctl and the Deis controller (paramiko's RSAKey) read: RSA, PKCS#1, no passphrase. */
+/** The only format that every platform reads, also with paramiko of 2016: RSA, PKCS#1, no passphrase. */
 const toPem = (key: KeyObject): string => key.export({ type: 'pkcs1', format: 'pem' }).toString();
 
 export async function generatePrivateKey(): Promise<string> {

@@ -113,7 +113,7 @@ const PREPARE = `if test -e "$1"; then cat "$2.pub"; else
 fi`;
 /**
  * Activates the new key. The marker keeps the first key from being restored at the next boot. Debian's sshd must reload
- * its keys; CoreOS starts a new sshd for each connection.
+ * its keys; other systems start a new sshd for each connection.
  */
 const COMMIT = `{ test -e "$1" || {
   sudo mv "$2.new" "$2" && sudo mv "$2.new.pub" "$2.pub" && sudo touch "$1"

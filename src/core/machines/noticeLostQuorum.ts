@@ -6,7 +6,7 @@ import { ensureQuorum } from './explain';
 const INTERVAL_MS = 5 * 60_000;
 
 /**
- * For long waits that ask a single node or the account, and so would not notice a lost quorum. Until etcd has formed, there is none
+ * For long waits that ask a single node or the account, and so would not notice a lost quorum. Until the cluster has formed, there is none
  * to lose. The returned probe rejects with quorumLost.
  */
 export function noticeLostQuorum<T>(run: Run, probe: () => Promise<T>): () => Promise<T> {

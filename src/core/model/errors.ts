@@ -1,5 +1,11 @@
+/** Each platform merges the codes of its own programs into this interface. */
+export interface PlatformErrorCodes {
+  readonly loginRejected: true;
+}
+
 /** Why something failed. Code branches on this and never on the message. */
 export type ErrorCode =
+  | keyof PlatformErrorCodes
   | 'tokenMissing'
   | 'tokenRejected'
   | 'tokenForbidden'
@@ -23,10 +29,8 @@ export type ErrorCode =
   | 'keyUnusable'
   | 'wrongPassphrase'
   | 'commandFailed'
-  | 'etcdUnavailable'
   | 'quorumLost'
   | 'breaksQuorum'
-  | 'fleetUnavailable'
   | 'unitFailed'
   | 'diskTooSmall'
   | 'timedOut'
@@ -34,9 +38,6 @@ export type ErrorCode =
   | 'journalDamaged'
   | 'practiceUnavailable'
   | 'stillBilled'
-  | 'controllerUnavailable'
-  | 'controllerRefused'
-  | 'loginRejected'
   | 'buildFailed'
   | 'drillStopped';
 
@@ -61,6 +62,13 @@ export type Remedy =
   | 'openRouterPorts'
   | 'tryPractice'
   | 'logIn';
+
+/** A command other than Resume Setup that runs steps. Running it again after a failure continues the work. */
+export interface RetryCommand {
+  /** As in the command palette. */
+  readonly title: string;
+  readonly remedy: Remedy;
+}
 
 export interface ErrorFacts {
   readonly code: ErrorCode;

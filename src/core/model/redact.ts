@@ -1,5 +1,3 @@
-import type { Log } from '../ports/log';
-
 const HIDDEN = '[hidden]';
 
 /** Patterns of secrets. */
@@ -8,11 +6,13 @@ const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/\bdo[opr]_v1_[0-9a-zA-Z]+/g, HIDDEN],
   [/\bbearer\s+[\w.~+/=-]{8,}/gi, `Bearer ${HIDDEN}`],
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, HIDDEN],
-  // The same in base64, as `deisctl config platform set sshPrivateKey=` prints it: it begins with "-----BEGIN".
+  // The same in base64, as a platform may store and print it: it begins with "-----BEGIN".
   [/LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, HIDDEN],
+  // The token with which a node joins Docker's cluster.
+  [/\bSWMTKN-[\w-]+/g, HIDDEN],
   // A discovery URL ends in 32 hex digits, or in a UUID for a private discovery service.
   [/(https?:\/\/[^\s"'<>]*\/)[0-9a-f]{32}(?![0-9a-f])/g, `$1${HIDDEN}`],
-  [/(_etcd\/registry\/)[0-9a-f-]{32,36}/g, `$1${HIDDEN}`],
+  [/(\/registry\/)[0-9a-f-]{32,36}/g, `$1${HIDDEN}`],
 ];
 
 /** Shorter secrets would hide ordinary words. */
@@ -46,30 +46,6 @@ export class Redactor {
     }
     return clean;
   }
-}
-
-/** Wraps a log. Secrets are removed from messages and from all causes of an error. */
-export function redactingLog(log: Log, redactor: Redactor): Log {
-  return {
-    debug: (message) => log.debug(redactor.redact(message)),
-    info: (message) => log.info(redactor.redact(message)),
-    warn: (message) => log.warn(redactor.redact(message)),
-    error: (message, error) => log.error(redactor.redact([message, ...describeCauses(error)].join('\n  caused by '))),
-  };
-}
-
-/** The chain of causes as text, with stack traces for unexpected errors only. */
-function describeCauses(error: unknown): string[] {
-  const lines: string[] = [];
-  for (let cause = error, depth = 0; cause !== undefined && depth < 8; depth++) {
-    if (!(cause instanceof Error)) {
-      lines.push(typeof cause === 'string' ? cause : typeof cause);
-      break;
-    }
-    lines.push(cause.name === 'ClusterError' ? `${cause.name}: ${cause.message}` : (cause.stack ?? cause.message));
-    cause = cause.cause;
-  }
-  return lines;
 }
 
 /** Adds a secret to the redactor and returns it. */

@@ -3,7 +3,7 @@ import type { NodeConnection } from '../ports/nodeConnection';
 import { runCommand } from './command';
 
 const TIMEOUT_MS = 15_000;
-/** etcd needs more than this for its log and a snapshot. */
+/** A voting member needs more than this for its log and a snapshot. */
 const MIN_FREE_MB = 64;
 
 /** The free space of the node's disk. Undefined when df lists no file system. @throws ClusterError commandFailed */

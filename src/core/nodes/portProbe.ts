@@ -82,7 +82,7 @@ async function doesAnswer(run: Run, { address, port, stop }: Probe): Promise<boo
   }
 }
 
-/** sshd and the builder send a greeting; the other services answer an HTTP request, at least with an error. */
+/** SSH servers send a greeting; the other services answer an HTTP request, at least with an error. */
 function hasAnswer(stream: Duplex, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const end = (answer: boolean): void => {

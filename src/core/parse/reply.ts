@@ -9,7 +9,7 @@ export function badReply(what: string, detail: string, cause?: unknown): Cluster
   });
 }
 
-/** Parses and validates JSON. `what` is used in the error message, such as "fleet's list of machines". */
+/** Parses and validates JSON. `what` is used in the error message, such as "the list of machines". */
 export function parseReply<const S extends v.GenericSchema>(schema: S, text: string, what: string): v.InferOutput<S> {
   let value: unknown;
   try {

@@ -23,7 +23,7 @@ export interface PollOptions {
 
 type TimedOut = { readonly message: string; readonly remedy?: Remedy } | undefined;
 
-/** fleet may not answer for more than a minute after quorum returns; a reboot takes two. */
+/** A scheduler may not answer for more than a minute after quorum returns; a reboot takes two. */
 export const SILENCE_MS = 5 * 60_000;
 /** After this time, longer pauses save requests of the API's rate limit. */
 const FREQUENT_MS = 60_000;

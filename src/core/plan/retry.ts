@@ -6,23 +6,17 @@ import type { Log } from '../ports/log';
  * Errors that may be temporary. `outcomeUnknown` is among them because a step that runs again first checks whether its
  * effect exists.
  */
-const TRANSIENT: readonly ErrorCode[] = [
-  'rateLimited',
-  'cloudUnavailable',
-  'outcomeUnknown',
-  'discoveryFailed',
-  'sshUnreachable',
-  'sshClosed',
-  'etcdUnavailable',
-  'fleetUnavailable',
-];
+const TRANSIENT: readonly ErrorCode[] = ['rateLimited', 'cloudUnavailable', 'outcomeUnknown', 'discoveryFailed'];
+/** Also temporary, but a node or a platform may need more than a minute to recover. */
+const slowToRecover: ErrorCode[] = ['sshUnreachable', 'sshClosed'];
 
-export const isTransient = (error: unknown): boolean => ClusterError.is(error, ...TRANSIENT);
+/** A platform says which of its own codes are temporary. */
+export const addSlowToRecover = (...codes: ErrorCode[]): void => void slowToRecover.push(...codes);
+
+export const isTransient = (error: unknown): boolean => ClusterError.is(error, ...TRANSIENT, ...slowToRecover);
 
 const ATTEMPTS = 5;
-/** fleet and etcd may need more than a minute to recover: fleet pauses up to 60 s between its attempts. */
 const SLOW_ATTEMPTS = 8;
-const SLOW_TO_RECOVER: readonly ErrorCode[] = ['sshUnreachable', 'sshClosed', 'etcdUnavailable', 'fleetUnavailable'];
 const FIRST_WAIT_MS = 1_000;
 const MAX_WAIT_MS = 30_000;
 
@@ -44,7 +38,7 @@ export async function withRetry<T>(attempt: () => Promise<T>, context: RetryCont
       return await attempt();
     } catch (error) {
       context.signal.throwIfAborted();
-      const attempts = ClusterError.is(error, ...SLOW_TO_RECOVER) ? SLOW_ATTEMPTS : ATTEMPTS;
+      const attempts = ClusterError.is(error, ...slowToRecover) ? SLOW_ATTEMPTS : ATTEMPTS;
       if (!isTransient(error) || tries >= attempts) {
         throw error;
       }

@@ -1,16 +1,16 @@
 import type { PlatformVerb } from '../model/requests';
 import type { Run } from '../ports/step';
-import type { GuideCommand } from '../model/guideCommand';
+import type { RetryCommand } from '../model/errors';
 
-export const PLATFORM_COMMANDS: Readonly<Record<PlatformVerb, GuideCommand>> = {
+export const PLATFORM_COMMANDS: Readonly<Record<PlatformVerb, RetryCommand>> = {
   configure: { title: 'Configure Platform', remedy: 'configurePlatform' },
   install: { title: 'Install Platform', remedy: 'installPlatform' },
   start: { title: 'Start Platform', remedy: 'startPlatform' },
   stop: { title: 'Stop Platform', remedy: 'stopPlatform' },
   uninstall: { title: 'Uninstall Platform', remedy: 'uninstallPlatform' },
 };
-export const SWAP_COMMAND: GuideCommand = { title: 'Register swapon.service', remedy: 'registerSwap' };
-export const REPAIR_COMMAND: GuideCommand = { title: 'Repair Cluster', remedy: 'repairCluster' };
+export const SWAP_COMMAND: RetryCommand = { title: 'Register swapon.service', remedy: 'registerSwap' };
+export const REPAIR_COMMAND: RetryCommand = { title: 'Repair Cluster', remedy: 'repairCluster' };
 
 /** The last sentence of an error: "Run Start Platform to try again." */
 export const tryAgain = ({ command }: Pick<Run, 'command'>): string =>

@@ -10,7 +10,7 @@ export interface EngineSettings {
   readonly apiUrl: string;
   /** `deis.bootstrap.discoveryUrl`. */
   readonly discoveryUrl: string;
-  /** `deis.deisctl.installerUrl`. */
+  /** The setting `installerUrl`. */
   readonly installerUrl: string;
   /** `deis.mirrorUrl`; empty: none. */
   readonly mirrorUrl: string;

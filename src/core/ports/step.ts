@@ -1,15 +1,14 @@
-import type { GuideCommand } from '../model/guideCommand';
 import type { Log } from './log';
 import type { PlatformTraits } from './platformTraits';
 import type { Provider } from './provider';
 import type { SecretStore } from './secrets';
 import type { Journal } from '../model/journal';
-import { ClusterError } from '../model/errors';
+import { ClusterError, type RetryCommand } from '../model/errors';
 import { offers, type CloudPart } from './cloud';
 
 /** Settings that change how the steps work. */
-export interface GuideSettings {
-  /** The address of the deisctl installer, `http://deis.io/deisctl/install.sh` in 2016. */
+export interface StepSettings {
+  /** The address of the platform's installer, if it has one. */
   readonly installerUrl: string;
 }
 
@@ -28,13 +27,13 @@ export interface Run {
   readonly platform: PlatformTraits;
   readonly journal: OpenJournal;
   readonly secrets: SecretStore;
-  readonly settings: GuideSettings;
+  readonly settings: StepSettings;
   readonly log: Log;
   readonly signal: AbortSignal;
   /** Aborted by Destroy Cluster, also when `signal` was aborted before. */
   readonly destroyed?: AbortSignal;
   /** The command to run again after a failure. Absent: Resume Setup. */
-  readonly command?: GuideCommand;
+  readonly command?: RetryCommand;
   /** Names of the nodes to work on. Absent: all. The other nodes may be dead and are only asked about the cluster. */
   readonly scope?: readonly string[];
   /** Reports the progress of the running step in a few words: "3 of 5 answer". */

@@ -4,6 +4,19 @@ import { DEIS_PORTS } from './model/ports';
 import { deisSetup } from './setup/setup';
 import { UNIT_NAMES } from './model/platformUnits';
 import { createVotes } from './watch/votes';
+import { addSlowToRecover } from '../../core/plan/retry';
+
+declare module '../../core/model/errors' {
+  interface PlatformErrorCodes {
+    readonly etcdUnavailable: true;
+    readonly fleetUnavailable: true;
+    readonly controllerUnavailable: true;
+    readonly controllerRefused: true;
+  }
+}
+
+// fleet pauses up to 60 s between its attempts to reach etcd.
+addSlowToRecover('etcdUnavailable', 'fleetUnavailable');
 
 /** Deis V1 on etcd, fleet and Ceph, as the 2016 guide sets it up. */
 export const createDeisPlatform = (clients = createClients()): Platform & { readonly clients: Clients } => ({

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { choose } from '../choose';
-import { DOCKER, ETCD, FLEET } from '../../platforms/deis/bases/sources';
+import { DOCKER, ETCD, FLEET } from '../../platforms/deis/model/sources';
 import { platformImages } from '../../platforms/deis/model/platformImages';
 import { platformUnits } from '../../platforms/deis/model/platformUnits';
 import { readSetting } from '../settings';

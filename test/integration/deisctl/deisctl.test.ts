@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { correctDeisctl } from '../../../src/platforms/deis/bases/deisctl/correctDeisctl';
-import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
+import { UNIT_FILES } from '../../../src/platforms/deis/model/sources';
 import { Stage } from './stage';
 
 const isMissing = ['bash', 'etcd', 'etcdctl'].find((program) => spawnSync(program, ['--version']).error !== undefined);

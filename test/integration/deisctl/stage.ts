@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { renderDeisctl } from '../../../src/platforms/deis/bases/deisctl/renderDeisctl';
-import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
+import { UNIT_FILES } from '../../../src/platforms/deis/model/sources';
 
 export interface Result {
   readonly exitCode: number;

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
-import { onHealthyMember } from '../../../src/platforms/deis/members/etcdMembers';
 import { joinEtcdStep } from '../../../src/platforms/deis/members/joinEtcdStep';
 import { leaveSteps } from '../../../src/platforms/deis/members/leaveSteps';
 import { recoverPlan } from '../../../src/platforms/deis/members/recoverSteps';
@@ -21,6 +20,7 @@ import { removeFolder } from '../removeFolder';
 import { RealNode } from './realNode';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { clientsOf } from '../../../src/platforms/deis/clients/clients';
+import { onHealthyMember } from '../../../src/platforms/deis/clients/onHealthyMember';
 
 const clock: Clock = {
   now: () => Date.now(),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
-import { ETCD } from '../../../src/platforms/deis/bases/sources';
+import { ETCD } from '../../../src/platforms/deis/model/sources';
 import { removeFolder } from '../removeFolder';
 import { skipWithoutPackage } from '../../../practice/test/integration/programs';
 import { debianUserData } from './debianUserData';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { baseOf, DEBIAN_IMAGE } from '../../../src/platforms/deis/bases/base';
-import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
+import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../src/platforms/deis/model/sources';
 import { standInAt } from '../../../practice/src/network/internet/standIns';
 import { makeEd25519Pair } from '../../../practice/src/daemons/sshd/ed25519';
 

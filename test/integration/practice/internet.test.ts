@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { createOutsideApi } from '../../../src/adapters/outside/outsideApi';
 import { mirrored } from '../../../src/adapters/outside/ask';
-import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
+import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../src/platforms/deis/model/sources';
 import type { OutsideApi } from '../../../src/core/ports/outside';
 import { publishedSum } from '../../../practice/src/network/internet/standIns';
 import { at, startPractice, TOKEN, type Practice } from '../../../practice/test/integration/support';

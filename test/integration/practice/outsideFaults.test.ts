@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { mirrored } from '../../../src/adapters/outside/ask';
 import { createOutsideApi } from '../../../src/adapters/outside/outsideApi';
-import { DOCKER } from '../../../src/platforms/deis/bases/sources';
+import { DOCKER } from '../../../src/platforms/deis/model/sources';
 import type { OutsideApi } from '../../../src/core/ports/outside';
 import { publishedSum } from '../../../practice/src/network/internet/standIns';
 import { removeFolder } from '../removeFolder';

@@ -1,5 +1,5 @@
 import type { ExecOptions, ExecResult } from '../../../src/core/ports/nodeConnection';
-import { UNIT_FILES } from '../../../src/platforms/deis/bases/sources';
+import { UNIT_FILES } from '../../../src/platforms/deis/model/sources';
 import { OWN_HOST_KEYS_MARKER } from '../../../src/core/keys/hostKey';
 import type { FakeCluster } from './fakeCluster';
 import type { FakeDroplet } from './fakeCloud';

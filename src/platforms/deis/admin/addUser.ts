@@ -2,12 +2,12 @@ import { readAdminAccount } from '../apps/adminAccount';
 import type { Controller } from '../clients/controllerApi';
 import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
-import { readPlatformConfig } from '../setup/configureStep';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from './credentials';
 import { readRegistrationMode } from './registration';
 import { clientsOf } from '../clients/clients';
+import { readPlatformConfig } from '../clients/storedConfig';
 
 export interface UserRequest {
   readonly username: string;

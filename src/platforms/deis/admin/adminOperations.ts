@@ -1,12 +1,11 @@
 import { requireAdminAccount, storeAdminAccount, type AdminAccount } from '../apps/adminAccount';
 import { waitForController } from '../apps/waitForController';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, type RetryCommand } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { reopenPortsStep } from '../../../core/machines/firewallStep';
 import type { OperatorParts } from '../../../core/cluster/operatorParts';
 import type { Disposable } from '../../../core/ports/disposable';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { GuideCommand } from '../../../core/model/guideCommand';
 import type { Run, Step } from '../../../core/ports/step';
 import type { OperationContext } from '../../../core/model/requests';
 import { addUser, type Invitation, type UserRequest } from './addUser';
@@ -44,8 +43,8 @@ export interface AdminOperations extends Disposable {
 
 export type Login = Pick<AdminAccount, 'username' | 'password'>;
 
-const CHANGE_REGISTRATION: GuideCommand = { title: 'Change Registration', remedy: 'refresh' };
-const OPEN_PORTS: GuideCommand = { title: 'Open Router Ports', remedy: 'refresh' };
+const CHANGE_REGISTRATION: RetryCommand = { title: 'Change Registration', remedy: 'refresh' };
+const OPEN_PORTS: RetryCommand = { title: 'Open Router Ports', remedy: 'refresh' };
 
 export function createAdminOperations(parts: OperatorParts): AdminOperations {
   const { deps, jobs } = parts;
@@ -53,7 +52,7 @@ export function createAdminOperations(parts: OperatorParts): AdminOperations {
 
   const change = async (
     clusterId: string,
-    { steps, command, context }: { steps: readonly Step[]; command: GuideCommand; context: OperationContext },
+    { steps, command, context }: { steps: readonly Step[]; command: RetryCommand; context: OperationContext },
   ): Promise<void> => {
     await jobs.run({ clusterId, activity: 'working', context, needsQuorum: true, command, steps: () => steps });
     await security.refresh(clusterId);

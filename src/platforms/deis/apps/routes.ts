@@ -1,9 +1,9 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
-import { readPlatformConfig } from '../setup/configureStep';
 import type { Run } from '../../../core/ports/step';
 import { PLATFORM_ADDRESSES } from './appRules';
 import { clientsOf } from '../clients/clients';
+import { readPlatformConfig } from '../clients/storedConfig';
 
 /** The routers look for a host among the domains of all apps first, and then choose the app by the first part of the host. */
 

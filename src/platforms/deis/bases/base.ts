@@ -1,7 +1,7 @@
 import type { ImageRef } from '../../../core/model/cloud';
 import { renderCoreosUserData } from './coreos/userData';
 import { renderDebianUserData } from './debian/userData';
-import type { UserDataInput } from './userDataInput';
+import type { UserDataInput } from './shared/userDataInput';
 
 /**
  * The operating system of the nodes. Everything above it (etcd, fleet, swap, the platform) is the same on every base.

@@ -3,21 +3,12 @@ import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
 import type { JournalNode } from '../../../core/model/journal';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
 import { forecastVotes, type Votes } from '../../../core/members/forecastVotes';
 import { clientsOf } from '../clients/clients';
 import { isJoining } from '../../../core/model/members';
 import { toMember } from '../watch/votes';
-
-/** Calls `work` with a node whose etcd has quorum. A member without quorum may have an old list. */
-export const onHealthyMember = async <T>(run: Run, work: (node: NodeConnection) => Promise<T>): Promise<T> =>
-  await onAnyNode(run, async (node, name) => {
-    if (!(await clientsOf(run).etcd.isHealthy(node, run.signal))) {
-      throw new ClusterError(`etcd on ${name} has no quorum.`, { code: 'etcdUnavailable', remedy: 'powerOnNode' });
-    }
-    return await work(node);
-  });
+import { onHealthyMember } from '../clients/onHealthyMember';
 
 /** For long waits that would not notice a lost quorum. With `maxSilenceMs` they end in time. */
 export async function withQuorum<T>(run: Run, look: () => Promise<T>): Promise<T> {

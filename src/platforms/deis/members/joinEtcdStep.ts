@@ -7,11 +7,12 @@ import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
-import { hostOf, listForJoin, memberAt, onHealthyMember, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
+import { hostOf, listForJoin, memberAt, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
 import { clientsOf } from '../clients/clients';
 import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 import { readLine } from '../../../core/nodes/files';
+import { onHealthyMember } from '../clients/onHealthyMember';
 
 /** A new member loads all data of etcd, which is slow on a node that swaps. */
 const TIMEOUT_MS = 10 * 60_000;

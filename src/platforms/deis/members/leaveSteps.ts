@@ -8,11 +8,12 @@ import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { EtcdMember } from '../clients/etcdApi';
 import { leaveCeph, moveData } from './ceph';
-import { listMembers, memberAt, onHealthyMember } from './etcdMembers';
+import { listMembers, memberAt } from './etcdMembers';
 import { refuseToLeave } from './refuseToLeave';
 import { releaseMonitor, removeSpareMonitor } from './removeMonitor';
 import { clientsOf } from '../clients/clients';
 import { systemctl } from '../../../core/nodes/systemctl';
+import { onHealthyMember } from '../clients/onHealthyMember';
 
 const DELETE_MS = 5 * 60_000;
 /** fleet stops each unit, and a container may take ten seconds. */

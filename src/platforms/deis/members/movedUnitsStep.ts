@@ -8,7 +8,7 @@ import {
   routersWithoutNode,
   type PlatformState,
 } from '../units/platformState';
-import { DeadStarts } from '../setup/deadStarts';
+import { DeadStarts } from '../units/deadStarts';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 

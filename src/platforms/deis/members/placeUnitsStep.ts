@@ -1,7 +1,7 @@
 import { nodeNamed } from '../../../core/nodes/nodes';
 import { notInstalled, notLaunched, notRunning, readPlatform, type PlatformState } from '../units/platformState';
 import { preseedStep } from '../setup/preseedStep';
-import { describeStuck, StartWatchdog } from '../setup/startWatchdog';
+import { describeStuck, StartWatchdog } from '../units/startWatchdog';
 import { isRouter, type PlatformUnit } from '../model/platformUnits';
 import { inScope, type Run, type Step } from '../../../core/ports/step';
 

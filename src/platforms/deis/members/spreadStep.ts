@@ -1,8 +1,8 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { isUnavailable, nodeOfMachine } from '../units/platformState';
-import { DeadStarts, refuseDead } from '../setup/deadStarts';
-import { StartWatchdog } from '../setup/startWatchdog';
+import { DeadStarts, refuseDead } from '../units/deadStarts';
+import { StartWatchdog } from '../units/startWatchdog';
 import { BUILDER } from '../model/platformUnits';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
 import { withoutSuffix, type DesiredState, type FleetMachine, type Unit, type UnitInstance } from '../model/units';
@@ -165,7 +165,9 @@ async function move(run: Run, name: string): Promise<void> {
 async function launchMoving(run: Run): Promise<void> {
   const name = run.journal.data.spreading?.moving;
   const unit =
-    name === undefined ? undefined : await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
+    name === undefined
+      ? undefined
+      : await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
   if (unit !== undefined) await setState(run, unit.name, 'launched');
   await noteMoving(run);
 }

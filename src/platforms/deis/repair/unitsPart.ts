@@ -10,8 +10,8 @@ import {
   routersWithoutNode,
   type PlatformState,
 } from '../units/platformState';
-import { DeadStarts, refuseDead } from '../setup/deadStarts';
-import { describeStuck, StartWatchdog } from '../setup/startWatchdog';
+import { DeadStarts, refuseDead } from '../units/deadStarts';
+import { describeStuck, StartWatchdog } from '../units/startWatchdog';
 import { readRouterCount, storeRouterCount } from '../units/storedRouterCount';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
@@ -55,7 +55,9 @@ export const unitsPart: Part = {
       await installUnits(run, state.expected);
     }
     for (const name of lost) {
-      await onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, { name, desiredState: 'launched' }, run.signal));
+      await onAnyNode(run, (node) =>
+        clientsOf(run).fleet.putUnit(node, { name, desiredState: 'launched' }, run.signal),
+      );
     }
     const stopped = findStopped(run, state);
     await startStopped(run, stopped);

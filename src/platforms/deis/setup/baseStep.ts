@@ -3,7 +3,7 @@ import { SETTINGS_FILE, SWAPPINESS } from '../bases/shared/nodeFiles';
 import { ClusterError } from '../../../core/model/errors';
 import { billedNote } from '../../../core/model/cluster';
 import { waitUntil, WHILE_BOOTING } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand, succeeds } from '../../../core/nodes/command';
 import { nodesInScope, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
@@ -51,7 +51,8 @@ export const baseStep: Step = {
     throwPermanentError(await onEachNode(run, (node) => applySettings(run, node)));
   },
 
-  verify: () => Promise.resolve(),
+  // Settings that a node does not apply are only logged.
+  verify: unverified,
 };
 
 /** Replace Node needs an etcd that has formed. During a change of nodes, that change comes first. */

@@ -3,34 +3,12 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand } from '../../../core/nodes/command';
-import { DEISCTL } from '../bases/shared/installDeisctl';
+import { DEISCTL } from '../bases/deisctl/installDeisctl';
 import { onNodeWithDeisctl } from './deisctlStep';
 import { areImagesSet, setImages } from './imageSettings';
-import { DOMAIN_KEY, wildcardDomain } from '../../../core/model/names';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { wildcardDomain } from '../../../core/model/names';
 import { readPrivateKey } from '../../../core/keys/privateKey';
-import { clientsOf } from '../clients/clients';
-
-const SSH_KEY_KEY = '/deis/platform/sshPrivateKey';
-
-/** The platform's settings in etcd. Absent: not set. */
-export interface PlatformConfig {
-  readonly domain?: string;
-  /** PEM. `deis run` uses it to log in to the nodes. */
-  readonly privateKey?: string;
-}
-
-/** Reads the settings from etcd, where a user may have changed them. */
-export async function readPlatformConfig(run: Run): Promise<PlatformConfig> {
-  const { etcd } = clientsOf(run);
-  const [domain, key] = await onAnyNode(run, (node) =>
-    Promise.all([etcd.getKey(node, DOMAIN_KEY, run.signal), etcd.getKey(node, SSH_KEY_KEY, run.signal)]),
-  );
-  return {
-    ...(domain === undefined || domain === '' ? {} : { domain }),
-    ...(key === undefined || key === '' ? {} : { privateKey: Buffer.from(key, 'base64').toString() }),
-  };
-}
+import { readPlatformConfig, type PlatformConfig } from '../clients/storedConfig';
 
 /**
  * Sets the domain and the SSH key with `deisctl config platform set` when they are missing. Existing values are kept.

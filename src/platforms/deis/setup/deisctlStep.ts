@@ -1,5 +1,5 @@
-import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../bases/sources';
-import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/shared/installDeisctl';
+import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../model/sources';
+import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/deisctl/installDeisctl';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
@@ -61,8 +61,6 @@ export const deisctlStep: Step = {
       },
     );
   },
-
-  verify: () => Promise.resolve(),
 };
 
 const usesBundledDeisctl = (run: Run): boolean => run.settings.installerUrl === ORIGINAL_INSTALLER_URL;

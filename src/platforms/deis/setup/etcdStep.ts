@@ -1,6 +1,5 @@
 import { ClusterError, type Remedy } from '../../../core/model/errors';
 import { quorumSize } from '../../../core/model/quorum';
-import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { EtcdMember } from '../clients/etcdApi';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
@@ -13,6 +12,7 @@ import { clientsOf } from '../clients/clients';
 import { memberOf } from '../../../core/model/members';
 import { toMember } from '../watch/votes';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
+import { waitForNone } from '../../../core/plan/waitForNone';
 
 /**
  * Members form a cluster within seconds once all are up. An etcd that fails to start is restarted every ten seconds.
@@ -30,22 +30,12 @@ export const etcdStep: Step = {
     if (run.journal.data.spec.bootstrap === 'static') {
       await startStaticMembers(run);
     }
-    let missing: readonly string[] = [];
-    await waitUntil(
-      noticeLostQuorum(run, async () => {
-        missing = await unhealthyNodes(run);
-        return missing.length === 0 ? true : undefined;
-      }),
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        onTimeout: () => describe(run, missing),
-      },
+    await waitForNone(
+      run,
+      noticeLostQuorum(run, () => unhealthyNodes(run)),
+      { timeoutMs: TIMEOUT_MS, onTimeout: (missing) => describe(run, missing) },
     );
   },
-
-  verify: () => Promise.resolve(),
 };
 
 /**

@@ -1,4 +1,4 @@
-import { FLEET } from '../bases/sources';
+import { FLEET } from '../model/sources';
 import type { Step } from '../../../core/ports/step';
 
 /**
@@ -18,6 +18,4 @@ export const fleetChecksumStep: Step = {
       journal.fleetSha256 = sha256;
     });
   },
-
-  verify: () => Promise.resolve(),
 };

@@ -1,9 +1,9 @@
-import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { describeFullDisk } from '../../../core/nodes/freeDisk';
 import { nodesInScope, onAnyNode, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { clientsOf } from '../clients/clients';
+import { waitForNone } from '../../../core/plan/waitForNone';
 
 /** fleet may need another minute after etcd is back, because it doubles the pauses between its attempts. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -15,27 +15,15 @@ export const fleetStep: Step = {
 
   observe: async (run) => (await missingMachines(run)).length === 0,
 
-  async apply(run) {
-    let missing: readonly string[] = [];
-    await waitUntil(
-      async () => {
-        missing = await missingMachines(run);
-        return missing.length === 0 ? true : undefined;
-      },
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        onTimeout: async (error) => ({
-          message: `fleet did not list ${missing.join(', ') || 'any machine'} within 5 minutes${
-            error instanceof Error ? `: ${error.message}` : '.'
-          } ${await describeFullDisks(run, missing)}${tryAgain(run)}`,
-        }),
-      },
-    );
-  },
-
-  verify: () => Promise.resolve(),
+  apply: (run) =>
+    waitForNone(run, () => missingMachines(run), {
+      timeoutMs: TIMEOUT_MS,
+      onTimeout: async (missing, error) => ({
+        message: `fleet did not list ${missing.join(', ') || 'any machine'} within 5 minutes${
+          error instanceof Error ? `: ${error.message}` : '.'
+        } ${await describeFullDisks(run, missing)}${tryAgain(run)}`,
+      }),
+    }),
 };
 
 async function describeFullDisks(run: Run, names: readonly string[]): Promise<string> {

@@ -1,5 +1,5 @@
 import { baseOf } from '../bases/base';
-import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../bases/sources';
+import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';
 import type { ClusterSpec } from '../../../core/model/cluster';
 import { platformImages, type NeededImage } from '../model/platformImages';
 import { isRelease } from '../../../core/preflight/specRules';

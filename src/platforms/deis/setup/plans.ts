@@ -9,10 +9,9 @@ import { fleetStep } from './fleetStep';
 import { installStep } from './installStep';
 import { preseedStep } from './preseedStep';
 import { startStep } from './startStep';
-import { stopStep } from './stopStep';
+import { stopStep, uninstallStep } from './stopStep';
 import { verifySwapStep, swapStep } from './swapStep';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
-import { uninstallStep } from './uninstallStep';
 
 /** Only the swap steps of the guide. */
 export function swapPlan(spec: ClusterSpec): Step[] {

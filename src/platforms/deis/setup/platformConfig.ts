@@ -5,13 +5,14 @@ import { dnsRecordsStep } from '../../../core/dns/dnsSteps';
 import { refuseTaken } from '../../../core/dns/syncRecords';
 import { ClusterError } from '../../../core/model/errors';
 import { explained } from '../../../core/machines/explain';
-import { createConfigureStep, domainOf, readPlatformConfig } from './configureStep';
+import { createConfigureStep, domainOf } from './configureStep';
 import { deisctlStep } from './deisctlStep';
 import { parseDomain } from '../../../core/model/domain';
 import { wildcardDomain } from '../../../core/model/names';
 import { convertPrivateKey, readPrivateKey } from '../../../core/keys/privateKey';
 import { PLATFORM_COMMANDS } from '../../../core/plan/tryAgain';
 import type { OperationContext, OwnKey } from '../../../core/model/requests';
+import { readPlatformConfig } from '../clients/storedConfig';
 
 export interface PlatformSettings {
   /** The domain in etcd. If none is set, the one that Configure Platform would set. */

@@ -1,4 +1,4 @@
-import type { Run, Step } from '../../../core/ports/step';
+import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { setImages } from './imageSettings';
 import { onEachNode } from '../../../core/nodes/nodes';
@@ -37,7 +37,8 @@ export const preseedStep: Step = {
     }
   },
 
-  verify: () => Promise.resolve(),
+  // A node that can't pull in advance is only logged.
+  verify: unverified,
 };
 
 const hasStarted = (run: Run, node: NodeConnection): Promise<boolean> => isRunning(node, `${UNIT}.service`, run.signal);

@@ -3,7 +3,7 @@ import type { FleetMachine } from '../model/units';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { commandFailed } from '../../../core/nodes/command';
-import { DEISCTL } from '../bases/shared/installDeisctl';
+import { DEISCTL } from '../bases/deisctl/installDeisctl';
 import { onNodeWithDeisctl } from './deisctlStep';
 import { withNode } from '../../../core/nodes/nodes';
 import { systemctl, isRunning } from '../../../core/nodes/systemctl';

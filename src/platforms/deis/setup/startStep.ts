@@ -8,8 +8,8 @@ import { isTransient } from '../../../core/plan/retry';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { JobFollower } from './jobFollower';
-import { DeadStarts, refuseDead } from './deadStarts';
-import { describeBuilder, describeStuck, StartWatchdog } from './startWatchdog';
+import { DeadStarts, refuseDead } from '../units/deadStarts';
+import { describeBuilder, describeStuck, StartWatchdog } from '../units/startWatchdog';
 import {
   isUnavailable,
   expectedRows,

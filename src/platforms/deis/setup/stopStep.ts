@@ -1,69 +1,83 @@
 import { ClusterError } from '../../../core/model/errors';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
 import { hasStopped } from '../../../core/model/unitHealth';
+import { SILENCE_MS } from '../../../core/plan/poll';
+import { waitForNone } from '../../../core/plan/waitForNone';
+import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';
 import { jobState, startJob } from './remoteJob';
 
-const UNIT = 'deis-stop-platform';
 /** deisctl stops the units in groups, and each container may use its full TimeoutStopSec. */
 const TIMEOUT_MS = 30 * 60_000;
 const ATTEMPTS = 3;
 
-/** `deisctl stop platform`: stops every unit of the platform. Apps are not among them and keep running. */
-export const stopStep: Step = {
-  id: 'stop',
-  title: 'Stop the platform',
+interface Ending {
+  /** The step's id and the verb of deisctl. */
+  readonly verb: 'stop' | 'uninstall';
+  readonly title: string;
+  readonly unitsLeft: (state: PlatformState) => readonly { readonly name: string }[];
+  readonly words: Readonly<Record<'done' | 'left' | 'timedOut' | 'failed', string>>;
+}
 
-  observe: async (run) => activeUnits(await readPlatform(run)).length === 0,
+function endingStep({ verb, title, unitsLeft, words }: Ending): Step {
+  const unit = `deis-${verb}-platform`;
+  const namesLeft = (state: PlatformState): string[] => [...new Set(unitsLeft(state).map(({ name }) => name))].sort();
+  return {
+    id: verb,
+    title,
 
-  async apply(run) {
-    let attempts = 0;
-    let up: readonly string[] = [];
-    await waitUntil(
-      async () => {
+    observe: async (run) => namesLeft(await readPlatform(run)).length === 0,
+
+    async apply(run) {
+      let attempts = 0;
+      const push = async (): Promise<string[]> => {
         const state = await readPlatform(run);
-        up = activeUnits(state);
-        run.report(up.length === 0 ? 'all units are stopped' : `${up.length} units are still running`);
-        if (up.length > 0 && attempts < ATTEMPTS && (await jobState(run, UNIT, state.machines)) === 'ended') {
+        const left = namesLeft(state);
+        run.report(left.length === 0 ? `all units are ${words.done}` : `${left.length} units are ${words.left}`);
+        if (left.length > 0 && attempts < ATTEMPTS && (await jobState(run, unit, state.machines)) === 'ended') {
           attempts += 1;
-          await startJob(run, { unit: UNIT, args: ['stop', 'platform'] });
+          await startJob(run, { unit, args: [verb, 'platform'] });
         }
-        return up.length === 0 ? true : undefined;
-      },
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
+        return left;
+      };
+      await waitForNone(run, push, {
         timeoutMs: TIMEOUT_MS,
         maxSilenceMs: SILENCE_MS,
-        onTimeout: () => ({
-          message: `${up.join(', ')} did not stop within 30 minutes. Check the log, then try again.`,
+        onTimeout: (left) => ({
+          message: `${left.join(', ')} ${words.timedOut} within 30 minutes. Check the log, then try again.`,
           remedy: 'showLog',
         }),
-      },
-    );
-  },
+      });
+    },
 
-  async verify(run) {
-    await throwIfAny(run, activeUnits(await readPlatform(run)), 'is still running');
-  },
-};
-
-/** Names of units that are launched or still have an active row. */
-export const activeUnits = (state: PlatformState): string[] => {
-  const launched = state.units.filter(({ desiredState }) => desiredState === 'launched').map(({ name }) => name);
-  // For a few seconds after a stop, fleet still lists the rows as `active running`.
-  const known = new Set(state.units.map(({ name }) => name));
-  const busy = state.rows.filter((row) => known.has(row.name) && !hasStopped(row));
-  return [...new Set([...launched, ...busy.map(({ name }) => name)])].sort();
-};
-
-export function throwIfAny(run: Run, names: readonly string[], state: string): Promise<void> {
-  if (names.length > 0) {
-    throw new ClusterError(`On cluster ${run.clusterId}, ${names[0] ?? ''} ${state}. Check the log.`, {
-      code: 'unitFailed',
-      remedy: 'showLog',
-    });
-  }
-  return Promise.resolve();
+    async verify(run) {
+      const [name] = namesLeft(await readPlatform(run));
+      if (name !== undefined) {
+        throw new ClusterError(`On cluster ${run.clusterId}, ${name} ${words.failed}. Check the log.`, {
+          code: 'unitFailed',
+        });
+      }
+    },
+  };
 }
+
+/** `deisctl stop platform`: stops every unit of the platform. Apps are not among them and keep running. */
+export const stopStep = endingStep({
+  verb: 'stop',
+  title: 'Stop the platform',
+  // For a few seconds after a stop, fleet still lists the rows as `active running`.
+  unitsLeft: ({ units, rows }) =>
+    units.filter(
+      ({ name, desiredState }) =>
+        desiredState === 'launched' || rows.some((row) => row.name === name && !hasStopped(row)),
+    ),
+  words: { done: 'stopped', left: 'still running', timedOut: 'did not stop', failed: 'is still running' },
+});
+
+/** `deisctl uninstall platform`. The configuration stays in etcd for a later installation. */
+export const uninstallStep = endingStep({
+  verb: 'uninstall',
+  title: 'Uninstall the platform',
+  // fleet lists the rows of a destroyed unit for a few seconds more.
+  unitsLeft: ({ units, rows }) => [...units, ...rows],
+  words: { done: 'removed', left: 'left', timedOut: 'could not be uninstalled', failed: 'is still installed' },
+});

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import { isRunning } from '../../../core/model/unitHealth';
 import { parseSwaps } from '../../../core/parse/proc';
-import { waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand } from '../../../core/nodes/command';
@@ -12,6 +11,7 @@ import { tryAgain } from '../../../core/plan/tryAgain';
 import { hasWholeSwap, SWAP_UNIT, swapUnitOptions } from '../bases/shared/swapUnit';
 import { clientsOf } from '../clients/clients';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
+import { waitForNone } from '../../../core/plan/waitForNone';
 
 /** Creating the file with dd, where fallocate is not supported, takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -48,23 +48,11 @@ export const verifySwapStep: Step = {
 
   observe: async (run) => (await findNodesWithoutSwap(run)).length === 0,
 
-  async apply(run) {
-    let missing: readonly Missing[] = [];
-    await waitUntil(
-      async () => {
-        missing = await findNodesWithoutSwap(run);
-        return missing.length === 0 ? true : undefined;
-      },
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        onTimeout: async () => ({ message: await describe(run, missing[0]) }),
-      },
-    );
-  },
-
-  verify: () => Promise.resolve(),
+  apply: (run) =>
+    waitForNone(run, () => findNodesWithoutSwap(run), {
+      timeoutMs: TIMEOUT_MS,
+      onTimeout: async ([first]) => ({ message: await describe(run, first) }),
+    }),
 };
 
 export async function isSwapLaunched(run: Run): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { baseOf } from '../bases/base';
-import { DOCKER, ETCD, FLEET, ORIGINAL_INSTALLER_URL, UNIT_FILES, type SourceFile } from '../bases/sources';
+import { DOCKER, ETCD, FLEET, ORIGINAL_INSTALLER_URL, UNIT_FILES, type SourceFile } from '../model/sources';
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { bootstrapHostKeySecret, discoveryUrlSecret } from '../../../core/model/secretKeys';

@@ -3,10 +3,10 @@ import { ClusterError } from '../../../core/model/errors';
 import { ensureQuorum, explained } from '../../../core/machines/explain';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { UnitOption } from '../model/units';
-import { onHealthyMember } from '../members/etcdMembers';
 import type { OperationContext } from '../../../core/model/requests';
 import { unitPlan, unknownUnit, type UnitVerb } from './unitSteps';
 import { clientsOf } from '../clients/clients';
+import { onHealthyMember } from '../clients/onHealthyMember';
 
 export type { UnitVerb } from './unitSteps';
 

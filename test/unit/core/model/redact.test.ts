@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { redactingLog, Redactor } from '../../../../src/core/model/redact';
+import { Redactor } from '../../../../src/core/model/redact';
 import { FakeLog } from '../../fakes/fakeWorld';
+import { redactingLog } from '../../../../src/ui/redactingLog';
 
 const PEM = generateKeyPairSync('rsa', { modulusLength: 1024 })
   .privateKey.export({ type: 'pkcs1', format: 'pem' })

@@ -135,11 +135,11 @@ describe('withRetry', () => {
 
   it('withRetry keeps trying for more than a minute when fleet does not answer', async () => {
     const clock = new FakeClock();
-    const silent = new ClusterError('503', { code: 'fleetUnavailable' });
+    const silent = new ClusterError('503', { code: 'sshClosed' });
 
     await assert.rejects(
       withRetry(() => Promise.reject(silent), { clock, signal: never, log: new FakeLog(), what: 'It' }),
-      code('fleetUnavailable'),
+      code('sshClosed'),
     );
 
     assert.ok(clock.slept.reduce((sum, ms) => sum + ms, 0) > 75_000);

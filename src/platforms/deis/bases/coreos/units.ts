@@ -1,5 +1,5 @@
-import type { UserDataInput } from '../userDataInput';
-import { INSTALL_DEISCTL_UNIT, installDeisctlText } from '../shared/installDeisctl';
+import type { UserDataInput } from '../shared/userDataInput';
+import { INSTALL_DEISCTL_UNIT, installDeisctlText } from '../deisctl/installDeisctl';
 import { SETTINGS_FILE } from '../shared/nodeFiles';
 import { STATIC_MEMBERS_FILE } from '../shared/staticMembers';
 import { OWN_HOST_KEYS_MARKER } from '../../../../core/keys/hostKey';

@@ -1,7 +1,7 @@
-import type { UserDataInput } from '../userDataInput';
+import type { UserDataInput } from '../shared/userDataInput';
 import { cloudConfigText } from '../../../../core/machines/cloudConfigText';
 import { checkPlain } from '../shared/checkPlain';
-import { deisctlFiles } from '../shared/installDeisctl';
+import { deisctlFiles } from '../deisctl/installDeisctl';
 import { platformFiles, platformPrograms, PROGRAMS_FOLDER, type NodeFile } from '../shared/nodeFiles';
 import { BOOTSTRAP_KEY_FILE, coreosUnits, type CoreosUnit } from './units';
 

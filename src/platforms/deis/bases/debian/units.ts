@@ -1,6 +1,6 @@
-import type { UserDataInput } from '../userDataInput';
+import type { UserDataInput } from '../shared/userDataInput';
 import { file, type NodeFile } from '../shared/nodeFiles';
-import { INSTALL_DEISCTL_UNIT, installDeisctlText } from '../shared/installDeisctl';
+import { INSTALL_DEISCTL_UNIT, installDeisctlText } from '../deisctl/installDeisctl';
 import { STATIC_MEMBERS_FILE } from '../shared/staticMembers';
 import { hasSwapUnit, SWAP_AT_BOOT_UNIT, swapAtBootText } from '../shared/swapUnit';
 

@@ -1,10 +1,10 @@
-import type { UserDataInput } from '../userDataInput';
+import type { UserDataInput } from '../shared/userDataInput';
 import { cloudConfigText } from '../../../../core/machines/cloudConfigText';
 import { checkPlain } from '../shared/checkPlain';
-import { deisctlFiles } from '../shared/installDeisctl';
+import { deisctlFiles } from '../deisctl/installDeisctl';
 import { file, platformFiles, platformPrograms, program, PROGRAMS_FOLDER, type NodeFile } from '../shared/nodeFiles';
 import { hasSwapUnit, SWAP_AT_BOOT_UNIT } from '../shared/swapUnit';
-import type { SourceFile } from '../sources';
+import type { SourceFile } from '../../model/sources';
 import addresses from './addresses.sh';
 import setup from './setup.sh';
 import { debianUnits } from './units';

@@ -1,5 +1,5 @@
 import type { ExecResult } from '../../../../core/ports/nodeConnection';
-import { DEISCTL } from '../shared/installDeisctl';
+import { DEISCTL } from './installDeisctl';
 
 const OLD_CALL = 'timeout 60 fleetctl "$@")';
 const NEW_CALL = 'SYSTEMD_PAGER=cat timeout --foreground 60 fleetctl "$@" </dev/null)';

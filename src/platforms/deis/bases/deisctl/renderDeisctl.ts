@@ -1,4 +1,4 @@
-import type { SourceFile } from '../sources';
+import type { SourceFile } from '../../model/sources';
 import script from './deisctl.sh';
 
 export interface DeisctlInput {

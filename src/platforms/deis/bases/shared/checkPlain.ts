@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../../core/model/errors';
-import type { UserDataInput } from '../userDataInput';
+import type { UserDataInput } from './userDataInput';
 
 /** Checks the values that become part of a command on the nodes: they must not contain shell or systemd syntax. */
 export function checkPlain({ installerUrl, release }: Pick<UserDataInput, 'installerUrl' | 'release'>): void {

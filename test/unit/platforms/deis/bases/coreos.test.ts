@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
 import { parse } from 'yaml';
-import type { UserDataInput } from '../../../../../src/platforms/deis/bases/userDataInput';
+import type { UserDataInput } from '../../../../../src/platforms/deis/bases/shared/userDataInput';
 import { renderCoreosUserData } from '../../../../../src/platforms/deis/bases/coreos/userData';
 import { renderStaticMembers } from '../../../../../src/platforms/deis/bases/shared/staticMembers';
 import { renderUnit, swapFile, swapUnitOptions } from '../../../../../src/platforms/deis/bases/shared/swapUnit';

@@ -7,7 +7,7 @@ import { describe, it } from 'node:test';
 import * as v from 'valibot';
 import { parse } from 'yaml';
 import { baseOf } from '../../../../../src/platforms/deis/bases/base';
-import { type UserDataInput } from '../../../../../src/platforms/deis/bases/userDataInput';
+import { type UserDataInput } from '../../../../../src/platforms/deis/bases/shared/userDataInput';
 import { USER_DATA_INPUT } from './input';
 
 const schema = v.object({

@@ -1,5 +1,5 @@
-import type { UserDataInput } from '../../../../../src/platforms/deis/bases/userDataInput';
-import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../../../src/platforms/deis/bases/sources';
+import type { UserDataInput } from '../../../../../src/platforms/deis/bases/shared/userDataInput';
+import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../../../src/platforms/deis/model/sources';
 
 /** Of a cluster with static members. */
 export const USER_DATA_INPUT: UserDataInput = {

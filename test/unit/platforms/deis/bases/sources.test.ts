@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { publishedSum, standInAt } from '../../../../../practice/src/network/internet/standIns';
-import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../../../src/platforms/deis/bases/sources';
+import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../../../src/platforms/deis/model/sources';
 
 describe('Downloads of the nodes', () => {
   it('The practice cloud serves every download with the checksum that the nodes verify', () => {

@@ -32,7 +32,7 @@ export const FLEET: SourceFile = {
 export const ORIGINAL_INSTALLER_URL = 'http://deis.io/deisctl/install.sh';
 
 /** Deis' unit files of v1.13.4. */
-export const UNITS_URL = 'https://raw.githubusercontent.com/deis/deis/v1.13.4/deisctl/units';
+const UNITS_URL = 'https://raw.githubusercontent.com/deis/deis/v1.13.4/deisctl/units';
 
 const UNIT_CHECKSUMS: Readonly<Record<string, string>> = {
   builder: 'b718213cabaf7945232d145eca4845055fbeb2ad425b3ffe52479cec2288a051',

@@ -5,7 +5,7 @@ import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand } from '../../../core/nodes/command';
 import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
-import { nodeOfMachine, type PlatformState } from '../units/platformState';
+import { nodeOfMachine, type PlatformState } from './platformState';
 import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 

@@ -1,4 +1,4 @@
-import type { SourceFile } from './sources';
+import type { SourceFile } from '../../model/sources';
 
 export interface UserDataInput {
   /** Generated before the droplet is created, so that the first login can verify it. */

@@ -7,7 +7,7 @@ import type { UnitInstance } from '../model/units';
 import type { Clock } from '../../../core/ports/clock';
 import { withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from '../units/platformState';
+import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from './platformState';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
 /** The longest TimeoutStartSec of the units, that of builder and registry: no unit stays longer in one state. */

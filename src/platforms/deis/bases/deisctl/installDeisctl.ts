@@ -1,6 +1,6 @@
-import type { UserDataInput } from '../userDataInput';
-import { renderDeisctl } from '../deisctl/renderDeisctl';
-import { program, type NodeFile } from './nodeFiles';
+import type { UserDataInput } from '../shared/userDataInput';
+import { renderDeisctl } from './renderDeisctl';
+import { program, type NodeFile } from '../shared/nodeFiles';
 
 /** Runs when the network is up. Does nothing when deisctl is already installed. */
 export const INSTALL_DEISCTL_UNIT = 'install-deisctl.service';

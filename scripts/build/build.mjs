@@ -4,8 +4,9 @@
  *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, engine.js, the pages of webviews and practice/main.mjs
  *   import { buildTests }          test files, one bundle each, packages left outside
  */
+import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { globSync } from '../shared/files.mjs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -139,6 +140,19 @@ async function correctSample() {
   }
 }
 
+/** Tests and a practice cloud may be reading dist/. So an unchanged file is left alone, and a changed one is replaced in one step. */
+async function bundle(options) {
+  const result = await esbuild.build({ ...options, write: false });
+  for (const { path: file, contents } of result.outputFiles) {
+    if ((await readFile(file).catch(() => undefined))?.equals(contents)) continue;
+    await mkdir(path.dirname(file), { recursive: true });
+    const part = `${file}.${randomUUID()}`;
+    await writeFile(part, contents);
+    await rename(part, file);
+  }
+  return result;
+}
+
 const common = {
   bundle: true,
   platform: 'node',
@@ -162,7 +176,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
   const [extension, practice, pages] = await Promise.all([
     // The first entry point registers and paints. The others are required when first used: the commands, and the engine (ssh2,
     // API client, schemas).
-    esbuild.build({
+    bundle({
       ...shared,
       entryPoints: { extension: 'src/extension.ts', commands: 'src/commands.ts', engine: 'src/engine.ts' },
       outdir: 'dist',
@@ -172,7 +186,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
     }),
     buildPractice({ minify, sourcemap }),
     // The pages of webviews, each with its style sheet.
-    esbuild.build({
+    bundle({
       ...shared,
       entryPoints: { dashboard: 'src/pages/dashboard/main.ts', quorum: 'src/pages/quorum/main.ts' },
       outdir: 'dist/pages',
@@ -186,7 +200,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
 
 /** The practice cloud alone: ES modules, parts of which are loaded when first used. */
 export function buildPractice({ minify = true, sourcemap = true, outdir = 'dist/practice' } = {}) {
-  return esbuild.build({
+  return bundle({
     ...common,
     minify,
     sourcemap,
@@ -232,7 +246,7 @@ export async function buildTests(kind, isSelected = () => true) {
   const [outbase, outdir] = TEST_FOLDERS[kind][0].startsWith('practice/')
     ? ['practice/test', 'dist/test/practice']
     : ['test', 'dist/test'];
-  await esbuild.build({ ...testModule, entryPoints: files, outbase, outdir, outExtension: { '.js': '.mjs' } });
+  await bundle({ ...testModule, entryPoints: files, outbase, outdir, outExtension: { '.js': '.mjs' } });
   return files.map((source) => ({
     source,
     bundle: path.join(ROOT, outdir, path.relative(path.join(ROOT, outbase), source).replace(/\.ts$/, '.mjs')),
@@ -246,16 +260,16 @@ export async function buildShards(kind, isSelected, count) {
     const contents = files
       .flatMap((file, i) => (i % count === shard ? `import ${JSON.stringify(file)};` : []))
       .join('\n');
-    const bundle = path.join(ROOT, 'dist', 'test', `${kind}-${shard + 1}.mjs`);
-    await esbuild.build({ ...testModule, stdin: { contents, resolveDir: ROOT }, outfile: bundle });
-    return { bundle };
+    const outfile = path.join(ROOT, 'dist', 'test', `${kind}-${shard + 1}.mjs`);
+    await bundle({ ...testModule, stdin: { contents, resolveDir: ROOT }, outfile });
+    return { bundle: outfile };
   });
   return await Promise.all(shards);
 }
 
 /** Bundles one file of the tests as an ES module, packages left outside. */
 export function buildModule(entry, outfile) {
-  return esbuild.build({ ...testModule, entryPoints: [entry], outfile });
+  return bundle({ ...testModule, entryPoints: [entry], outfile });
 }
 
 /** Bundles the suite for the extension host, which runs every test file in its folder; returns the module that VS Code is to run. */
@@ -263,7 +277,7 @@ export async function buildHostTests(isWanted = () => true) {
   const folder = path.join(ROOT, 'test', 'host');
   const outdir = path.join(ROOT, 'dist', 'test', 'host');
   rmSync(outdir, { recursive: true, force: true });
-  await esbuild.build({
+  await bundle({
     ...common,
     entryPoints: globSync(
       folder,

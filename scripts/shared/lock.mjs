@@ -1,5 +1,6 @@
-/** One process at a time: a lock file that holds its holder's id. Plain Node, synchronous: used before any package is there. */
+/** One process at a time: a lock file that holds its holder's id. Plain Node: used before any package is there. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const LOOK_MS = 200;
 
@@ -11,6 +12,16 @@ export function alone(file, work, waiting = () => {}) {
   }
   try {
     return work();
+  } finally {
+    rmSync(file, { force: true });
+  }
+}
+
+/** The same for asynchronous work. */
+export async function aloneAsync(file, work) {
+  while (!take(file)) await sleep(LOOK_MS);
+  try {
+    return await work();
   } finally {
     rmSync(file, { force: true });
   }

@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { aloneAsync } from '../../scripts/shared/lock.mjs';
 import type { EngineSettings } from '../../src/core/ports/engine';
 import type { ClusterSpec } from '../../src/core/model/cluster';
 import type { Operator } from '../../src/core/operator';
@@ -66,23 +67,23 @@ export async function saveReadyCluster(spec: ClusterSpec = PRACTICE_SPEC): Promi
   const build = createHash('sha256').update(JSON.stringify(spec));
   for (const file of ['dist/engine.js', 'dist/practice/main.mjs']) build.update(readFileSync(file));
   const folder = path.resolve(FOLDER, build.digest('hex').slice(0, 16));
-  if (existsSync(folder)) return folder;
+  mkdirSync(FOLDER, { recursive: true });
+  if (!existsSync(folder)) await aloneAsync(`${folder}.lock`, () => createOnce(spec, folder));
+  return folder;
+}
+
+async function createOnce(spec: ClusterSpec, folder: string): Promise<void> {
+  if (existsSync(folder)) return; // Another test file has created it meanwhile.
   const computer = new Computer(fileSecrets);
   try {
     await (await computer.open()).clusters.create(spec, context());
     await computer.closeAll();
     const part = `${folder}.${randomUUID()}`;
-    mkdirSync(FOLDER, { recursive: true });
     cpSync(computer.folder, part, { recursive: true });
-    try {
-      renameSync(part, folder);
-    } catch {
-      rmSync(part, { recursive: true }); // Another test file was faster.
-    }
+    renameSync(part, folder);
   } finally {
     await computer.dispose();
   }
-  return folder;
 }
 
 /** Secrets in a file, so that they are copied with the folder. */

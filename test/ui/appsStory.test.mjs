@@ -1,5 +1,5 @@
 /**
- * An app on a practice cluster, in a real VS Code window: deploy the sample, open it, scale it, and power off two nodes under it.
+ * An app on a practice cluster, in a real VS Code window: deploy the sample, open it and scale it.
  * Screenshots go to test-results/, or to media/screenshots/ with DEIS_KEEP_SCREENSHOTS=1.
  */
 import assert from 'node:assert/strict';
@@ -8,6 +8,7 @@ import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { ROOT } from '../../scripts/shared/root.mjs';
+import { keepsPictures } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 import { storySteps } from './storySteps.mjs';
@@ -15,7 +16,7 @@ import { storySteps } from './storySteps.mjs';
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const THEMES = ['light', 'contrast', 'dark'];
-const PICTURES = path.join(ROOT, process.env.DEIS_KEEP_SCREENSHOTS ? 'media/screenshots' : 'test-results/screenshots');
+const PICTURES = path.join(ROOT, keepsPictures ? 'media/screenshots' : 'test-results/screenshots');
 
 const steps = storySteps();
 const { storyStep } = steps;
@@ -31,6 +32,7 @@ async function picture(name, of = page) {
 
 /** Without notifications, which cover a part of the page. */
 async function pictureInAllThemes(name) {
+  if (!keepsPictures) return;
   await ui.runCommand(page, 'Notifications: Clear All Notifications');
   for (const theme of THEMES) {
     await ui.setTheme(page, theme);
@@ -38,7 +40,7 @@ async function pictureInAllThemes(name) {
   }
 }
 
-describe('An app from the first deploy to a fault drill', { timeout: 20 * MINUTE }, () => {
+describe('An app from the first deploy to four processes', { timeout: 20 * MINUTE }, () => {
   before(async () => {
     const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
     window = await launchWithCluster({ settings, viewport: { width: 1360, height: 900 } });
@@ -84,6 +86,8 @@ describe('An app from the first deploy to a fault drill', { timeout: 20 * MINUTE
     await pictureInAllThemes('apps');
   });
 
+  // The lesson tests the drill. This one is for the README's picture, on a cluster that nothing has disturbed.
+  if (!keepsPictures) return;
   storyStep('Run Fault Drill powers off two nodes and reports whether the app kept answering', async () => {
     await ui.runCommand(page, 'Deis: Run Fault Drill…');
     await ui.question(page, 'Which nodes should fail?');
@@ -99,15 +103,6 @@ describe('An app from the first deploy to a fault drill', { timeout: 20 * MINUTE
     );
     await pictureInAllThemes('drill');
     await rowSays('Nodes', '5 of 5 ready');
-  });
-
-  storyStep('Destroy Cluster removes the cluster with its apps', async () => {
-    await ui.runCommand(page, 'Deis: Destroy Cluster');
-    const title = page.locator('.quick-input-widget .quick-input-title');
-    await title.filter({ hasText: 'Destroy Cluster' }).waitFor();
-    await ui.answer(page, (await title.innerText()).replace('Destroy Cluster ', '').trim());
-    await ui.notification(page, 'is destroyed');
-    await page.getByText('No cluster yet.').waitFor();
   });
 });
 

@@ -179,11 +179,12 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await press(page, /^Run (Fault Drill|Anyway)$/); // Ceph may still copy data after the split.
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
-    assert.match(await report.locator('body').innerText(), /hello (kept answering|did not always answer) while/);
+    assert.match(await report.locator('body').innerText(), /hello (kept answering|did not always answer) while deis-\d and deis-\d/);
     await savePictures(page, 'drill', REPORT);
     // Below the guide, the report would be loaded again each time the guide closes, and take the keys meanwhile.
     await command(page, 'View: Close All Editors');
     await guideHasTicked(page, 'drill');
+    await rowSays('Nodes', '5 of 5 ready');
   });
 
   storyStep('real: the step is done when a token is stored', async () => {
@@ -198,6 +199,8 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     const title = page.locator('.quick-input-widget .quick-input-title').filter({ hasText: 'Destroy Cluster deis' });
     const name = (await title.innerText()).replace('Destroy Cluster ', '').trim();
     await type(page, 'Destroy Cluster', name);
+    await ui.notification(page, 'is destroyed');
+    await page.getByText('No cluster yet.').waitFor();
     await guideHasTicked(page, 'destroy');
     const { all, done } = await readGuide(page);
     assert.deepEqual(done, all);

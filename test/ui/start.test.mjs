@@ -14,6 +14,7 @@ import { after, before, describe, it } from 'node:test';
 import { chromium } from 'playwright-core';
 import { requireBrowser } from '../../scripts/serve/browser.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
+import { copyCheckout } from './checkout.mjs';
 import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
 
@@ -38,18 +39,8 @@ async function start(args, pattern) {
 }
 
 /** Another checkout of the project, with another name of the view. */
-function copyCheckout(folder) {
-  for (const name of [
-    'scripts',
-    'src',
-    'media',
-    'practice/src',
-    'practice/package.json',
-    'package-lock.json',
-    'tsconfig.json',
-  ])
-    fs.cpSync(path.join(ROOT, name), path.join(folder, name), { recursive: true });
-  fs.symlinkSync(path.join(ROOT, 'node_modules'), path.join(folder, 'node_modules'), 'junction');
+function otherCheckout(folder) {
+  copyCheckout(folder);
   const manifest = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
   manifest.contributes.views.deis[0].name = 'Clusters of another checkout';
   fs.writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ ...manifest, version: '0.2.0' }));
@@ -176,7 +167,7 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
   });
 
   it('npm start in another checkout ends the first, runs its own code and finds the token', async () => {
-    const other = await startWorkbench(undefined, copyCheckout(path.join(folder, 'other')));
+    const other = await startWorkbench(undefined, otherCheckout(path.join(folder, 'other')));
     const first = workbench;
     workbench = other;
     assert.equal((await first.closed)[0], 0);

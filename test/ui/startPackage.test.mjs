@@ -1,12 +1,13 @@
 /** Installs the .vsix, as a user does with "Install from VSIX…", and looks at the extension's page. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { makeVsix } from '../../scripts/build/package.mjs';
 import { OPEN_GUIDE } from '../../scripts/serve/vscode.mjs';
 import { launch } from '../../scripts/serve/window.mjs';
+import { copyCheckout } from './checkout.mjs';
 import * as ui from './recipes.mjs';
 
 const STAGES = ['create', 'look', 'terminal', 'deploy', 'powerOff', 'thirdOff', 'repair', 'split', 'drill', 'destroy'];
@@ -17,8 +18,8 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
   let page;
   before(async () => {
     folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-package-'));
-    const vsix = path.join(folder, 'deis.vsix');
-    await makeVsix(vsix);
+    execFileSync(process.execPath, ['scripts/build/package.mjs'], { cwd: copyCheckout(folder) });
+    const vsix = path.join(folder, 'deis-cheap-cluster.vsix');
     window = await launch({ vsix, viewport: { width: 1600, height: 900 }, settings: { [OPEN_GUIDE]: true } });
     ({ page } = window);
   });

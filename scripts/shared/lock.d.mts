@@ -1,0 +1,1 @@
+export function aloneAsync<T>(file: string, work: () => Promise<T>): Promise<T>;

@@ -92,9 +92,13 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
     operator = await world.openMeddled(meddling, { practiceSpeed: 120 });
     const create = async (prefix: string): Promise<void> => {
       const found = CASES.find((one) => one.prefix === prefix);
-      if (found !== undefined) errors.set(prefix, await failure(operator.clusters.create(spec(found), context())));
+      if (found === undefined) return;
+      errors.set(prefix, await failure(operator.clusters.create(spec(found), context())));
+      // Units that go on crashing would take most of the practice cloud's time.
+      for (const name of one(spec(found)).droplets) {
+        await world.call('POST', `/v2/droplets/${await world.dropletId(name)}/actions`, { type: 'power_off' });
+      }
     };
-    // In three lanes: units that crash for ever are much work for one process.
     const lanes = [
       ['lonely', 'swap'],
       ['image', 'release'],

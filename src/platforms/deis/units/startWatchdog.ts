@@ -14,6 +14,7 @@ import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 const STALL_MS = 30 * 60_000;
 /** systemd restarts a crashing unit every 5 s without end, so it never becomes `failed`. */
 const MAX_CRASHES = 6;
+const RESTART_MS = 5_000;
 const CRASH_STALL_MS = 3 * 60_000;
 /** The time limit for a builder that has crashed while everything else runs. */
 const BUILDER_MS = 4 * 60_000;
@@ -36,6 +37,8 @@ export class StartWatchdog {
   readonly #seen = new Map<string, Set<string>>();
   readonly #last = new Map<string, string>();
   readonly #crashes = new Map<string, number>();
+  /** How long each row has been seen waiting for a restart. A unit that crashes at once is never seen in another state. */
+  readonly #restartingMs = new Map<string, number>();
   /** How long each row has been running without interruption. */
   readonly #upMs = new Map<string, number>();
   /** Rows that were already running at the first check. */
@@ -109,6 +112,7 @@ export class StartWatchdog {
         this.#crashes.set(key, (this.#crashes.get(key) ?? 0) + 1);
       }
       this.#last.set(key, now);
+      this.#restartingMs.set(key, isRestarting(row) ? (this.#restartingMs.get(key) ?? 0) + passedMs : 0);
       const upMs = this.#upMs.get(key);
       if (!isRunning(row)) {
         this.#upMs.delete(key);
@@ -140,7 +144,8 @@ export class StartWatchdog {
     if (row === undefined || isRunning(row)) {
       return false;
     }
-    return (hasFailed(row) && !isRestarting(row)) || this.countCrashes(row) >= MAX_CRASHES;
+    const unseenCrashes = (this.#restartingMs.get(keyOf(row)) ?? 0) / RESTART_MS;
+    return (hasFailed(row) && !isRestarting(row)) || this.countCrashes(row) + unseenCrashes >= MAX_CRASHES;
   }
 }
 

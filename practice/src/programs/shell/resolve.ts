@@ -44,7 +44,13 @@ export class Resolver {
   /** Programs that lie in /usr/bin now: `command -v` takes the interpreter's commands to be there. */
   get present(): string[] {
     const { tree } = insideOf(this.host);
-    return [...this.names].filter((name) => tree.find(`/usr/bin/${name}`) !== undefined);
+    const folder = tree.find('/usr/bin');
+    if (folder?.kind !== 'directory') return [];
+    // Asked for every script, so only a link is looked up by its path.
+    return [...this.names].filter((name) => {
+      const node = folder.entries.get(name);
+      return (node?.kind === 'link' ? tree.find(`/usr/bin/${name}`) : node) !== undefined;
+    });
   }
 
   program(name: string): Program | undefined {

@@ -23,29 +23,27 @@ export class Turns {
 
 type Loop = Extract<CompoundCommand, { readonly type: 'While' | 'Until' | 'For' | 'CStyleFor' }>;
 
-const LOOP = /"type":"(?:While|Until|For|CStyleFor)"/;
+const LOOPS = new Set<unknown>(['While', 'Until', 'For', 'CStyleFor']);
 /** A file descriptor that scripts do not use. */
 const TURN_FD = 99;
 
 /**
  * The interpreter itself never waits, but the session's files give turns. A loop whose output goes elsewhere opens none of them, so
- * its first command gets one.
+ * its first command gets one. The tree is changed in place.
  */
 export function withTurns(script: ScriptNode): ScriptNode {
-  const text = JSON.stringify(script);
-  if (!LOOP.test(text)) return script;
-  // The same tree with more redirections.
-  return JSON.parse(text, (_key, value: unknown) => {
-    if (isLoop(value)) openTurn(value);
-    return value;
-  }) as ScriptNode;
+  openTurns(script);
+  return script;
 }
 
-const isLoop = (value: unknown): value is Loop =>
-  typeof value === 'object' &&
-  value !== null &&
-  'type' in value &&
-  ['While', 'Until', 'For', 'CStyleFor'].includes(String(value.type));
+function openTurns(node: object): void {
+  for (const child of Object.values(node) as unknown[]) {
+    if (typeof child === 'object' && child !== null) openTurns(child);
+  }
+  if (isLoop(node)) openTurn(node);
+}
+
+const isLoop = (node: object): node is Loop => 'type' in node && LOOPS.has(node.type);
 
 /** With a redirection, the interpreter forgets the status of `x=$(command)`. */
 const mayOpen = (command: CommandNode | undefined): command is SimpleCommandNode =>

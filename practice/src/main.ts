@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { compileLess } from './compileLess';
 import { saveMemory } from './saveMemory';
 import { parseCommandLine, USAGE, UsageError, type PracticeOptions } from './commandLine';
 import { startPracticeCloud, type PracticeCloud } from './practiceCloud';
@@ -93,6 +94,7 @@ async function main(): Promise<void> {
   // Everything that runs on a node hangs on the one signal of its power.
   EventEmitter.defaultMaxListeners = 0;
   saveMemory();
+  compileLess();
   // An error in one part of the simulation must not end all clusters: it is printed, and the process continues.
   process.on('uncaughtException', report);
   process.on('unhandledRejection', report);

@@ -1,7 +1,8 @@
-import { defineCommand, parse } from 'just-bash';
+import { defineCommand } from 'just-bash';
 import type { Bash, CustomCommand, ResolvedCommandContext } from 'just-bash';
 import { insideOf } from '../../node/inside';
 import { BUILTIN_NAMES, shellCommands } from './builtins';
+import { checkSyntax } from './checkSyntax';
 import { CommandRunner, variablesText } from './commandRunner';
 import { COMMAND_WORDS, ERROR_ACTION, ERROR_STATUS, HIDDEN, isHidden, STREAMING } from './devices';
 import type { CommandResult, ExecutionOptions, ExecutionParts, RunScript } from './executionTypes';
@@ -343,7 +344,7 @@ export class Execution {
 
   #problemOf(script: string): string | undefined {
     try {
-      parse(script);
+      checkSyntax(script);
       return undefined;
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);

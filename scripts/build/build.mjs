@@ -13,7 +13,6 @@ import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { ROOT } from '../shared/root.mjs';
 
-
 /** ssh2 asks for native parts inside try/catch; we give it a module that throws, so it never finds a stranger's. */
 const noNative = {
   name: 'no-native',

@@ -33,7 +33,7 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   }
   if (kind === 'unit') return [await runBundles(tests, { ...options, lanes: UNIT_SHARDS, isLive: true })];
 
-  // A window needs both cores, and the tests of `npm start` build dist/ anew.
+  // A window needs both cores.
   const lanes = kind === 'ui' ? 1 : (options.lanes ?? 2);
   // Each file has a runner of its own, so that a failure outside any test has a file too.
   const results = [];

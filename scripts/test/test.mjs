@@ -24,19 +24,18 @@ const SETS = {
 };
 /** They run the bundles in dist/. */
 const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui'];
-/** The parts of a group run side by side, because none fills two cores. `ui` builds dist/ anew, which `base` does not use. */
+/**
+ * The parts of a group run side by side, because each waits for much of its time. They start in this order: the longest first, and at
+ * the end the checks, which fill the time until the last test has ended.
+ */
 const GROUPS = [
-  ['ui', 'base'],
-  ['lint', 'types', 'format', 'host'],
   ['unit'],
-  ['integration'],
-  ['practice'],
+  ['ui', 'integration', 'base', 'practice', 'host', 'lint', 'faults', 'format', 'types'],
   ['clients'],
-  ['faults'],
 ];
-const LANES = 2;
-/** These tests wait for a third of their time. */
-const FILES_AT_ONCE = { integration: 3, practice: 3 };
+const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
+/** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */
+const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** A part that takes longer hangs. */
 const MAX_PART_MINUTES = 45;
 
@@ -116,8 +115,9 @@ async function runAgain(result) {
 
 async function runSideBySide(names, options) {
   if (names.length === 0) return;
-  console.log(`\n${names.join(', ')}: ${LANES} at a time; the output of all but the first comes when they end.`);
-  await inLanes(names, LANES, (name) => runAndCount(name, options, name === names[0]));
+  const lanes = PARTS_AT_ONCE[options.share];
+  console.log(`\n${names.join(', ')}: ${lanes} at a time; the output of all but the first comes when they end.`);
+  await inLanes(names, lanes, (name) => runAndCount(name, options, name === names[0]));
 }
 
 /** The parts, which of their files, and the word that selects among these. */
@@ -151,9 +151,8 @@ if (parts.some((name) => NEED_BUILD.includes(name))) {
 }
 for (const group of share === 'quick' ? [parts] : GROUPS) {
   const names = group.filter((name) => parts.includes(name));
-  if (names.length === 1)
-    await runAndCount(names[0], { share, selection, lanes: FILES_AT_ONCE[names[0]] ?? LANES }, true);
-  else await runSideBySide(names, { share, selection, lanes: 1 });
+  if (names.length === 1) await runAndCount(names[0], { share, selection, lanes: FILES_AT_ONCE.alone }, true);
+  else await runSideBySide(names, { share, selection, lanes: FILES_AT_ONCE.beside });
 }
 if (words.includes('--retry')) ({ results, flaky } = await retryFailed(results, runAgain));
 process.exitCode = stopSignal !== undefined || addUp(results).failed > 0 ? 1 : 0;

@@ -179,7 +179,10 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await press(page, /^Run (Fault Drill|Anyway)$/); // Ceph may still copy data after the split.
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
-    assert.match(await report.locator('body').innerText(), /hello (kept answering|did not always answer) while deis-\d and deis-\d/);
+    assert.match(
+      await report.locator('body').innerText(),
+      /hello (kept answering|did not always answer) while deis-\d and deis-\d/,
+    );
     await savePictures(page, 'drill', REPORT);
     // Below the guide, the report would be loaded again each time the guide closes, and take the keys meanwhile.
     await command(page, 'View: Close All Editors');

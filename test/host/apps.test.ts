@@ -8,6 +8,7 @@ import { isCancelled } from '../../src/core/model/errors';
 import type { AppDetails, ClusterApps } from '../../src/core/model/apps';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
+import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';
 import { appCommands } from '../../src/ui/apps/commands';
 import { askForConfigLines } from '../../src/ui/apps/configInput';
@@ -68,6 +69,7 @@ class FakeApps {
       };
     const apps: Partial<AppOperations> = {
       appsOf: () => this.known,
+      rulesOf: () => deisApps.rules,
       detailsOf: () => details,
       list: () => Promise.resolve([...(this.known?.apps ?? [])]),
       readDetails: () => Promise.resolve(this.current),
@@ -193,7 +195,7 @@ describe('Apps in the window', () => {
     let box: vscode.InputBox | undefined;
     Object.assign(vscode.window, { createInputBox: () => (box = pastingBox('A=1B=two')) });
     try {
-      assert.deepEqual(await askForConfigLines('shop'), { A: '1', B: 'two' });
+      assert.deepEqual(await askForConfigLines(deisApps.rules, 'shop'), { A: '1', B: 'two' });
       assert.equal(box?.password, true, 'the values are masked');
     } finally {
       Object.assign(vscode.window, { createInputBox });

@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
+import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';
 import { deployApp } from '../../src/ui/apps/deploy';
 import { settlePort } from '../../src/ui/apps/deployPort';
@@ -29,11 +30,12 @@ function choosing(...texts: string[]): { lists: string[][]; restore(): void } {
 
 function servicesWith(apps: readonly string[]): Services {
   const deploys: Partial<Operator['deploys']> = {
-    readWays: () => Promise.resolve({ apps, hasBuilder: false }),
+    canPush: () => Promise.resolve(false),
     hasDockerfile: () => Promise.resolve(false),
   };
   const context = { asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name) };
-  return { operator: { get: () => Promise.resolve({ deploys }) }, context } as unknown as Services;
+  const listed = { list: () => Promise.resolve(apps.map((id) => ({ id }))), rulesOf: () => deisApps.rules };
+  return { operator: { get: () => Promise.resolve({ deploys, apps: listed }) }, context } as unknown as Services;
 }
 
 describe('Deploy App', () => {

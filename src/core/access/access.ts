@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import { withController } from '../../platforms/deis/apps/withController';
 import { ClusterError } from '../model/errors';
 import { readMemberStatus } from '../machines/memberStatus';
 import { compareOwner, wrongOwner } from '../machines/owner';
@@ -119,7 +118,7 @@ export function createAccess(
     if (other === undefined || other === (await deps.secrets.get(key))) return;
     try {
       const run = await parts.jobs.open(clusterId, signal ?? new AbortController().signal);
-      await withController(run, (controller) => controller.listApps());
+      await run.platform.apps.list(run);
     } catch (error) {
       signal?.throwIfAborted();
       if (ClusterError.is(error, 'loginRejected')) await deps.secrets.store(key, other);

@@ -1,37 +1,19 @@
-import { ClusterError } from '../model/errors';
-import type { App, AppDetails, ClusterApps } from '../model/apps';
+import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
+import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
+import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
 import type { OperatorParts } from '../cluster/operatorParts';
 import type { Disposable } from '../ports/disposable';
-import type { Run } from '../ports/step';
+import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/platformApps';
+import { unverified, type Run } from '../ports/step';
 import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
-import { readDetails } from '../../platforms/deis/apps/appDetails';
-import {
-  appNameProblem,
-  commandProblem,
-  configKeyProblem,
-  configTextProblem,
-  MAX_PROCESSES,
-  parseAppDomain,
-  processTypeProblem,
-} from '../../platforms/deis/apps/appRules';
 import { AppWatch } from './appWatch';
-import { askController } from '../../platforms/deis/apps/askController';
-import { parseLog } from '../../platforms/deis/apps/parseLog';
-import { callController, sendOnce } from '../../platforms/deis/apps/callController';
-import { changeConfig } from '../../platforms/deis/apps/changeConfig';
-import type { CommandOutput, CommandTerminal } from '../../platforms/deis/apps/commandContainer';
-import { readCommandImage } from '../../platforms/deis/apps/commandImage';
-import type { ConfigChanges } from '../../platforms/deis/apps/configRules';
-import type { Controller } from '../../platforms/deis/clients/controllerApi';
-import { rollBack } from '../../platforms/deis/apps/rollBack';
-import { allowLongDomains, refuseTakenAddress, refuseTakenDomain } from '../../platforms/deis/apps/routes';
-import { runInApp } from '../../platforms/deis/apps/runInApp';
-import { readProcessTypes } from '../../platforms/deis/apps/serving';
-import { withController } from '../../platforms/deis/apps/withController';
 
-/** Apps on the platform. Every call needs the administrator's login and rejects with `loginRejected` without it. */
+/** The platform has answered, so that no other cause needs to be looked for. */
+const ANSWERS: readonly ErrorCode[] = ['controllerRefused', 'notFound', 'loginRejected', 'invalidInput', 'locked'];
+
+/** The apps of all clusters. `PlatformApps` says what each call does. */
 export interface AppOperations extends Disposable {
   /** Polls until the returned handle is disposed. The tree calls it while it is visible. */
   watch(): Disposable;
@@ -39,34 +21,20 @@ export interface AppOperations extends Disposable {
   appsOf(clusterId: string): ClusterApps | undefined;
   /** The last known details. While calls go on, they are kept up to date. */
   detailsOf(clusterId: string, app: string): AppDetails | undefined;
+  rulesOf(clusterId: string): AppRules;
 
   list(clusterId: string, signal: AbortSignal): Promise<App[]>;
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
-  /** Without a name, the controller chooses one. */
+  readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
+  readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
+
   create(clusterId: string, name: string | undefined, context: OperationContext): Promise<App>;
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
-  /** The process types that can be scaled. None: the app was never deployed. */
-  readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
-  /** Other process types keep their number. */
-  scale(
-    clusterId: string,
-    app: string,
-    processes: Readonly<Record<string, number>>,
-    context: OperationContext,
-  ): Promise<void>;
-  /** Makes a new release. If it fails, the app keeps its earlier configuration. Resolves with what is still wrong with the new one. */
-  setConfig(
-    clusterId: string,
-    app: string,
-    values: ConfigChanges,
-    context: OperationContext,
-  ): Promise<string | undefined>;
+  scale(clusterId: string, app: string, processes: App['structure'], context: OperationContext): Promise<void>;
+  setConfig(id: string, app: string, values: ConfigChanges, context: OperationContext): Promise<string | undefined>;
   addDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   removeDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
-  /** Makes a new release with the image and the configuration of an earlier one. */
   rollBack(clusterId: string, app: string, version: number, context: OperationContext): Promise<void>;
-  readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
-  /** Runs a command in a new container of the app. With a `terminal`, the output goes there and the command can ask questions. */
   run(
     clusterId: string,
     app: string,
@@ -78,208 +46,137 @@ export interface AppOperations extends Disposable {
 }
 
 export function createAppOperations(parts: OperatorParts): AppOperations {
-  const { observer, log } = parts.deps;
+  const { deps, jobs } = parts;
   const watch = new AppWatch({
-    clusters: () => observer.snapshots(),
-    open: (clusterId, signal) => parts.jobs.open(clusterId, signal),
-    withController,
+    clusters: () => deps.observer.snapshots(),
+    open: (clusterId, signal) => jobs.open(clusterId, signal),
     time: realTime,
-    log,
+    log: deps.log,
     onDidChange: () => parts.changed(),
   });
-  const subscription = observer.onDidChange(() => watch.noticeChange());
+  const subscription = deps.observer.onDidChange(() => watch.noticeChange());
+
+  /** An unknown cluster is refused when it is opened. */
+  const appsOn = (id: string): PlatformApps => deps.platformOf(parts.clusterStore.get(id)?.spec ?? {}).apps;
 
   async function read<T>(
-    clusterId: string,
+    id: string,
     signal: AbortSignal,
-    work: (controller: Controller) => Promise<T>,
+    ask: (apps: PlatformApps, run: Run) => Promise<T>,
   ): Promise<T> {
-    const run = await parts.jobs.open(clusterId, signal);
-    // The controller answers before its database does.
-    return await askController(run, () => withController(run, work));
+    const run = await jobs.open(id, signal);
+    const { apps } = run.platform;
+    return await (apps.whenReady?.(run, () => ask(apps, run)) ?? ask(apps, run));
   }
+  const list: AppOperations['list'] = (id, signal) => read(id, signal, (apps, run) => apps.list(run));
 
-  async function readApp<T>(
-    clusterId: string,
-    app: string,
-    signal: AbortSignal,
-    work: (controller: Controller, app: string) => Promise<T>,
-  ): Promise<T> {
-    try {
-      return await read(clusterId, signal, (controller) => work(controller, app));
-    } catch (error) {
-      throw ClusterError.is(error, 'notFound') ? await unknownApp(clusterId, app, error, signal) : error;
-    }
-  }
-
-  /** Changes something of one app, then updates the tree. */
-  async function change<T>(
-    clusterId: string,
-    app: string,
-    context: OperationContext,
-    options: {
-      readonly title: string;
-      readonly work: (controller: Controller, run: Run) => Promise<T>;
-      readonly isCancellable?: boolean;
-      readonly progress?: (controller: Controller) => Promise<string>;
-    },
-  ): Promise<T> {
-    const work = async (controller: Controller, run: Run): Promise<T> => {
-      // Most changes move processes to other ports, which the routers must learn.
-      await allowLongDomains(run);
-      return await options.work(controller, run);
+  /** A platform may answer for a missing app as for a missing domain or release of it. */
+  const explain =
+    (id: string, app: string, signal: AbortSignal) =>
+    async (cause: unknown): Promise<never> => {
+      if (!ClusterError.is(cause, 'notFound')) throw cause;
+      const names = (await list(id, signal)).map((one) => one.id);
+      if (names.includes(app)) throw cause;
+      const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${names.join(', ')}.`;
+      throw new ClusterError(`Cluster ${id} has no app "${app}". ${hint}`, {
+        code: 'notFound',
+        remedy: 'refresh',
+        cause,
+      });
     };
-    try {
-      return await callController(parts, { clusterId, context, ...options, work });
-    } catch (error) {
-      throw ClusterError.is(error, 'notFound') ? await unknownApp(clusterId, app, error, context.signal) : error;
-    } finally {
-      void watch.refresh(clusterId);
-    }
-  }
 
-  /** The controller answers `Not found.` for an app as for a domain or a release of it. */
-  async function unknownApp(id: string, app: string, cause: ClusterError, signal: AbortSignal): Promise<unknown> {
-    const names = await read(id, signal, async (controller) => (await controller.listApps()).map((one) => one.id));
-    if (names.includes(app)) return cause;
-    const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${names.join(', ')}.`;
-    return new ClusterError(`Cluster ${id} has no app "${app}". ${hint}`, {
-      code: 'notFound',
-      remedy: 'refresh',
-      cause,
-    });
+  /** Changes an app beside other work on the cluster, such as a node that is being replaced. Then updates the tree. */
+  async function change<T>(
+    id: string,
+    app: string,
+    title: string,
+    context: OperationContext,
+    work: AppChange<T>,
+  ): Promise<T> {
+    const { signal } = context;
+    let result: { readonly value: T } | undefined;
+    let refusal: unknown;
+    const apply = async (run: Run): Promise<void> => {
+      try {
+        result = { value: await work(run, { title, signal }) };
+      } catch (error) {
+        // A cancelled plan would hide the error.
+        if (!(signal.aborted && !isCancelled(error)) && !ClusterError.is(error, ...ANSWERS)) throw error;
+        refusal = error;
+      }
+    };
+    // The platform's answer is the result.
+    const step = { id: 'app', title, observe: () => Promise.resolve(false), apply, verify: unverified };
+    try {
+      await jobs.runBeside(id, [step], context, { needsQuorum: true });
+      if (result === undefined) throw refusal;
+      return result.value;
+    } catch (error) {
+      return await explain(id, app, signal)(error);
+    } finally {
+      void watch.reread(id);
+    }
   }
 
   return {
     watch: () => watch.watch(),
-    appsOf: (clusterId) => watch.appsOf(clusterId),
-    detailsOf: (clusterId, app) => watch.detailsOf(clusterId, app),
+    appsOf: (id) => watch.appsOf(id),
+    detailsOf: (id, app) => watch.detailsOf(id, app),
+    rulesOf: (id) => appsOn(id).rules,
     addresses: createAppAddresses(parts),
 
-    list: (clusterId, signal) => read(clusterId, signal, (controller) => controller.listApps()),
+    list,
+    readDetails: (id, app, signal) =>
+      read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),
+    readProcessTypes: (id, app, signal) => read(id, signal, (apps, run) => apps.readProcessTypes(run, app)),
+    // Does not wait: it is called every few seconds to follow the log, which shows why there is none.
+    readLogs: async (id, app, lines, signal) => await appsOn(id).readLogs(await jobs.open(id, signal), app, lines),
 
-    readDetails: (clusterId, app, signal) => readApp(clusterId, app, signal, readDetails),
-
-    async create(clusterId, name, context) {
-      refuse(name === undefined ? undefined : appNameProblem(name));
-      const send = sendOnce(
-        (controller) => controller.createApp(name),
-        async (controller) => {
-          const created = (await controller.listApps()).find(({ id }) => id === name);
-          return created ?? (await controller.createApp(name));
-        },
-      );
-      return await change(clusterId, name ?? '', context, {
-        title: name === undefined ? 'Create an app' : `Create ${name}`,
-        async work(controller, run) {
-          if (name !== undefined) await refuseTakenAddress(run, name);
-          return await send(controller);
-        },
-      });
+    async create(id, name, context) {
+      if (name !== undefined) refuse(appsOn(id).rules.appNameProblem(name));
+      return await change(id, name ?? '', `Create ${name ?? 'an app'}`, context, appsOn(id).create(name));
     },
 
-    destroy: (clusterId, app, context) =>
-      change(clusterId, app, context, {
-        title: `Destroy ${app}`,
-        work: sendOnce(
-          (controller) => controller.destroyApp(app),
-          async (controller) => {
-            try {
-              await controller.destroyApp(app);
-            } catch (error) {
-              if (!ClusterError.is(error, 'notFound')) throw error; // The first call has destroyed it.
-            }
-          },
-        ),
-        progress: async (controller) => {
-          const left = (await controller.listProcesses(app)).length;
-          return left === 1 ? '1 process left' : `${left} processes left`;
-        },
-      }),
+    destroy: (id, app, context) => change(id, app, `Destroy ${app}`, context, appsOn(id).destroy(app)),
 
-    readProcessTypes: (clusterId, app, signal) =>
-      read(clusterId, signal, (controller) => readProcessTypes(controller, app)),
-
-    async scale(clusterId, app, processes, context) {
+    async scale(id, app, processes, context) {
       const entries = Object.entries(processes);
       if (entries.length === 0) refuse('Enter the number of processes by type, such as { "web": 2 }.');
       for (const [type, number] of entries) {
-        refuse(processTypeProblem(type));
+        refuse(appsOn(id).rules.processTypeProblem(type));
         if (!Number.isInteger(number) || number < 0 || number > MAX_PROCESSES)
           refuse(`The number of ${type} processes must be a whole number from 0 to ${MAX_PROCESSES}.`);
       }
-      await change(clusterId, app, context, {
-        title: `Scale ${app} to ${entries.map(([type, number]) => `${number} ${type}`).join(', ')}`,
-        work: (controller) => controller.scale(app, processes),
-        progress: (controller) => countRunning(controller, app, processes),
-      });
+      const title = `Scale ${app} to ${entries.map(([type, number]) => `${number} ${type}`).join(', ')}`;
+      await change(id, app, title, context, appsOn(id).scale(app, processes));
     },
 
-    async setConfig(clusterId, app, values, context) {
-      const names = Object.keys(values);
-      if (names.length === 0) refuse('There are no values to set.');
-      for (const [name, value] of Object.entries(values)) {
-        if (value !== null) refuse(configKeyProblem(name) ?? configTextProblem(value, name));
-      }
-      return await change(clusterId, app, context, {
-        title: `Configure ${app}`,
-        isCancellable: false,
-        work: changeConfig(app, values),
-        progress: (controller) => countRunning(controller, app),
-      });
+    async setConfig(id, app, values, context) {
+      if (Object.keys(values).length === 0) refuse('There are no values to set.');
+      return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values));
     },
 
-    async addDomain(clusterId, app, domain, context) {
-      const parsed = parseAppDomain(domain);
-      if ('problem' in parsed) throw new ClusterError(parsed.problem, { code: 'invalidInput' });
-      await change(clusterId, app, context, {
-        title: `Add ${parsed.domain} to ${app}`,
-        work: async (controller, run) => {
-          if ((await controller.listDomains(app)).includes(parsed.domain)) return;
-          const names = (await controller.listApps()).map(({ id }) => id);
-          await refuseTakenDomain(run, app, parsed.domain, names);
-          await controller.addDomain(app, parsed.domain);
-        },
-      });
+    async addDomain(id, app, given, context) {
+      const domain = cleanDomain(given);
+      refuse(appsOn(id).rules.domainProblem(domain));
+      await change(id, app, `Add ${domain} to ${app}`, context, appsOn(id).addDomain(app, domain));
     },
 
-    removeDomain: (clusterId, app, domain, context) =>
-      change(clusterId, app, context, {
-        title: `Remove ${domain} from ${app}`,
-        work: async (controller) => {
-          const domains = await controller.listDomains(app);
-          if (!domains.includes(domain)) {
-            refuse(`${app} has no domain ${domain}. Its domains: ${domains.join(', ') || 'none'}.`);
-          }
-          await controller.removeDomain(app, domain);
-        },
-      }),
+    removeDomain: (id, app, domain, context) =>
+      change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, domain)),
 
-    rollBack: (clusterId, app, version, context) =>
-      change(clusterId, app, context, {
-        title: `Roll back ${app} to v${version}`,
-        isCancellable: false,
-        work: rollBack(app, version),
-        progress: (controller) => countRunning(controller, app),
-      }),
+    rollBack: (id, app, version, context) =>
+      change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version)),
 
-    async readLogs(clusterId, app, lines, signal) {
-      // Called every few seconds to follow the log, which shows why there is none.
-      const run = await parts.jobs.open(clusterId, signal);
-      return parseLog(await withController(run, (controller) => controller.readLogs(app, lines)));
-    },
-
-    async run(clusterId, app, command, context, terminal) {
-      refuse(commandProblem(command));
-      let result: CommandOutput | undefined;
-      await parts.operations.beside(clusterId, context.signal, async (signal) => {
-        context.report(`Reading the release of ${app}`);
-        const image = await readApp(clusterId, app, signal, readCommandImage);
-        const run = { ...(await parts.jobs.open(clusterId, signal)), report: (text: string) => context.report(text) };
-        result = await runInApp(run, { app, image, command, terminal }, parts.snapshotOf(clusterId).units);
+    async run(id, app, command, context, terminal) {
+      refuse(appsOn(id).rules.commandProblem(command));
+      return await parts.operations.beside(id, context.signal, async (signal) => {
+        const run = { ...(await jobs.open(id, signal)), report: (text: string) => context.report(text) };
+        const { units } = parts.snapshotOf(id);
+        return await appsOn(id)
+          .run(run, { app, command, terminal, units })
+          .catch(explain(id, app, signal));
       });
-      if (result === undefined) throw new TypeError('The command ended without a result.');
-      return result;
     },
 
     dispose() {
@@ -287,22 +184,4 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       watch.dispose();
     },
   };
-}
-
-/** @throws ClusterError invalidInput, if there is a problem */
-function refuse(problem: string | undefined): void {
-  if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
-}
-
-/** `2 of 4 processes are up`. */
-async function countRunning(
-  controller: Controller,
-  app: string,
-  wanted?: Readonly<Record<string, number>>,
-): Promise<string> {
-  const all = await controller.listProcesses(app);
-  const processes = wanted === undefined ? all : all.filter(({ type }) => wanted[type] !== undefined);
-  const total =
-    wanted === undefined ? processes.length : Object.values(wanted).reduce((sum, number) => sum + number, 0);
-  return `${processes.filter(({ state }) => state === 'up').length} of ${total} processes are up`;
 }

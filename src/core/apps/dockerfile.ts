@@ -157,7 +157,7 @@ export interface DockerfileProblem {
   readonly message: string;
 }
 
-/** Finds what no builder accepts. */
+/** Finds what no build accepts. */
 export function findProblem(instructions: readonly Instruction[]): DockerfileProblem | undefined {
   const first = instructions.find(({ name }) => name !== 'ARG') ?? instructions[0];
   if (first === undefined) return { line: 1, message: 'it is empty' };

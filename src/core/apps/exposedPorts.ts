@@ -1,6 +1,6 @@
 import { linesOf, parseDockerfile } from './dockerfile';
 import { portProblem } from './portRules';
-import { readStages } from '../../platforms/deis/deploy/stages';
+import { readStages } from './stages';
 
 /** What a Dockerfile says about the port that the routers send requests to. */
 export interface ExposedPorts {

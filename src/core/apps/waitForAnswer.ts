@@ -1,11 +1,11 @@
-import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
+import { isKnownToRouter } from '../model/routers';
 import { onAnyNode } from '../nodes/nodes';
 import { ClusterError, isCancelledByDestroy } from '../model/errors';
 import { HTTP_PORT } from '../model/portNumbers';
 import { waitUntil } from '../plan/poll';
 import type { Run } from '../ports/step';
 
-/** publisher looks for new processes every few seconds, and the routers reload after that. */
+/** The routers may learn of new processes only some seconds after their start. */
 const ANSWER_MS = 2 * 60_000;
 const REQUEST_MS = 5_000;
 

@@ -1,4 +1,4 @@
-import { dnsSteps } from '../dns/dnsSteps';
+import { dnsSteps } from '../dns/records/dnsSteps';
 import { activeStep } from '../machines/activeStep';
 import { dropletsStep } from '../machines/dropletsStep';
 import { firewallStep, openPortsStep } from '../machines/firewallStep';

@@ -1,6 +1,6 @@
 import type { ClusterStore } from './clusterStore';
 import { destroyDamaged, type DestroyDeps } from './destroyDamaged';
-import { noteDangling } from '../dns/danglingRecords';
+import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError, DESTROYING } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import { Deletions } from '../machines/deletions';

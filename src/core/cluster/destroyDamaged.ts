@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { ClusterStore } from './clusterStore';
-import { noteDangling } from '../dns/danglingRecords';
+import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../machines/owner';
 import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/names';

@@ -1,10 +1,8 @@
-import { withController } from '../../platforms/deis/apps/withController';
 import { onAnyNode } from '../nodes/nodes';
-import { parseProcessUnit } from '../model/apps';
+import type { PlatformApps } from '../ports/platformApps';
 import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
 import { isWithin, type DomainRecord } from '../model/dnsRecords';
-import { clientsOf } from '../../platforms/deis/clients/clients';
 import { partOf } from '../ports/cloud';
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
@@ -19,16 +17,14 @@ export interface AppName {
   readonly hiddenBy?: DomainRecord;
 }
 
-/** Undefined if the controller can't be asked, for example without a login. */
-export const listApps = (run: Run): Promise<string[] | undefined> =>
-  tolerate(run, 'the apps', async () => (await withController(run, (api) => api.listApps())).map(({ id }) => id));
+/** Undefined if the platform can't be asked, for example without a login. */
+export const listApps = (run: Run, apps: PlatformApps): Promise<string[] | undefined> =>
+  tolerate(run, 'the apps', async () => (await apps.list(run)).map(({ id }) => id));
 
-/** The apps with a process. That needs neither the controller nor a login. */
-const listAppsInFleet = (run: Run): Promise<string[] | undefined> =>
-  tolerate(run, 'the units', async () => {
-    const units = await onAnyNode(run, (node) => clientsOf(run).fleet.listInstances(node, run.signal));
-    return [...new Set(units.flatMap(({ name }) => parseProcessUnit(name)?.app ?? []))];
-  });
+const listRunningApps = (run: Run): Promise<string[] | undefined> =>
+  tolerate(run, 'the units', () =>
+    onAnyNode(run, async (node) => (await run.platform.routing.readRunning(node, run.signal)).apps),
+  );
 
 async function tolerate<T>(run: Run, what: string, read: () => Promise<T>): Promise<T | undefined> {
   try {
@@ -40,17 +36,15 @@ async function tolerate<T>(run: Run, what: string, read: () => Promise<T>): Prom
   }
 }
 
-interface Platform {
-  readonly domain: string;
-  readonly choice: DnsChoice;
-  readonly isControllerUp: boolean;
-}
-
-/** Undefined: the apps are unknown. */
-export async function resolveApps(run: Run, platform: Platform): Promise<AppName[] | undefined> {
-  const { domain, choice, isControllerUp } = platform;
+/** `listed`: all apps. Without them, those with a process are taken. Undefined: the apps are unknown. */
+export async function resolveApps(
+  run: Run,
+  domain: string,
+  choice: DnsChoice,
+  listed: readonly string[] | undefined,
+): Promise<AppName[] | undefined> {
   const { names } = run.provider;
-  const apps = (isControllerUp ? await listApps(run) : undefined) ?? (await listAppsInFleet(run));
+  const apps = listed ?? (await listRunningApps(run));
   if (apps === undefined) return undefined;
   const left = apps.toSorted().map((app) => `${app}.${domain}`);
   const resolve = async (name: string): Promise<AppName> => ({
@@ -72,6 +66,7 @@ export async function resolveApps(run: Run, platform: Platform): Promise<AppName
 /** Which apps don't get the addresses of the wildcard, and what to do about the first. Undefined: all get them. */
 export function describeStrayApps(
   apps: readonly AppName[],
+  mainName: string,
   domain: string,
   wildcard: readonly string[],
 ): string | undefined {
@@ -84,10 +79,10 @@ export function describeStrayApps(
   const named = others.slice(0, MAX_NAMED).map(({ name }) => name);
   const more = others.length > MAX_NAMED ? ` and ${others.length - MAX_NAMED} more` : '';
   const rest = others.length === 0 ? '' : ` The wildcard does not cover ${named.join(', ')}${more} either.`;
-  return `${describeStrayApp(first, domain)}${rest}`;
+  return `${describeStrayApp(first, mainName, domain)}${rest}`;
 }
 
-function describeStrayApp({ name, addresses, hiddenBy }: AppName, domain: string): string {
+function describeStrayApp({ name, addresses, hiddenBy }: AppName, mainName: string, domain: string): string {
   if (addresses.length > 0) {
     return `${name} points to ${addresses.join(', ')}, unlike other names below ${domain}. If that is not intended, delete its own record, or its line in the hosts file.`;
   }
@@ -97,5 +92,5 @@ function describeStrayApp({ name, addresses, hiddenBy }: AppName, domain: string
       : `the ${hiddenBy.type} record of ${hiddenBy.name}`;
   // A name with a CNAME can't have other records.
   const addition = hiddenBy?.name === name ? 'the A records of' : 'a CNAME record to';
-  return `${name} has no address, so this app can't be reached: ${record} hides the wildcard. Delete that record, or give ${name} ${addition} deis.${domain}.`;
+  return `${name} has no address, so this app can't be reached: ${record} hides the wildcard. Delete that record, or give ${name} ${addition} ${mainName}.`;
 }

@@ -4,8 +4,9 @@ import { HTTP_PORT } from '../model/portNumbers';
 import { HEALTH_CHECK_PATH } from '../model/routers';
 import { hasOpenedPorts } from '../machines/firewall';
 import type { Journal } from '../model/journal';
+import type { Platform } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { describeStrayApps, resolveApps, type AppName } from './appNames';
+import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
 
 /** A server to which the platform's names point. */
@@ -27,7 +28,7 @@ export interface DnsReport {
   readonly domain: string;
   readonly names: readonly { readonly name: string; readonly addresses: readonly string[] }[];
   readonly servers: readonly DnsServer[];
-  /** For a practice cluster: the address of the controller for programs on this computer. */
+  /** For a practice cluster: the address of the platform's API for programs on this computer. */
   readonly localUrl?: string;
 }
 
@@ -35,14 +36,17 @@ export interface DnsReport {
 export interface DnsFacts {
   readonly domain: string;
   readonly choice: DnsChoice;
-  /** Of `deis.DOMAIN`. */
-  readonly controller: readonly string[];
+  /** The name of the platform's API. Without one, the domain itself. */
+  readonly name: string;
+  /** Of `name`. */
+  readonly main: readonly string[];
   /** Of another name below the domain, which only a wildcard covers. */
   readonly app: readonly string[];
   /** The own name of each app. Undefined: the apps are unknown. */
   readonly apps: readonly AppName[] | undefined;
   readonly servers: readonly DnsServer[];
-  readonly isControllerUp: boolean;
+  /** The title of the platform's API, if it does not answer. */
+  readonly silentApi?: string | undefined;
   /** The addresses to which the names should point. */
   readonly nodes: readonly string[];
   readonly arePortsOpened: boolean;
@@ -51,43 +55,52 @@ export interface DnsFacts {
 type Verdict = Pick<DnsReport, 'state' | 'message' | 'remedy'>;
 
 /** Resolves what a user would type, and asks the routers behind it. */
-export async function checkDns(run: Run, domain: string, choice: DnsChoice): Promise<DnsReport> {
+export async function checkDns(
+  run: Run & { readonly platform: Platform },
+  domain: string,
+  choice: DnsChoice,
+): Promise<DnsReport> {
   const { names } = run.provider;
   const { data } = run.journal;
-  const [controllerName, appName] = [`deis.${domain}`, `check-${randomBytes(4).toString('hex')}.${domain}`];
-  const [controller, app] = await Promise.all([
-    names.resolve(controllerName, run.signal),
-    names.resolve(appName, run.signal),
-  ]);
+  const { api } = run.platform.routing;
+  const name = api === undefined ? domain : `${api.name}.${domain}`;
+  const appName = `check-${randomBytes(4).toString('hex')}.${domain}`;
+  const [main, app] = await Promise.all([names.resolve(name, run.signal), names.resolve(appName, run.signal)]);
   const servers = await Promise.all(
-    [...new Set([...controller, ...app])].map(async (address): Promise<DnsServer> => {
+    [...new Set([...main, ...app])].map(async (address): Promise<DnsServer> => {
       const status = await names.ask({ address, host: appName, path: HEALTH_CHECK_PATH }, run.signal);
       const node = nodeAt(data, address);
       return { address, answers: status === 200, ...(node === undefined ? {} : { node }) };
     }),
   );
-  const router = servers.find(({ address, answers }) => answers && controller.includes(address));
-  const isControllerUp = router !== undefined && (await isController(run, router.address, controllerName));
-  const apps = router === undefined ? undefined : await resolveApps(run, { domain, choice, isControllerUp });
+  const router = servers.find(({ address, answers }) => answers && main.includes(address));
+  const isUp =
+    router !== undefined &&
+    (api === undefined ||
+      (await names.ask({ address: router.address, host: name, path: api.check.path }, run.signal)) ===
+        api.check.status);
+  const listed = isUp ? await listApps(run, run.platform.apps) : undefined;
+  const apps = router && (await resolveApps(run, domain, choice, listed));
   const facts: DnsFacts = {
     domain,
     choice,
-    controller,
+    name,
+    main,
     app,
     apps,
     servers,
-    isControllerUp,
+    silentApi: isUp ? undefined : api?.title,
     nodes: data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []),
     arePortsOpened: hasOpenedPorts(data),
   };
-  const localUrl = router === undefined ? undefined : await localUrlOf(run, router.address);
+  const localUrl = router && api && (await localUrlOf(run, router.address, api.name));
   return {
     ...evaluateDns(facts),
     domain,
     names: [
-      { name: controllerName, addresses: controller },
+      { name, addresses: main },
       { name: appName, addresses: app },
-      ...(apps ?? []).map(({ name, addresses }) => ({ name, addresses })),
+      ...(apps ?? []).map((one) => ({ name: one.name, addresses: one.addresses })),
     ],
     servers,
     ...(localUrl === undefined ? {} : { localUrl }),
@@ -97,14 +110,10 @@ export async function checkDns(run: Run, domain: string, choice: DnsChoice): Pro
 const nodeAt = ({ nodes }: Readonly<Journal>, address: string): string | undefined =>
   nodes.find(({ publicAddress }) => publicAddress === address)?.name;
 
-/** Without a login, the controller refuses a request with 401. Deis' own client tells a controller by that. */
-const isController = async (run: Run, address: string, host: string): Promise<boolean> =>
-  (await run.provider.names.ask({ address, host, path: '/v1/' }, run.signal)) === 401;
-
 /** Browsers resolve every name below `localhost` to this computer, and routers only read the first part of a name. */
-async function localUrlOf(run: Run, address: string): Promise<string | undefined> {
+async function localUrlOf(run: Run, address: string, name: string): Promise<string | undefined> {
   const place = await run.provider.dialer.locate?.(address, HTTP_PORT, run.signal).catch(() => undefined);
-  return place === undefined ? undefined : `http://deis.localhost:${place.port}`;
+  return place === undefined ? undefined : `http://${name}.localhost:${place.port}`;
 }
 
 const failed = (message: string, remedy?: Remedy): Verdict => ({
@@ -128,26 +137,26 @@ export function evaluateDns(facts: DnsFacts): Verdict {
 const nameServers = (zone: string): string =>
   `set ns1, ns2 and ns3.digitalocean.com as the name servers of ${zone} at your registrar`;
 
-function checkName({ domain, choice, controller, app }: DnsFacts): Verdict | undefined {
-  if (controller.length > 0) return undefined;
+function checkName({ domain, name, choice, main, app }: DnsFacts): Verdict | undefined {
+  if (main.length > 0) return undefined;
   if (app.length > 0) {
     return failed(
-      `deis.${domain} has no address, though other names below ${domain} have one. Delete the record below deis.${domain} that hides the wildcard.`,
+      `${name} has no address, though other names below ${domain} have one. Delete the record below ${name} that hides the wildcard.`,
     );
   }
-  const name = `deis.${domain} does not exist in DNS.`;
+  const missing = `${name} does not exist in DNS.`;
   switch (choice.kind) {
     case 'automatic':
       return failed(
-        `${name} The service sslip.io is down, or your network blocks it. Run Configure Platform to use another domain.`,
+        `${missing} The service sslip.io is down, or your network blocks it. Run Configure Platform to use another domain.`,
       );
     case 'digitalocean':
       return failed(
-        `${name} If ${choice.zone} is new at DigitalOcean, ${nameServers(choice.zone)}. If its records were deleted, run Configure Platform to create them again.`,
+        `${missing} If ${choice.zone} is new at DigitalOcean, ${nameServers(choice.zone)}. If its records were deleted, run Configure Platform to create them again.`,
       );
     case 'own':
       return failed(
-        `${name} Run Copy DNS Records and create the records at your DNS provider. New records may take some minutes.`,
+        `${missing} Run Copy DNS Records and create the records at your DNS provider. New records may take some minutes.`,
       );
   }
 }
@@ -155,9 +164,9 @@ function checkName({ domain, choice, controller, app }: DnsFacts): Verdict | und
 const describe = (servers: readonly DnsServer[]): string =>
   servers.map(({ address, node }) => node ?? address).join(', ');
 
-function checkAnswers({ domain, choice, servers, nodes, arePortsOpened }: DnsFacts): Verdict | undefined {
+function checkAnswers({ name, choice, servers, nodes, arePortsOpened }: DnsFacts): Verdict | undefined {
   if (servers.some(({ answers }) => answers)) return undefined;
-  const pointsTo = `deis.${domain} points to ${describe(servers)}`;
+  const pointsTo = `${name} points to ${describe(servers)}`;
   if (servers.some(({ node }) => node !== undefined)) {
     return failed(
       arePortsOpened
@@ -180,21 +189,21 @@ function describeCorrection(choice: DnsChoice, nodes: readonly string[]): string
   }
 }
 
-function checkWildcard({ domain, app, apps = [] }: DnsFacts): Verdict | undefined {
+function checkWildcard({ domain, name, app, apps = [] }: DnsFacts): Verdict | undefined {
   if (app.length > 0) return undefined;
   const missing = apps.filter(({ addresses }) => addresses.length === 0);
   const lost = missing.length === apps.length ? 'apps' : missing.length === 0 ? 'new apps' : 'some apps';
   return limited(
-    `deis.${domain} works, but ${domain} has no wildcard record, so ${lost} can't be reached. Create the record *.${domain}, or add each app to the hosts file.`,
+    `${name} works, but ${domain} has no wildcard record, so ${lost} can't be reached. Create the record *.${domain}, or add each app to the hosts file.`,
   );
 }
 
-function checkApps({ domain, app, apps = [] }: DnsFacts): Verdict | undefined {
-  const problem = describeStrayApps(apps, domain, app);
+function checkApps({ domain, name, app, apps = [] }: DnsFacts): Verdict | undefined {
+  const problem = describeStrayApps(apps, name, domain, app);
   return problem === undefined ? undefined : limited(problem);
 }
 
-function checkSilentServers({ domain, choice, servers, isControllerUp }: DnsFacts): Verdict | undefined {
+function checkSilentServers({ name, choice, servers, silentApi }: DnsFacts): Verdict | undefined {
   const silent = servers.filter(({ answers }) => !answers);
   if (silent.length > 0) {
     const change =
@@ -202,18 +211,18 @@ function checkSilentServers({ domain, choice, servers, isControllerUp }: DnsFact
         ? 'The records are corrected within minutes while the Clusters view is open. Run Configure Platform to correct them now.'
         : 'Remove these addresses from DNS until a router runs there.';
     return limited(
-      `${silent.length} of ${servers.length} addresses of deis.${domain} do not answer (${describe(silent)}), so some requests are slow or fail. ${change}`,
+      `${silent.length} of ${servers.length} addresses of ${name} do not answer (${describe(silent)}), so some requests are slow or fail. ${change}`,
     );
   }
-  return isControllerUp
+  return silentApi === undefined
     ? undefined
     : limited(
-        `deis.${domain} points to the routers, but the Deis controller does not answer. Apps keep running. Wait a minute, or run Start Platform.`,
+        `${name} points to the routers, but ${silentApi} does not answer. Apps keep running. Wait a minute, or run Start Platform.`,
       );
 }
 
-function describeWorking({ domain, servers, apps }: DnsFacts): Verdict {
-  const names = `deis.${domain} and ${apps === undefined ? `*.${domain}` : 'the names of all apps'}`;
+function describeWorking({ domain, name, servers, apps }: DnsFacts): Verdict {
+  const names = `${name} and ${apps === undefined ? `*.${domain}` : 'the names of all apps'}`;
   const unknown = apps === undefined ? " The apps can't be listed now, so their own names were not checked." : '';
   const [only] = servers;
   if (servers.length === 1 && only?.node !== undefined) {

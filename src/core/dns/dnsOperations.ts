@@ -1,4 +1,5 @@
 import { ClusterError } from '../model/errors';
+import { readDomain } from '../nodes/readDomain';
 import { isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
@@ -9,13 +10,12 @@ import { listApps } from './appNames';
 import { checkDns, type DnsReport } from './checkDns';
 import { renderHosts, renderRecords } from './renderRecords';
 import { dnsChoiceOf, type DnsChoice } from './dnsChoice';
-import { checkDnsRecords } from './checkDnsRecords';
-import { danglingRecordsOf } from './danglingRecords';
-import { changedRecordsOf, wasCreatedFor } from './ownRecords';
+import { checkDnsRecords } from '../preflight/checkDnsRecords';
+import { danglingRecordsOf } from '../machines/danglingRecords';
+import { changedRecordsOf, wasCreatedFor } from '../machines/ownRecords';
 import { RecordFollower } from './recordFollower';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
-import { routerAddresses } from './routerNodes';
-import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
+import { routerAddresses } from './records/routerNodes';
 
 /** A name for a platform with records at DigitalOcean. */
 export type DnsName = Required<Pick<ClusterSpec, 'domain' | 'dnsZone'>>;
@@ -64,8 +64,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const checks = new Map<string, DnsReport>();
 
   const cloudOf = async (provider: ProviderName): Promise<Cloud> => (await deps.openProvider(provider)).cloud;
-  const open = async (clusterId: string, signal = new AbortController().signal): Promise<Run> =>
-    await jobs.open(clusterId, signal);
+  const open = (clusterId: string, signal = new AbortController().signal) => jobs.open(clusterId, signal);
 
   const listZones = async (provider: ProviderName, signal?: AbortSignal): Promise<readonly string[]> => {
     const cloud = await cloudOf(provider);
@@ -108,7 +107,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
 
     async check(clusterId, signal) {
       const run = await open(clusterId, signal);
-      const domain = await readDomain(run);
+      const domain = await findDomain(run);
       const report = await checkDns(run, domain, dnsChoiceOf(run.journal.data, domain));
       checks.set(clusterId, report);
       parts.changed();
@@ -121,7 +120,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
 
     async records(clusterId, signal) {
       const run = await open(clusterId, signal);
-      const domain = await readDomain(run);
+      const domain = await findDomain(run);
       if (dnsChoiceOf(run.journal.data, domain).kind === 'automatic') {
         throw new ClusterError(
           `${domain} needs no DNS records: the address is part of the name. To use a domain of your own, run Configure Platform.`,
@@ -134,7 +133,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
 
     async hosts(clusterId, signal) {
       const run = await open(clusterId, signal);
-      const domain = await readDomain(run);
+      const domain = await findDomain(run);
       const [address = ''] = await findAddresses(run);
       const place = await run.provider.dialer.locate?.(address, HTTP_PORT, run.signal);
       return renderHosts({
@@ -142,21 +141,21 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
         domain,
         address: place?.host ?? address,
         port: place?.port,
-        apps: await listApps(run),
+        apps: await listApps(run, run.platform.apps),
       });
     },
   };
 }
 
-/** The domain in etcd, or the last known one if no node answers. */
-async function readDomain(run: Run): Promise<string> {
+/** The domain in the cluster, or the last known one if no node answers. */
+async function findDomain(run: Run): Promise<string> {
   const { data } = run.journal;
-  const known = await readPlatformConfig(run).catch((error: unknown) => {
+  const known = await readDomain(run).catch((error: unknown) => {
     run.signal.throwIfAborted();
     run.log.info(`${run.clusterId}: the platform's domain can't be read: ${String(error)}`);
     return undefined;
   });
-  const domain = known?.domain ?? data.domain ?? data.spec.domain;
+  const domain = known ?? data.domain ?? data.spec.domain;
   if (domain === undefined) {
     throw new ClusterError(`The platform of ${run.clusterId} has no domain yet. Set one with Configure Platform.`, {
       code: 'invalidInput',

@@ -6,9 +6,9 @@ import type { Journal } from '../model/journal';
 import { runPlan } from '../plan/runPlan';
 import type { Run } from '../ports/step';
 import type { Disposable } from '../ports/disposable';
-import { dnsRecordsStep } from './dnsSteps';
-import { isRunningRouter } from './routerNodes';
-import { managedDomain } from './syncRecords';
+import { dnsRecordsStep } from './records/dnsSteps';
+import { isRouter, isStarted } from '../model/routers';
+import { managedDomain } from './records/syncRecords';
 
 /** A router that restarts is back sooner. In provider time, like the other pause. */
 const SETTLED_MS = 60_000;
@@ -110,13 +110,21 @@ export class RecordFollower {
 /** Whether the routers that were last seen run on other nodes than the DNS records name. */
 export function areRecordsOutdated(
   data: Readonly<Journal>,
-  { state, units, unitsSeenAt, nodes }: Pick<ClusterSnapshot, 'state' | 'units' | 'unitsSeenAt' | 'nodes'>,
+  {
+    state,
+    units,
+    unitsSeenAt,
+    nodes,
+    software,
+  }: Pick<ClusterSnapshot, 'software' | 'state' | 'units' | 'unitsSeenAt' | 'nodes'>,
 ): boolean {
   const target = managedDomain({ journal: { data } });
   const isKnown = ['healthy', 'degraded', 'atRisk'].includes(state) && unitsSeenAt === undefined;
   // Without records, the setup or Configure Platform is not finished.
   if (target === undefined || data.dnsRecords === undefined || data.nodeChange !== undefined || !isKnown) return false;
-  const routers = units.filter((unit) => isRunningRouter(unit) && !unit.isStale).map(({ node }) => node);
+  const routers = units
+    .filter((unit) => isRouter({ software }, unit.name) && isStarted(unit) && !unit.isStale)
+    .map(({ node }) => node);
   const wanted = nodes.filter(({ name }) => routers.includes(name)).flatMap(({ publicAddress }) => publicAddress ?? []);
   const present = data.dnsRecords.filter(({ type, name }) => type === 'A' && name === target.domain);
   return (

@@ -1,4 +1,4 @@
-import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
+import { isKnownToRouter } from '../model/routers';
 import { ClusterError } from '../model/errors';
 import { requestPage, type WebProbe, type WebTarget } from './webProbe';
 

@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { withController } from '../../platforms/deis/apps/withController';
 import { ClusterError } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../cluster/operatorParts';
@@ -72,7 +71,7 @@ async function listRunningApps(
   if (platform === undefined || platform.state === 'notInstalled') return undefined;
   try {
     const run = await jobs.open(id, signal);
-    const apps = await withController(run, (controller) => controller.listApps());
+    const apps = await run.platform.apps.list(run);
     const hasProcess = (structure: Readonly<Record<string, number>>): boolean =>
       Object.values(structure).some((count) => count > 0);
     return apps.filter(({ structure }) => hasProcess(structure)).map((app) => app.id);

@@ -1,8 +1,7 @@
-import { isKnownToRouter } from '../../platforms/deis/apps/isKnownToRouter';
 import { ClusterError } from '../model/errors';
 import { routerNumber } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { HEALTH_CHECK_PATH } from '../model/routers';
+import { HEALTH_CHECK_PATH, isKnownToRouter } from '../model/routers';
 import type { Provider } from '../ports/provider';
 import { checkPage, type Page } from './checkPage';
 

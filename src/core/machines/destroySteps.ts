@@ -1,4 +1,4 @@
-import { deleteDnsSteps } from '../dns/dnsSteps';
+import { deleteDnsSteps } from './ownRecords';
 import { clusterTag, isBilled } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import type { Droplet } from '../model/cloud';

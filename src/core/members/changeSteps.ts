@@ -1,4 +1,4 @@
-import { followNodesStep, leaveDnsStep } from '../dns/dnsSteps';
+import { followNodesStep, leaveDnsStep } from '../dns/records/dnsSteps';
 import { ClusterError } from '../model/errors';
 import { findDroplets, findNamesakes, mayStillAppear } from '../machines/droplets';
 import { forgetFailedResume } from '../cluster/finishedSetup';

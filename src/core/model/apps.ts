@@ -1,7 +1,5 @@
 import type { ClusterSnapshot } from './snapshot';
 
-/** What the Deis controller says about its apps, as plain data. */
-
 export interface App {
   /** The name, which is also the first part of its address. */
   readonly id: string;
@@ -23,20 +21,12 @@ export interface AppRelease {
   readonly version: number;
   /** What changed: `ann deployed 4e3d2f1`. */
   readonly summary: string;
-  /** Milliseconds since the epoch; absent if the controller's date can't be read. */
+  /** Milliseconds since the epoch; absent if the platform's date can't be read. */
   readonly createdAt?: number;
 }
 
-export interface AppKey {
-  readonly id: string;
-  readonly publicKey: string;
-}
-
-export interface ControllerUser {
-  readonly username: string;
-  readonly email: string;
-  readonly isAdmin: boolean;
-}
+/** A null removes the value. */
+export type ConfigChanges = Readonly<Record<string, string | null>>;
 
 /** The parts of an app that the tree shows when its row is open. */
 export interface AppDetails {
@@ -53,7 +43,7 @@ export interface AppDetails {
 /** The apps of a cluster, as last read. */
 export interface ClusterApps {
   readonly apps: readonly App[];
-  /** When the controller last listed the apps, in milliseconds since the epoch. Absent: never. */
+  /** When the platform last listed the apps, in milliseconds since the epoch. Absent: never. */
   readonly seenAt?: number;
   /** Why the list could not be read the last time. */
   readonly problem?: string;
@@ -61,7 +51,7 @@ export interface ClusterApps {
   readonly needsLogin?: true;
 }
 
-/** A fleet unit that runs one process of an app. */
+/** A unit that runs one process of an app. */
 export interface ProcessUnit {
   readonly app: string;
   readonly release: string;
@@ -69,7 +59,7 @@ export interface ProcessUnit {
   readonly number: number;
 }
 
-/** The controller names the units of its processes `myapp_v2.web.1.service`. Undefined for any other unit. */
+/** The units of processes are named `myapp_v2.web.1.service`. Undefined for any other unit. */
 export function parseProcessUnit(unitName: string): ProcessUnit | undefined {
   const [, app, release, type, number] = /^([a-z0-9-]+)_(v\d+)\.([\w-]+)\.(\d+)\.service$/.exec(unitName) ?? [];
   return app === undefined || release === undefined || type === undefined
@@ -80,7 +70,6 @@ export function parseProcessUnit(unitName: string): ProcessUnit | undefined {
 /** The process types that answer requests: `web` comes from a Procfile; an image without one runs as `cmd`. */
 export const WEB_TYPES: readonly string[] = ['web', 'cmd'];
 
-/** Whether the controller, not the platform's installer, owns the unit. */
 export const isAppUnit = (unitName: string): boolean => parseProcessUnit(unitName) !== undefined;
 
 /** Whether the cluster has a platform that can run apps. */

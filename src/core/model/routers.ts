@@ -1,11 +1,26 @@
 import type { ClusterSnapshot, NodeSnapshot } from './snapshot';
-import { healthOf } from './unitHealth';
+import { conditionOf, healthOf } from './unitHealth';
 
 /** A router answers it with 200 at its HTTP port. */
 export const HEALTH_CHECK_PATH = '/health-check';
 
 export const isRouter = ({ software }: Pick<ClusterSnapshot, 'software'>, unit: string): boolean =>
   unit.split(/[@.]/)[0] === software.router;
+
+/**
+ * Whether a 404 is from the app. Routers answer with 404 too for names that they don't know, but with 200 below their health
+ * check. An app has no such page.
+ */
+export async function isKnownToRouter(ask: (path: string) => Promise<number | undefined>): Promise<boolean> {
+  const status = await ask(`${HEALTH_CHECK_PATH}/app`);
+  return status !== undefined && status !== 200;
+}
+
+type UnitState = Pick<ClusterSnapshot['units'][number], 'name' | 'load' | 'active' | 'sub' | 'restartingSince'>;
+
+/** Also true while it starts. A unit that keeps crashing does not count, even if it is running at the moment. */
+export const isStarted = (unit: UnitState): boolean =>
+  unit.restartingSince === undefined && ['running', 'starting'].includes(conditionOf(unit));
 
 /** The nodes on which a router runs. */
 export function nodesWithRouter(cluster: Pick<ClusterSnapshot, 'software' | 'units' | 'nodes'>): NodeSnapshot[] {

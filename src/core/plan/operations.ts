@@ -76,7 +76,7 @@ export class Operations {
    * Runs work that is allowed during another operation, such as powering on a node that a setup waits for. It must not
    * change the journal. @throws ClusterError locked during a destroy
    */
-  async beside(clusterId: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  async beside<T>(clusterId: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     signal.throwIfAborted();
     const file = this.lockFileOf(clusterId);
     if ((this.activityOf(clusterId) ?? (await lockedFor(file))) === 'destroying') {
@@ -86,7 +86,7 @@ export class Operations {
     const controllers = this.#beside.get(clusterId) ?? new Set();
     this.#beside.set(clusterId, controllers.add(controller));
     try {
-      await work(AbortSignal.any([signal, controller.signal]));
+      return await work(AbortSignal.any([signal, controller.signal]));
     } finally {
       controllers.delete(controller);
     }

@@ -1,4 +1,6 @@
 import type { PlatformSetup } from './platformSetup';
+import type { Deployer } from './deployer';
+import type { PlatformApps } from './platformApps';
 import type { PlatformTraits } from './platformTraits';
 import type { Run } from './step';
 
@@ -13,6 +15,10 @@ export interface Platform extends PlatformTraits {
   // Change nodes
 
   // Apps
+  /** List, create, scale, configure, roll back, destroy; logs and commands; the rules for names and values. */
+  readonly apps: PlatformApps;
+  /** Builds and releases. */
+  readonly deployer: Deployer;
 
   // Manage the platform itself
 }

@@ -2,6 +2,7 @@ import type { PlatformName } from '../model/cluster';
 import type { PlatformPorts } from '../model/exposure';
 import type { UnitNames } from '../model/snapshot';
 import type { Votes } from './votes';
+import type { Routing } from './routing';
 
 /** What every step may ask of the cluster's platform. `Platform` adds the steps themselves. */
 export interface PlatformTraits {
@@ -10,6 +11,8 @@ export interface PlatformTraits {
   readonly title: string;
   /** The program whose members vote, as messages name it: "3 of 5 … members are up". */
   readonly consensus: string;
+  /** The domain and the routers. */
+  readonly routing: Routing;
   readonly votes: Votes;
   readonly unitNames: UnitNames;
   /** What may be open in the firewall. */

@@ -1,4 +1,4 @@
-import { checkDnsRecords } from '../dns/checkDnsRecords';
+import { checkDnsRecords } from './checkDnsRecords';
 import type { ClusterSpec } from '../model/cluster';
 import type { Obstacle, OperationContext } from '../model/requests';
 import type { Provider } from '../ports/provider';

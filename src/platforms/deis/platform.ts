@@ -1,4 +1,7 @@
 import type { Platform } from '../../core/ports/platform';
+import { deisApps } from './apps/deisApps';
+import { createRouting } from './apps/routing';
+import { deployer } from './deploy/deployer';
 import { type Clients, createClients } from './clients/clients';
 import { DEIS_PORTS } from './model/ports';
 import { deisSetup } from './setup/setup';
@@ -35,6 +38,9 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   // Change nodes
 
   // Apps
+  apps: deisApps,
+  deployer,
+  routing: createRouting(clients),
 
   // Manage the platform itself
 });

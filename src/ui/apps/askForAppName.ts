@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
-import { appNameProblem } from '../../platforms/deis/apps/appRules';
+import type { AppRules } from '../../core/model/appRules';
 
 interface Options {
+  readonly rules: AppRules;
   readonly title: string;
   /** The initial text. */
   readonly value: string;
@@ -9,7 +10,7 @@ interface Options {
 }
 
 /** Asks for the name of a new app. Undefined: the user cancelled. */
-export async function askForAppName({ title, value, taken = [] }: Options): Promise<string | undefined> {
+export async function askForAppName({ rules, title, value, taken = [] }: Options): Promise<string | undefined> {
   const name = await vscode.window.showInputBox({
     title,
     prompt: 'Name of the app. It is the first part of its address.',
@@ -17,7 +18,7 @@ export async function askForAppName({ title, value, taken = [] }: Options): Prom
     value,
     ignoreFocusOut: true,
     validateInput: (text) =>
-      taken.includes(text.trim()) ? `${text.trim()} already exists.` : appNameProblem(text.trim()),
+      taken.includes(text.trim()) ? `${text.trim()} already exists.` : rules.appNameProblem(text.trim()),
   });
   return name?.trim();
 }

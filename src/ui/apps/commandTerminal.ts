@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { CommandTerminal } from '../../platforms/deis/apps/commandContainer';
+import type { CommandTerminal } from '../../core/ports/platformApps';
 import { isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';

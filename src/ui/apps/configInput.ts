@@ -1,10 +1,6 @@
 import * as vscode from 'vscode';
-import {
-  configKeyProblem,
-  configValueProblem,
-  parseConfigLines,
-  type ParsedConfig,
-} from '../../platforms/deis/apps/appRules';
+import { parseConfigLines, type ParsedConfig } from '../../core/apps/configLines';
+import type { AppRules } from '../../core/model/appRules';
 import { list } from '../words';
 
 const PROMPT = 'Type a name, or paste NAME=value, also several lines of an .env file.';
@@ -15,7 +11,10 @@ const hasValue = (text: string): boolean => /[=:]/.test(text);
 /**
  * Asks for a name, or for names with values. As soon as the text has a value, it is masked. Undefined: the user cancelled.
  */
-export async function askForConfigLines(app: string): Promise<string | Readonly<Record<string, string>> | undefined> {
+export async function askForConfigLines(
+  rules: AppRules,
+  app: string,
+): Promise<string | Readonly<Record<string, string>> | undefined> {
   const box = vscode.window.createInputBox();
   box.title = `Configure ${app}`;
   box.prompt = PROMPT;
@@ -25,7 +24,7 @@ export async function askForConfigLines(app: string): Promise<string | Readonly<
   const show = async (value: string): Promise<void> => {
     box.password = hasValue(value);
     const turn = ++shown;
-    const answer = readAnswer(await restoreLines(value));
+    const answer = readAnswer(rules, await restoreLines(value));
     if (turn !== shown) return; // Another change came first.
     box.validationMessage = value === '' || !('problem' in answer) ? undefined : answer.problem;
     const names = 'values' in answer ? Object.keys(answer.values) : [];
@@ -35,7 +34,7 @@ export async function askForConfigLines(app: string): Promise<string | Readonly<
     return await new Promise((resolve) => {
       box.onDidChangeValue((value) => void show(value));
       box.onDidAccept(async () => {
-        const answer = readAnswer(await restoreLines(box.value));
+        const answer = readAnswer(rules, await restoreLines(box.value));
         if ('problem' in answer) box.validationMessage = answer.problem;
         else resolve('name' in answer ? answer.name : answer.values);
       });
@@ -55,18 +54,18 @@ async function restoreLines(value: string): Promise<string> {
   return isPasted ? copied : value;
 }
 
-function readAnswer(text: string): ParsedConfig | { readonly name: string } {
-  if (hasValue(text)) return parseConfigLines(text);
+function readAnswer(rules: AppRules, text: string): ParsedConfig | { readonly name: string } {
+  if (hasValue(text)) return parseConfigLines(rules, text);
   const name = text.trim();
-  const problem = configKeyProblem(name);
+  const problem = rules.configKeyProblem(name);
   return problem === undefined ? { name } : { problem };
 }
 
-export const askForValue = (app: string, name: string): Thenable<string | undefined> =>
+export const askForValue = (rules: AppRules, app: string, name: string): Thenable<string | undefined> =>
   vscode.window.showInputBox({
     title: `Configure ${app}`,
     prompt: `Value of ${name}. All processes of ${app} restart with it.`,
     password: true,
     ignoreFocusOut: true,
-    validateInput: configValueProblem,
+    validateInput: rules.configValueProblem,
   });

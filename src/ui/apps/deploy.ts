@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
-import type { Deployed, DeploySource } from '../../core/apps/deployOperations';
+import type { Deployed } from '../../core/apps/deployOperations';
+import type { DeploySource } from '../../core/ports/deployer';
 import { ClusterError, isCancelled } from '../../core/model/errors';
-import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
+import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
 import type { Command } from '../calls/command';

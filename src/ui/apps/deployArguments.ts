@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { DeploySource } from '../../core/apps/deployOperations';
+import type { DeploySource } from '../../core/ports/deployer';
 import { MAX_PORT } from '../../core/apps/portRules';
 import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';

@@ -1,8 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { suggestAppName } from '../../platforms/deis/apps/appRules';
-import type { DeploySource } from '../../core/apps/deployOperations';
-import { imageProblem } from '../../core/apps/imageName';
+import { suggestAppName, type AppRules } from '../../core/model/appRules';
+import type { DeploySource } from '../../core/ports/deployer';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Services } from '../calls/services';
@@ -31,26 +30,28 @@ export async function askForDeploy(
   app: string | undefined,
 ): Promise<DeployAnswer | undefined> {
   const core = await services.operator.get();
-  const { apps, hasBuilder } = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
-    core.deploys.readWays(cluster.id, signal),
+  const rules = core.apps.rulesOf(cluster.id);
+  const [apps, canPush] = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
+    Promise.all([core.apps.list(cluster.id, signal), core.deploys.canPush(cluster.id, signal)]),
   );
-  const items = await listWays(services, core, hasBuilder);
+  const items = await listWays(services, core, canPush === true);
   const way = (
     await choose(items, {
       title: app === undefined ? 'What do you want to deploy?' : `What do you want to deploy as ${app}?`,
-      placeHolder: describeMissing(items, hasBuilder) ?? `To ${cluster.name}`,
+      placeHolder: describeMissing(items, canPush) ?? `To ${cluster.name}`,
       matchOnDescription: true,
     })
   )?.way;
   if (way === undefined) return undefined;
-  const source = await askForSource(services, core, way);
+  const source = await askForSource(services, core, rules, way);
   if (source === undefined) return undefined;
-  const name = app ?? (await askForApp(apps, way.kind === 'image' ? nameOfImage(source) : way.name));
+  const names = apps.map(({ id }) => id);
+  const name = app ?? (await askForApp(rules, names, way.kind === 'image' ? nameOfImage(source) : way.name));
   return name === undefined ? undefined : { app: name, source };
 }
 
 /** The best way is first. Without an open folder that is the sample app. */
-async function listWays(services: Services, core: Operator, hasBuilder: boolean): Promise<WayItem[]> {
+async function listWays(services: Services, core: Operator, canPush: boolean): Promise<WayItem[]> {
   const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
   const items: WayItem[] = [];
   for (const { name, uri } of folders) {
@@ -68,7 +69,7 @@ async function listWays(services: Services, core: Operator, hasBuilder: boolean)
       way: { kind: 'git', folder, name },
     };
     if (await core.deploys.hasDockerfile(folder)) items.push(build);
-    if (hasBuilder) items.push(push);
+    if (canPush) items.push(push);
   }
   const image: WayItem = {
     label: '$(package) An image…',
@@ -86,15 +87,20 @@ async function listWays(services: Services, core: Operator, hasBuilder: boolean)
 }
 
 /** Why the open folder is not offered. */
-function describeMissing(items: readonly WayItem[], hasBuilder: boolean): string | undefined {
+function describeMissing(items: readonly WayItem[], canPush: boolean | undefined): string | undefined {
   const folder = vscode.workspace.workspaceFolders?.[0]?.name;
   const isOffered = items.some(({ way }) => way.kind !== 'image' && way.name === folder);
-  return folder === undefined || isOffered || hasBuilder
-    ? undefined
-    : `${folder} has no Dockerfile, and deis-builder is not running. Add a Dockerfile to deploy the folder.`;
+  if (folder === undefined || isOffered || canPush === true) return undefined;
+  const noPush = canPush === false ? ', and deis-builder is not running' : '';
+  return `${folder} has no Dockerfile${noPush}. Add a Dockerfile to deploy the folder.`;
 }
 
-async function askForSource(services: Services, core: Operator, way: Way): Promise<DeploySource | undefined> {
+async function askForSource(
+  services: Services,
+  core: Operator,
+  rules: AppRules,
+  way: Way,
+): Promise<DeploySource | undefined> {
   switch (way.kind) {
     case 'docker': {
       const port = way.folder === samplePath(services) ? {} : await settlePort(services, way.folder);
@@ -108,7 +114,7 @@ async function askForSource(services: Services, core: Operator, way: Way): Promi
         prompt: 'The name as in docker pull. The image must expose one port.',
         placeHolder: 'nginx:1.17',
         ignoreFocusOut: true,
-        validateInput: (value) => (value === '' ? undefined : imageProblem(value)),
+        validateInput: (value) => (value === '' ? undefined : rules.imageProblem(value)),
       });
       return image === undefined || image.trim() === '' ? undefined : { kind: 'image', image };
     }
@@ -136,8 +142,8 @@ async function askForChanges(core: Operator, folder: string): Promise<DeploySour
   return chosen === undefined ? undefined : { kind: 'git', folder, withChanges: chosen.withChanges };
 }
 
-async function askForApp(apps: readonly string[], folderName: string): Promise<string | undefined> {
-  const suggested = suggestAppName(folderName) ?? 'app';
+async function askForApp(rules: AppRules, apps: readonly string[], folderName: string): Promise<string | undefined> {
+  const suggested = suggestAppName(rules, folderName) ?? 'app';
   const isNew = 'new';
   if (apps.length > 0) {
     const items = [
@@ -152,7 +158,7 @@ async function askForApp(apps: readonly string[], folderName: string): Promise<s
     if (chosen === undefined) return undefined;
     if (!('kindOf' in chosen)) return chosen.label;
   }
-  return await askForAppName({ title: 'New App', value: freeName(suggested, apps), taken: apps });
+  return await askForAppName({ rules, title: 'New App', value: freeName(suggested, apps), taken: apps });
 }
 
 function freeName(name: string, apps: readonly string[]): string {

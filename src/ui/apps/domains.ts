@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { appDomainProblem } from '../../platforms/deis/apps/appRules';
+import { cleanDomain, type AppRules } from '../../core/model/appRules';
 import { choose } from '../choose';
 import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
@@ -10,9 +10,10 @@ export const addDomain: Command = async (services, call) => {
   const found = await findApp(services, call, 'add a domain to');
   if (found === undefined) return;
   const { cluster, app } = found;
-  const domain = call.by === 'program' ? call.args.string('domain') : await askForDomain(app);
-  if (domain === undefined) return;
   const core = await services.operator.get();
+  const domain =
+    call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
+  if (domain === undefined) return;
   await withProgress(`Adding ${domain} to ${app}`, (context) => core.apps.addDomain(cluster.id, app, domain, context));
   if (call.by === 'user') {
     void vscode.window.showInformationMessage(
@@ -21,13 +22,13 @@ export const addDomain: Command = async (services, call) => {
   }
 };
 
-const askForDomain = (app: string): Thenable<string | undefined> =>
+const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
   vscode.window.showInputBox({
     title: `Add Domain to ${app}`,
     prompt: 'The full domain, in addition to the address below the domain of the platform.',
     placeHolder: 'www.example.com',
     ignoreFocusOut: true,
-    validateInput: appDomainProblem,
+    validateInput: (text) => rules.domainProblem(cleanDomain(text)),
   });
 
 export const removeDomain: Command = async (services, call) => {

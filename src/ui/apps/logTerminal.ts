@@ -5,7 +5,7 @@ import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/log';
 import { newLines, printable } from './logLines';
 
-/** The controller can't follow a log, so its last lines are read again and again. */
+/** The last lines are read again and again. */
 const INTERVAL_MS = 2_000;
 export const LOG_LINES = 500;
 

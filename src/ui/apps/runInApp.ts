@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { commandProblem } from '../../platforms/deis/apps/appRules';
+import type { AppRules } from '../../core/model/appRules';
 import type { Command } from '../calls/command';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
@@ -12,9 +12,10 @@ export const runInApp: Command = async (services, call) => {
   const found = await findApp(services, call, 'run a command in');
   if (found === undefined) return undefined;
   const { cluster, app } = found;
-  const command = call.by === 'program' ? call.args.string('command') : await askForCommand(app);
-  if (command === undefined) return undefined;
   const core = await services.operator.get();
+  const command =
+    call.by === 'program' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
+  if (command === undefined) return undefined;
   if (call.by === 'program') {
     return await withProgress(`Running a command in ${app}`, (context) =>
       core.apps.run(cluster.id, app, command, context),
@@ -28,11 +29,11 @@ export const runInApp: Command = async (services, call) => {
   return undefined;
 };
 
-const askForCommand = (app: string): Thenable<string | undefined> =>
+const askForCommand = (rules: AppRules, app: string): Thenable<string | undefined> =>
   vscode.window.showInputBox({
     title: `Run Command in ${app}`,
     prompt: 'It runs in a new container with the image and the configuration of the app.',
     placeHolder: 'env',
     ignoreFocusOut: true,
-    validateInput: commandProblem,
+    validateInput: rules.commandProblem,
   });

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { MAX_PROCESSES, processCountProblem } from '../../platforms/deis/apps/appRules';
+import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
 import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';
 import type { Arguments } from '../arguments';

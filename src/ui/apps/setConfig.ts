@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';
+import type { AppRules } from '../../core/model/appRules';
 import type { Arguments } from '../arguments';
 import { choose } from '../choose';
 import type { Command } from '../calls/command';
@@ -47,15 +48,16 @@ function readValues(args: Arguments): Values {
 async function askForValues({ operator }: Services, found: FoundApp, given?: string): Promise<Values | undefined> {
   const { cluster, app } = found;
   const core = await operator.get();
+  const rules = core.apps.rulesOf(cluster.id);
   const name = given ?? (await chooseName(await readNames(), app));
   if (name === undefined) return undefined;
-  if (name === NEW) return await askForNewValues(app);
+  if (name === NEW) return await askForNewValues(rules, app);
   const change = { label: 'Change Value…', isRemoval: false };
   const remove = { label: `Remove ${name}`, isRemoval: true };
   const action = await choose([change, remove], { title: `${name} of ${app}` });
   if (action === undefined) return undefined;
   if (action.isRemoval) return { [name]: null };
-  const value = await askForValue(app, name);
+  const value = await askForValue(rules, app, name);
   return value === undefined ? undefined : { [name]: value };
 
   /** Not those that the tree knows: another program may have added some since. */
@@ -80,9 +82,9 @@ async function chooseName(names: readonly string[], app: string): Promise<string
   return (await choose(items, { title: `Configuration of ${app}` }))?.name;
 }
 
-async function askForNewValues(app: string): Promise<Values | undefined> {
-  const answer = await askForConfigLines(app);
+async function askForNewValues(rules: AppRules, app: string): Promise<Values | undefined> {
+  const answer = await askForConfigLines(rules, app);
   if (answer === undefined || typeof answer !== 'string') return answer;
-  const value = await askForValue(app, answer);
+  const value = await askForValue(rules, app, answer);
   return value === undefined ? undefined : { [answer]: value };
 }

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { DeployContext } from '../../../src/core/apps/deployContext';
+import type { DeployContext } from '../../../src/core/ports/deployer';
 import type { Deployed } from '../../../src/core/apps/deployOperations';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
@@ -79,7 +79,7 @@ function deploysTo(spec: ClusterSpec): void {
   }
 
   const appNames = async (): Promise<readonly string[]> =>
-    (await ready.operator.deploys.readWays(ready.id, context().signal)).apps;
+    (await ready.operator.apps.list(ready.id, context().signal)).map(({ id }) => id);
 
   it('The sample app is built on a node, released and answers, and the next deploy leaves one image of it there', async () => {
     const { operator, id } = ready;

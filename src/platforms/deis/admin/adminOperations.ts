@@ -1,5 +1,5 @@
 import { requireAdminAccount, storeAdminAccount, type AdminAccount } from '../apps/adminAccount';
-import { waitForController } from '../apps/waitForController';
+import { waitForController } from '../apps/askController';
 import { ClusterError, type RetryCommand } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { reopenPortsStep } from '../../../core/machines/firewallStep';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { forgetAdminAccount, readAdminAccount, storeAdminAccount, type AdminAccount } from '../apps/adminAccount';
-import { ignoreUnavailable } from '../apps/ignoreUnavailable';
+import { ignoreUnavailable } from '../apps/askController';
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';

@@ -1,5 +1,5 @@
 import { readAdminAccount } from '../apps/adminAccount';
-import { ignoreUnavailable } from '../apps/ignoreUnavailable';
+import { ignoreUnavailable } from '../apps/askController';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { waitUntil } from '../../../core/plan/poll';

@@ -1,17 +1,15 @@
-import { parseEnvFile } from '../../../core/parse/envFile';
-import { cleanText } from '../../../core/model/typedText';
+import { looksLikeTime } from '../clients/controller';
 
 /** The controller's rules for what users type, checked before a call. Each function returns the problem, or undefined. */
 
 /** The name is a part of the app's address. Such a part has 63 characters at most; the controller would accept one more. */
-const MAX_NAME_LENGTH = 63;
+export const MAX_NAME_LENGTH = 63;
 const MAX_DOMAIN_LENGTH = 255;
 const MAX_LABEL_LENGTH = 63;
 const MAX_KEY_LENGTH = 200;
 const MAX_VALUE_LENGTH = 32_768;
 const MAX_TYPE_LENGTH = 128;
 const MAX_COMMAND_LENGTH = 8_192;
-export const MAX_PROCESSES = 100;
 
 /** Names whose address the routers use for the platform itself. */
 export const PLATFORM_ADDRESSES: readonly string[] = ['deis', 'deis-store'];
@@ -30,16 +28,6 @@ export function appNameProblem(name: string): string | undefined {
   const wrong = /[^a-z0-9-]/.exec(name)?.[0];
   if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
   return /^-|-$/.test(name) ? 'The name must begin and end with a letter or a digit.' : undefined;
-}
-
-/** Makes a valid name of a folder's name. Undefined if nothing of it is left. */
-export function suggestAppName(text: string): string | undefined {
-  const name = text
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-')
-    .slice(0, MAX_NAME_LENGTH)
-    .replace(/^-|-$/g, '');
-  return appNameProblem(name) === undefined ? name : undefined;
 }
 
 export function configKeyProblem(key: string): string | undefined {
@@ -72,17 +60,6 @@ export function configTextProblem(value: string, name: string): string | undefin
 
 export const OTHER_TIME_FORMATS = 'in another way, such as 20240620, 12:30 or 2024-06-20T12:30:00Z';
 
-const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
-const TIME = new RegExp(String.raw`^(?:${CLOCK}|(\d{4}-\d\d-\d\d)(?:T${CLOCK}(?:[+-]\d\d:\d\d)?)?)\n?$`);
-
-/** Whether the controller's database field (django-json-field 0.5.7) turns the text into an object. */
-export function looksLikeTime(value: string): boolean {
-  const [whole, day] = TIME.exec(value) ?? [];
-  if (day === undefined) return whole !== undefined;
-  const time = Date.parse(day);
-  return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
-}
-
 /** Does not show it: the value may be a secret. */
 function describeCharacter(character: string): string {
   if (character === "'") return "a single quote (')";
@@ -92,39 +69,7 @@ function describeCharacter(character: string): string {
   return character <= '\u007F' ? 'a tab or another control character' : 'a character outside of ASCII, such as é';
 }
 
-export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
-
-/** Reads the lines of an .env file, and checks that Deis can pass each value to an app. */
-export function parseConfigLines(text: string): ParsedConfig {
-  const parsed = parseEnvFile(text);
-  if ('problem' in parsed) return parsed;
-  const { values } = parsed;
-  for (const [key, value] of values) {
-    const problem = configKeyProblem(key) ?? configValueProblem(value, key);
-    if (problem !== undefined) return { problem };
-  }
-  return values.size === 0 ? { problem: 'Enter NAME=value.' } : { values: Object.fromEntries(values) };
-}
-
-export type ParsedAppDomain = { readonly domain: string } | { readonly problem: string };
-
-/** `https://WWW.Example.com/` means www.example.com. */
-export function parseAppDomain(given: string): ParsedAppDomain {
-  const domain = cleanText(given)
-    .replace(/^[a-z]+:\/+/i, '')
-    .replace(/\/+$/, '')
-    .replace(/\.$/, '')
-    .toLowerCase();
-  const problem = findDomainProblem(domain);
-  return problem === undefined ? { domain } : { problem };
-}
-
-export function appDomainProblem(given: string): string | undefined {
-  const parsed = parseAppDomain(given);
-  return 'problem' in parsed ? parsed.problem : undefined;
-}
-
-function findDomainProblem(domain: string): string | undefined {
+export function domainProblem(domain: string): string | undefined {
   if (domain === '') return 'Enter a domain, such as www.example.com.';
   if (domain.length > MAX_DOMAIN_LENGTH)
     return `The domain has ${domain.length} characters, at most ${MAX_DOMAIN_LENGTH} allowed.`;
@@ -154,11 +99,6 @@ export function processTypeProblem(type: string): string | undefined {
     ? undefined
     : `${shorten(type)} is not a process type. Use letters, digits, dashes and underscores, such as web or send-mail.`;
 }
-
-export const processCountProblem = (text: string): string | undefined =>
-  /^\d{1,3}$/.test(text.trim()) && Number(text) <= MAX_PROCESSES
-    ? undefined
-    : `Enter a whole number from 0 to ${MAX_PROCESSES}.`;
 
 export function commandProblem(command: string): string | undefined {
   if (command.trim() === '') return 'Enter a command, such as env.';

@@ -1,7 +1,9 @@
 import { ensureQuorum } from '../../../core/machines/explain';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
-import { ignoreUnavailable } from './ignoreUnavailable';
+import { ClusterError } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { clientsOf } from '../clients/clients';
 
 /** After its node has failed, the controller starts on another one, and its database may have to be restored first. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -31,4 +33,23 @@ export async function askController<T>(run: Run, ask: () => Promise<T | undefine
       },
     },
   );
+}
+
+/** Before a request that must not be repeated. @throws ClusterError quorumLost, timedOut */
+export async function waitForController(run: Run): Promise<void> {
+  const { controllers } = clientsOf(run);
+  await askController(
+    run,
+    async () => (await onAnyNode(run, (node) => controllers.isUp(node, run.signal))) || undefined,
+  );
+}
+
+/** Resolves with undefined while the controller does not answer, so that `waitUntil` asks again. */
+export async function ignoreUnavailable<T>(probe: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await probe();
+  } catch (error) {
+    if (ClusterError.is(error, 'controllerUnavailable')) return undefined;
+    throw error;
+  }
 }

@@ -1,80 +1,46 @@
 import { ClusterError, isCancelled } from '../../../core/model/errors';
-import type { OperatorParts } from '../../../core/cluster/operatorParts';
+import type { AppChange } from '../../../core/ports/platformApps';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import type { OperationContext } from '../../../core/model/requests';
 import type { Controller } from '../clients/controllerApi';
-import { waitForController } from './waitForController';
+import { waitForController } from './askController';
+import { allowLongDomains } from './routes';
 import { withController } from './withController';
 
 /** How often the progress of a long call is read, in provider time. */
 const PROGRESS_MS = 2_000;
 
-export interface ControllerWork<T> {
-  readonly clusterId: string;
-  /** What the user sees as progress, such as "Scale my-app". */
-  readonly title: string;
-  readonly context: OperationContext;
-  readonly work: (controller: Controller, run: Run) => Promise<T>;
+interface Options {
   /** False: the work is completed after a cancel, because half of it would leave the app without processes. */
   readonly isCancellable?: boolean;
-  /** Read every few seconds while `work` runs, and shown as its progress. */
+  /** Read every few seconds while the work runs, and shown as its progress. */
   readonly progress?: (controller: Controller) => Promise<string>;
 }
 
-/**
- * Runs work with the controller beside other work on the cluster, such as a node that is being replaced.
- * @throws ClusterError locked if it was cancelled too late
- */
-export async function callController<T>(parts: OperatorParts, options: ControllerWork<T>): Promise<T> {
-  const { clusterId, title, context, work, isCancellable = true, progress } = options;
-  let result: { readonly value: T } | undefined;
-  let refusal: unknown;
-  let isBegun = false;
-  const step = {
-    id: 'app',
-    title,
-    observe: () => Promise.resolve(false),
-    verify: () => Promise.resolve(),
-    async apply(run: Run): Promise<void> {
+/** A change that the controller makes. @throws ClusterError locked if it was cancelled too late */
+export const callController =
+  <T>(work: (controller: Controller, run: Run) => Promise<T>, options: Options = {}): AppChange<T> =>
+  async (run, { title, signal }) => {
+    const { isCancellable = true, progress } = options;
+    await waitForController(run);
+    const workRun = isCancellable ? run : untilDestroyed(run);
+    let isBegun = false;
+    const value = await withController(workRun, async (controller) => {
+      isBegun = true;
+      const stop = progress && reportProgress(run, () => progress(controller));
       try {
-        await waitForController(run);
-        const workRun = isCancellable ? run : untilDestroyed(run);
-        const value = await withController(workRun, async (controller) => {
-          isBegun = true;
-          const stop = progress === undefined ? undefined : reportProgress(run, () => progress(controller));
-          try {
-            return await work(controller, workRun);
-          } finally {
-            stop?.();
-          }
-        });
-        if (context.signal.aborted) refusal = tooLate(title);
-        else result = { value };
-      } catch (error) {
-        if (isBegun && context.signal.aborted) {
-          // A cancelled plan would hide the error.
-          refusal = isCancelled(error) ? maybeTooLate(title) : error;
-          return;
-        }
-        // The controller has answered, so that no other cause needs to be looked for.
-        const isAnswer = ClusterError.is(
-          error,
-          'controllerRefused',
-          'notFound',
-          'loginRejected',
-          'invalidInput',
-          'locked',
-        );
-        if (!isAnswer) throw error;
-        refusal = error;
+        // Most changes move processes to other ports, which the routers must learn.
+        await allowLongDomains(workRun);
+        return await work(controller, workRun);
+      } finally {
+        stop?.();
       }
-    },
+    }).catch((error: unknown) => {
+      throw isBegun && signal.aborted && isCancelled(error) ? maybeTooLate(title) : error;
+    });
+    if (signal.aborted) throw tooLate(title);
+    return value;
   };
-  await parts.jobs.runBeside(clusterId, [step], context, { needsQuorum: true });
-  if (result === undefined) throw refusal;
-  return result.value;
-}
 
 const tooLate = (title: string): ClusterError =>
   new ClusterError(`Too late to cancel "${title}": the Deis controller has completed it.`, {

@@ -1,10 +1,11 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import { applyChanges, changeProblem, configProblem, timesOf, type Config, type ConfigChanges } from './configRules';
+import { applyChanges, changeProblem, configProblem, timesOf, type Config } from './configRules';
+import type { ConfigChanges } from '../../../core/model/apps';
 import type { Controller } from '../clients/controllerApi';
 import { releaseOnce } from './releaseOnce';
 import { readRunning, restoreAfter, type Running } from './restore';
-import { waitForController } from './waitForController';
+import { waitForController } from './askController';
 import { withController } from './withController';
 
 interface Before {

@@ -1,19 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { ClusterError, isCancelledByDestroy } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import type { NodeConnection, ShellChannel } from '../../../core/ports/nodeConnection';
-
-export interface CommandOutput {
-  readonly exitCode: number;
-  /** stdout and stderr. */
-  readonly output: string;
-}
-
-/** Shows a command while it runs, and sends it what the user types. */
-export interface CommandTerminal {
-  readonly size: { readonly columns: number; readonly rows: number };
-  attach(shell: ShellChannel): void;
-}
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { CommandOutput, CommandTerminal } from '../../../core/ports/platformApps';
 
 export interface Container {
   /** With the address of the registry. */

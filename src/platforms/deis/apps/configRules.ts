@@ -1,10 +1,10 @@
-import { configKeyProblem, configValueProblem, looksLikeTime, OTHER_TIME_FORMATS } from './appRules';
+import type { ConfigChanges } from '../../../core/model/apps';
+import { looksLikeTime } from '../clients/controller';
+import { configKeyProblem, configValueProblem, OTHER_TIME_FORMATS } from './appRules';
 
 /** The rules for an app's configuration as a whole. Messages name variables, never values: they may be secrets. */
 
 export type Config = Readonly<Record<string, string>>;
-/** A null removes the value. */
-export type ConfigChanges = Readonly<Record<string, string | null>>;
 
 /** The controller writes all variables into one line of a Dockerfile. Docker drops a longer line without an error. */
 const MAX_LINE_BYTES = 65_535;

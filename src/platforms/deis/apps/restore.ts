@@ -7,7 +7,7 @@ import { timesOf } from './configRules';
 import type { Controller } from '../clients/controllerApi';
 import { releaseOnce, readNewestVersion } from './releaseOnce';
 import { endOldCommand, readProcessTypes, rollBackTo } from './serving';
-import { waitForController } from './waitForController';
+import { waitForController } from './askController';
 import { withController } from './withController';
 
 /** When their node has failed, the registry and the database start on another one. Until then the controller refuses releases. */

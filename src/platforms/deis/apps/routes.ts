@@ -1,9 +1,9 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
+import { readDomain } from '../../../core/nodes/readDomain';
 import type { Run } from '../../../core/ports/step';
 import { PLATFORM_ADDRESSES } from './appRules';
 import { clientsOf } from '../clients/clients';
-import { readPlatformConfig } from '../clients/storedConfig';
 
 /** The routers look for a host among the domains of all apps first, and then choose the app by the first part of the host. */
 
@@ -22,7 +22,7 @@ export async function allowLongDomains(run: Run): Promise<void> {
 
 /** Apps answer below these domains. Open App in Browser uses `localhost`. */
 async function readAppDomains(run: Run): Promise<string[]> {
-  const { domain = run.journal.data.domain } = await readPlatformConfig(run);
+  const domain = (await readDomain(run)) ?? run.journal.data.domain;
   return [...(domain === undefined ? [] : [domain.toLowerCase()]), 'localhost'];
 }
 

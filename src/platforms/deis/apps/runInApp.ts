@@ -1,37 +1,37 @@
-import { findRegistry } from '../deploy/registry';
+import { findRegistry } from './registry';
 import { ClusterError } from '../../../core/model/errors';
 import { isNodeFailure, nodesToAsk, withNode } from '../../../core/nodes/nodes';
 import { parseProcessUnit } from '../../../core/model/apps';
-import type { ClusterSnapshot } from '../../../core/model/snapshot';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { runContainer, type CommandOutput, type CommandTerminal, type Container } from './commandContainer';
-import type { CommandImage } from './commandImage';
-import { commandWords } from '../../../core/apps/commandWords';
+import type { AppCommand, CommandOutput } from '../../../core/ports/platformApps';
+import { askController } from './askController';
+import { withController } from './withController';
+import { runContainer, type Container } from './commandContainer';
+import { readCommandImage, type CommandImage } from './commandImage';
+import { commandWords } from './commandWords';
 
 /** As long as a process of an app may take to pull its image. */
 const PULL_MS = 20 * 60_000;
 /** The exit codes of `docker run` for a program that it can't start. */
 const NO_PROGRAM = [126, 127];
 
-export interface AppCommand {
-  readonly app: string;
-  readonly image: CommandImage;
-  readonly command: string;
-  readonly terminal: CommandTerminal | undefined;
-}
+type Wanted = AppCommand & { readonly image: CommandImage };
 
 /**
  * Runs a command in a new container on a node. The controller's own way passes the command through a unit file, which changes quotes
  * and `%`, needs bash, and logs in with an SSH client that Debian refuses.
  */
-export async function runInApp(run: Run, wanted: AppCommand, units: ClusterSnapshot['units']): Promise<CommandOutput> {
+export async function runInApp(run: Run, command: AppCommand): Promise<CommandOutput> {
+  run.report(`Reading the release of ${command.app}`);
+  const read = () => withController(run, (controller) => readCommandImage(controller, command.app));
+  const wanted = { ...command, image: await askController(run, read) };
   const image = `${await findRegistry(run)}/${wanted.image.name}`;
   const progress = { isStarted: false };
   let failure: unknown;
-  for (const name of nodesToRunOn(run, wanted.app, units)) {
+  for (const name of nodesToRunOn(run, wanted)) {
     try {
       return await withNode(run, name, async (node) => {
         run.report(`Pulling ${wanted.image.name} on ${name}`);
@@ -52,19 +52,14 @@ export async function runInApp(run: Run, wanted: AppCommand, units: ClusterSnaps
 }
 
 /** The nodes of the app's processes come first: they have most layers of the image. */
-function nodesToRunOn(run: Run, app: string, units: ClusterSnapshot['units']): string[] {
+function nodesToRunOn(run: Run, { app, units }: AppCommand): string[] {
   const own = units.filter(({ name, sub }) => parseProcessUnit(name)?.app === app && sub === 'running');
   const hasImage = (name: string): number => Number(own.some(({ node }) => node === name));
   return nodesToAsk(run).sort((a, b) => hasImage(b) - hasImage(a));
 }
 
 /** Also if the node has the name: the controller gives the number of a withdrawn release to the next one. */
-async function pull(
-  run: Run,
-  node: NodeConnection,
-  image: string,
-  { app, image: { release } }: AppCommand,
-): Promise<void> {
+async function pull(run: Run, node: NodeConnection, image: string, { app, image: { release } }: Wanted): Promise<void> {
   const options = { signal: run.signal, timeoutMs: PULL_MS, onStdout: () => undefined };
   const { exitCode, stdout, stderr } = await node.exec(['docker', 'pull', image], options);
   if (exitCode === 0) return;
@@ -74,7 +69,7 @@ async function pull(
   );
 }
 
-async function containerFor(run: Run, node: NodeConnection, image: string, wanted: AppCommand): Promise<Container> {
+async function containerFor(run: Run, node: NodeConnection, image: string, wanted: Wanted): Promise<Container> {
   const { app, command, terminal } = wanted;
   // The first process of a container ignores Ctrl+C. With a trap, the shell stays the first one, and the command is its child.
   const script = terminal === undefined ? command : `trap exit INT; ${command}`;

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
-import type { App, AppKey, AppProcess, AppRelease, ControllerUser } from '../../../core/model/apps';
+import type { App, AppProcess, AppRelease } from '../../../core/model/apps';
 import { parseReply } from '../../../core/parse/reply';
+import type { AppKey, ControllerUser } from './controllerApi';
 
 /** Replies of the Deis controller's REST API. */
 
@@ -87,3 +88,25 @@ const TAKEN: Readonly<Record<string, string>> = {
 const withField = (text: string, field: string): string =>
   (text === 'This field must be unique.' ? TAKEN[field] : undefined) ??
   text.replace(/\b(t)his field\b/i, `$1he field "${field}"`);
+
+/** The controller of Deis 1.13 sends the log as it is, earlier ones as a JSON string. Log lines begin with a date, never with a quote. */
+export function parseLog(reply: string): string {
+  if (!reply.startsWith('"')) return reply;
+  try {
+    const text: unknown = JSON.parse(reply);
+    return typeof text === 'string' ? text : reply;
+  } catch {
+    return reply;
+  }
+}
+
+const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
+const TIME = new RegExp(String.raw`^(?:${CLOCK}|(\d{4}-\d\d-\d\d)(?:T${CLOCK}(?:[+-]\d\d:\d\d)?)?)\n?$`);
+
+/** Whether the controller's database field (django-json-field 0.5.7) turns the text into an object. */
+export function looksLikeTime(value: string): boolean {
+  const [whole, day] = TIME.exec(value) ?? [];
+  if (day === undefined) return whole !== undefined;
+  const time = Date.parse(day);
+  return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
+}

@@ -1,5 +1,16 @@
-import type { App, AppKey, AppProcess, AppRelease, ControllerUser } from '../../../core/model/apps';
+import type { App, AppProcess, AppRelease } from '../../../core/model/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
+
+export interface AppKey {
+  readonly id: string;
+  readonly publicKey: string;
+}
+
+export interface ControllerUser {
+  readonly username: string;
+  readonly email: string;
+  readonly isAdmin: boolean;
+}
 
 export interface NewUser {
   readonly username: string;

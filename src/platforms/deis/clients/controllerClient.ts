@@ -1,13 +1,14 @@
-import { looksLikeTime } from '../apps/appRules';
 import type { Controller, ControllerApi } from './controllerApi';
-import { parseBuilds } from '../apps/parseBuilds';
+import { parseBuilds } from './parseBuilds';
 import { ClusterError } from '../../../core/model/errors';
 import {
+  looksLikeTime,
   parseApp,
   parseApps,
   parseConfig,
   parseDomains,
   parseKeys,
+  parseLog,
   parseLogin,
   parseProcesses,
   parseReleases,
@@ -165,6 +166,6 @@ function openController(
       await release(appPath(app, 'releases/rollback/'), { version }, problem);
     },
 
-    readLogs: async (app, lines) => await read(appPath(app, `logs/?log_lines=${lines}`)),
+    readLogs: async (app, lines) => parseLog(await read(appPath(app, `logs/?log_lines=${lines}`))),
   };
 }

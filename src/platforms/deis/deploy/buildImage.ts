@@ -8,8 +8,8 @@ import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { CLEANING_MS, quietly, type Builder } from './builder';
-import type { DeployContext } from '../../../core/apps/deployContext';
-import { findRegistry } from './registry';
+import type { DeployContext } from '../../../core/ports/deployer';
+import { findRegistry } from '../apps/registry';
 
 /** After its node has failed, the registry starts on another one within two minutes. */
 const REGISTRY_MOVES_MS = 3 * 60_000;

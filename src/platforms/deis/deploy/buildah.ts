@@ -9,19 +9,19 @@ import script from './buildah.sh';
 import { BuildahOutput, explainPull, isLog, isPullLimit } from './buildahOutput';
 import { quietly, reportStep, upload, type Builder, type BuildJob } from './builder';
 import { BuildFailure } from './buildOutput';
-import type { DeployContext } from '../../../core/apps/deployContext';
+import type { DeployContext } from '../../../core/ports/deployer';
 import type { PackedFolder } from '../../../core/ports/deployTools';
 import { guardDisk } from './diskGuard';
 import { parseDockerfile } from '../../../core/apps/dockerfile';
 import { forBuildah, type Rewritten } from './forBuildah';
 import { installBuildah } from './installBuildah';
-import { neededImages, readStages, type NeededImage } from './stages';
+import { neededImages, readStages, type NeededImage } from '../../../core/apps/stages';
 import { systemctl } from '../../../core/nodes/systemctl';
 
 /** One build at a time on a node: it has little memory, and cleaning up would hit the other build. */
 const LOCK = '/run/deis-build.lock';
 /** The disk may hold gigabytes of small files. */
-const CLEANING_MS = 5 * 60_000;
+const PRUNING_MS = 5 * 60_000;
 
 export interface BuildahSource {
   readonly dockerfile: string;
@@ -51,8 +51,8 @@ export function buildWithBuildah(source: BuildahSource): Builder {
         throw error;
       } finally {
         const clean = ['flock', '-n', LOCK, 'bash', `${folder}/buildah.sh`, 'clean', isDiskFull ? 'all' : 'surplus'];
-        await quietly(node, gently(`deis-build-${id}-clean`, clean), CLEANING_MS);
-        await quietly(node, ['sudo', 'rm', '-rf', folder], CLEANING_MS);
+        await quietly(node, gently(`deis-build-${id}-clean`, clean), PRUNING_MS);
+        await quietly(node, ['sudo', 'rm', '-rf', folder], PRUNING_MS);
       }
     },
     undo: () => Promise.resolve(),

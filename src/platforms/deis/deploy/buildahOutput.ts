@@ -4,7 +4,7 @@ import { excerpt } from '../../../core/parse/reply';
 import { BuildFailure, lineFailure, stepFailure } from './buildOutput';
 import type { Instruction } from '../../../core/apps/dockerfile';
 import type { Rewritten } from './forBuildah';
-import type { NeededImage } from './stages';
+import type { NeededImage } from '../../../core/apps/stages';
 
 /** `[2/3] STEP 1/4: FROM …`, without the stage if there is only one. It may follow output without a line break. */
 const STEP = /(?:\[(\d+)\/\d+\] |)STEP (\d+)\/\d+: /;

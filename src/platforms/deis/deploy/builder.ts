@@ -1,7 +1,7 @@
 import { Transform, type Readable } from 'node:stream';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { DeployContext } from '../../../core/apps/deployContext';
+import type { DeployContext } from '../../../core/ports/deployer';
 import type { PackedFolder } from '../../../core/ports/deployTools';
 
 const BYTES_PER_MB = 1024 * 1024;

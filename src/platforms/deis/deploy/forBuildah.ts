@@ -13,7 +13,7 @@ import {
   type Instruction,
   type Words,
 } from '../../../core/apps/dockerfile';
-import { findStage, readStages, type Stage } from './stages';
+import { findStage, readStages, type Stage } from '../../../core/apps/stages';
 
 export interface Rewritten {
   readonly text: string;

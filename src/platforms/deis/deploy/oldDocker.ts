@@ -3,7 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { BuildFailure } from './buildOutput';
 import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/apps/dockerfile';
-import { readStages } from './stages';
+import { readStages } from '../../../core/apps/stages';
 
 /** The flags of Docker 17.03. */
 const KNOWN_FLAGS: Readonly<Record<string, RegExp>> = {

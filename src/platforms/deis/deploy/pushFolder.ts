@@ -5,7 +5,7 @@ import type { OpenSshReader } from '../../../core/keys/privateKey';
 import { stripColours } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
 import { BuildOutput, explainFailure } from './buildOutput';
-import type { DeployContext } from '../../../core/apps/deployContext';
+import type { DeployContext } from '../../../core/ports/deployer';
 import type { GitClient } from '../../../core/ports/deployTools';
 import { preparePushKey, publicLineOf } from './pushKey';
 import { clientsOf } from '../clients/clients';

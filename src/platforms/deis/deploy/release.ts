@@ -2,13 +2,13 @@ import type { AppBuild } from '../clients/controllerApi';
 import { releaseOnce } from '../apps/releaseOnce';
 import { readRunning, restoreAfter, type Running } from '../apps/restore';
 import { countServing, keepServing } from '../apps/serving';
-import { waitForController } from '../apps/waitForController';
+import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import { findRegistry } from './registry';
+import { findRegistry } from '../apps/registry';
 import { watchRelease } from './watchRelease';
 
 const MAX_ATTEMPTS = 3;

@@ -1,13 +1,13 @@
 import { readControllerAddress } from '../apps/movedController';
 import { readNewestVersion, waitForRelease, type Before } from '../apps/releaseOnce';
 import { readRunning, restore, restoreAfter, type Running } from '../apps/restore';
-import { waitForController } from '../apps/waitForController';
+import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';
 import { stripColours } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
 import { BuildFailure } from './buildOutput';
-import type { DeployContext } from '../../../core/apps/deployContext';
+import type { DeployContext } from '../../../core/ports/deployer';
 import { orRestore, restoreIfPossible, serveAsBefore, throwIfTooLate, type Release } from './release';
 import { watchRelease, type ReleaseWatch } from './watchRelease';
 

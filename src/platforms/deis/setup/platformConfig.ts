@@ -1,8 +1,8 @@
 import type { OperatorParts } from '../../../core/cluster/operatorParts';
 import { dnsChoiceOf } from '../../../core/dns/dnsChoice';
-import { chooseZoneStep } from '../../../core/dns/chooseZone';
-import { dnsRecordsStep } from '../../../core/dns/dnsSteps';
-import { refuseTaken } from '../../../core/dns/syncRecords';
+import { chooseZoneStep } from '../../../core/dns/records/chooseZone';
+import { dnsRecordsStep } from '../../../core/dns/records/dnsSteps';
+import { refuseTaken } from '../../../core/dns/records/syncRecords';
 import { ClusterError } from '../../../core/model/errors';
 import { explained } from '../../../core/machines/explain';
 import { createConfigureStep, domainOf } from './configureStep';

@@ -3,7 +3,8 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { AppWatch } from '../../../../src/core/apps/appWatch';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
-import type { Run } from '../../../../src/core/ports/step';
+import type { PlatformApps } from '../../../../src/core/ports/platformApps';
+import { readDetails } from '../../../../src/platforms/deis/apps/appDetails';
 import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
@@ -21,14 +22,16 @@ describe('The apps that the tree shows', () => {
     [time, controller, units, changes, isLoggedIn] = [new FakeTime(), new FakeController(), [], 0, true];
     shop = controller.add('shop', 1);
     shop.config = { TOKEN: 'secret' };
+    const api = controller.api.open({} as never, '');
+    const apps: Partial<PlatformApps> = {
+      list: () =>
+        isLoggedIn ? api.listApps() : Promise.reject(new ClusterError('Log in.', { code: 'loginRejected' })),
+      readDetails: (_run, app) => readDetails(api, app),
+    };
     watch = new AppWatch({
       // Nothing else of the snapshot and the run is used.
       clusters: () => [{ id: 'c', platform: { state: 'complete' }, units }] as unknown as ClusterSnapshot[],
-      open: () => Promise.resolve({} as Run),
-      withController: (_run, work) =>
-        isLoggedIn
-          ? work(controller.api.open({} as never, ''))
-          : Promise.reject(new ClusterError('Log in.', { code: 'loginRejected' })),
+      open: () => Promise.resolve({ platform: { apps } } as never),
       time,
       log: silentLog,
       onDidChange: () => (changes += 1),
@@ -73,7 +76,7 @@ describe('The apps that the tree shows', () => {
     for (let turns = 0; !controller.calls.includes('getConfig') && turns < 1_000; turns++) await Promise.resolve();
     shop.config = { COLOUR: 'red' };
 
-    await watch.refresh('c');
+    await watch.reread('c');
 
     assert.deepEqual(watch.detailsOf('c', 'shop')?.configNames, ['COLOUR']);
   });

@@ -2,24 +2,24 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { evaluateDns, type DnsFacts } from '../../../../src/core/dns/checkDns';
 import { renderHosts, renderRecords } from '../../../../src/core/dns/renderRecords';
-import { checkDnsRecords } from '../../../../src/core/dns/checkDnsRecords';
+import { checkDnsRecords } from '../../../../src/core/preflight/checkDnsRecords';
 
 const [ONE, TWO, ELSEWHERE] = ['203.0.113.1', '203.0.113.2', '192.0.2.9'];
 const WORKING: DnsFacts = {
   domain: 'example.com',
   choice: { kind: 'own' },
-  controller: [ONE, TWO],
+  name: 'deis.example.com',
+  main: [ONE, TWO],
   app: [ONE, TWO],
   apps: [{ name: 'shop.example.com', addresses: [TWO, ONE] }],
   servers: [
     { address: ONE, node: 'deis-1', answers: true },
     { address: TWO, node: 'deis-2', answers: true },
   ],
-  isControllerUp: true,
   nodes: [ONE, TWO],
   arePortsOpened: true,
 };
-const nothing = { controller: [], app: [], servers: [], isControllerUp: false };
+const nothing = { main: [], app: [], servers: [], silentApi: 'the Deis controller' };
 const hidden = { name: 'blog.example.com', addresses: [] };
 const silent = { address: ONE, node: 'deis-1', answers: false };
 
@@ -65,7 +65,7 @@ describe('Check DNS', () => {
       ],
       [{ app: [] }, 'limited', /so new apps can't be reached/],
       [{ app: [], apps: [hidden] }, 'limited', /so apps can't be reached\. Create the record \*\.example\.com/],
-      [{ controller: [] }, 'failed', /hides the wildcard/],
+      [{ main: [] }, 'failed', /hides the wildcard/],
       [
         { servers: [{ address: ELSEWHERE, answers: false }] },
         'failed',
@@ -80,7 +80,7 @@ describe('Check DNS', () => {
       [{ servers: [silent] }, 'failed', /deis-1, where no router answers on port 80/],
       [{ servers: [silent], arePortsOpened: false }, 'failed', /port 80 is closed\. Run Open Router Ports/],
       [{ servers: [silent, ...WORKING.servers.slice(1)] }, 'limited', /1 of 2 addresses.*\(deis-1\).*Remove/],
-      [{ isControllerUp: false }, 'limited', /controller does not answer.*Start Platform/],
+      [{ silentApi: 'the Deis controller' }, 'limited', /controller does not answer.*Start Platform/],
       [{ servers: WORKING.servers.slice(0, 1) }, 'limited', /point to deis-1\. They can't be reached while/],
     ];
     for (const [change, state, text] of cases) {

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
 import { SPEC } from '../../../samples';
+import { DEIS } from '../../../software';
 import { areRecordsOutdated } from '../../../../src/core/dns/recordFollower';
 import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 
@@ -204,6 +205,7 @@ describe('DNS records at DigitalOcean', () => {
       areRecordsOutdated(
         { ...journal, dnsRecords },
         {
+          software: DEIS,
           state: 'degraded',
           nodes,
           units: [{ active: 'active', sub: 'running' }, second].map((row, i) => ({

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import {
-  appDomainProblem,
-  appNameProblem,
-  configValueProblem,
-  parseAppDomain,
-  parseConfigLines,
-  processTypeProblem,
-  suggestAppName,
-} from '../../../../../src/platforms/deis/apps/appRules';
+import { parseConfigLines } from '../../../../../src/core/apps/configLines';
+import { cleanDomain, suggestAppName } from '../../../../../src/core/model/appRules';
+import { deisApps } from '../../../../../src/platforms/deis/apps/deisApps';
+
+const { rules } = deisApps;
+const { appNameProblem, configValueProblem, processTypeProblem } = rules;
+const appDomainProblem = (given: string): string | undefined => rules.domainProblem(cleanDomain(given));
+const parseAppDomain = (given: string): unknown => appDomainProblem(given) ?? { domain: cleanDomain(given) };
 
 describe('What users type for apps', () => {
   it('an app name is one part of a host name that the platform does not use itself', () => {
@@ -38,9 +37,9 @@ describe('What users type for apps', () => {
   });
 
   it('the suggested app name comes from the folder', () => {
-    assert.equal(suggestAppName('My Web_Shop (2)'), 'my-web-shop-2');
-    assert.equal(suggestAppName('деис'), undefined);
-    assert.equal(suggestAppName('deis'), undefined);
+    assert.equal(suggestAppName(rules, 'My Web_Shop (2)'), 'my-web-shop-2');
+    assert.equal(suggestAppName(rules, 'деис'), undefined);
+    assert.equal(suggestAppName(rules, 'deis'), undefined);
   });
 
   it("a domain follows the controller's rules, which refuse labels of digits only", () => {
@@ -55,7 +54,7 @@ describe('What users type for apps', () => {
   it('pasted lines of an .env file become values', () => {
     const text = '# comment\r\nexport A=1 # one\n\nB="two words" # title\nC=a=b\nD=\n';
 
-    assert.deepEqual(parseConfigLines(text), { values: { A: '1', B: 'two words', C: 'a=b', D: '' } });
+    assert.deepEqual(parseConfigLines(rules, text), { values: { A: '1', B: 'two words', C: 'a=b', D: '' } });
   });
 
   it('a value that Deis would change on its way to the app is refused, with a way out', () => {
@@ -63,11 +62,11 @@ describe('What users type for apps', () => {
       assert.match(configValueProblem(value) ?? '', /^The value has a .* base64/, value);
     }
     assert.equal(configValueProblem('postgres://u:p"#$%&$@db/x?a=b c~`'), undefined);
-    assert.match(JSON.stringify(parseConfigLines("A=1\nMOTTO=it's")), /MOTTO has a single quote/);
+    assert.match(JSON.stringify(parseConfigLines(rules, "A=1\nMOTTO=it's")), /MOTTO has a single quote/);
   });
 
   it('the problem of a pasted line does not repeat the line, which may be a secret', () => {
-    const parsed = parseConfigLines('A=1\nhunter2');
+    const parsed = parseConfigLines(rules, 'A=1\nhunter2');
 
     assert.ok('problem' in parsed && !parsed.problem.includes('hunter2'));
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import type { AppOperations } from '../../../../../src/core/apps/appOperations';
-import { commandWords } from '../../../../../src/core/apps/commandWords';
+import { commandWords } from '../../../../../src/platforms/deis/apps/commandWords';
 import { ClusterError, isCancelled } from '../../../../../src/core/model/errors';
 import type { ExecResult, NodeConnection } from '../../../../../src/core/ports/nodeConnection';
 import type { NodeGateway } from '../../../../../src/core/ports/nodeGateway';
@@ -33,7 +33,11 @@ describe('Run Command in App', () => {
     harness = await Harness.create();
     const { operator } = await harness.open();
     ({ apps } = operator);
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
     const { provider, secrets, cluster } = harness.world;
     await secrets.store(adminSecret(id), JSON.stringify({ username: 'ann', password: 'p' }));
     cluster.etcdKeys.set('/deis/registry/host', '10.132.0.4');

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import type { Controller } from '../../../../../src/platforms/deis/clients/controllerApi';
-import { createDeployOperations, type Deployed, type DeploySource } from '../../../../../src/core/apps/deployOperations';
+import { createDeployOperations, type Deployed } from '../../../../../src/core/apps/deployOperations';
+import type { DeploySource } from '../../../../../src/core/ports/deployer';
 import { preparePushKey } from '../../../../../src/platforms/deis/deploy/pushKey';
 import { ClusterError, DESTROYING } from '../../../../../src/core/model/errors';
 import type { OperatorParts } from '../../../../../src/core/cluster/operatorParts';
@@ -26,7 +27,16 @@ describe('A deploy', () => {
     const { provider, secrets, log } = harness.world;
     await secrets.store(adminSecret(id), JSON.stringify({ username: 'ann', password: 'p' }));
     const journal = { data: await harness.journal(id) } as unknown as Run['journal'];
-    run = { clusterId: id, provider, platform: harness.world.platform, journal, secrets, log, settings: SETTINGS, report: () => undefined };
+    run = {
+      clusterId: id,
+      provider,
+      platform: harness.world.platform,
+      journal,
+      secrets,
+      log,
+      settings: SETTINGS,
+      report: () => undefined,
+    };
   });
   beforeEach(() => {
     controller = new FakeController();

@@ -4,7 +4,7 @@ import { BuildahOutput } from '../../../../../src/platforms/deis/deploy/buildahO
 import { parseDockerfile } from '../../../../../src/core/apps/dockerfile';
 import { lowPortWarning, readPorts, withPort } from '../../../../../src/core/apps/exposedPorts';
 import { forBuildah } from '../../../../../src/platforms/deis/deploy/forBuildah';
-import { neededImages, readStages } from '../../../../../src/platforms/deis/deploy/stages';
+import { neededImages, readStages } from '../../../../../src/core/apps/stages';
 
 describe('the port of a Dockerfile', () => {
   for (const [text, expected] of [

@@ -1,4 +1,4 @@
-import type { Step } from '../ports/step';
+import type { Step } from '../../ports/step';
 import { hasOwnersDomain, managedDomain } from './syncRecords';
 
 /** A domain for the platform, and where its DNS records are managed. Null: nowhere. Undefined: as before if it is the same domain. */
@@ -25,5 +25,4 @@ export const chooseZoneStep = ({ domain, dnsZone }: ChosenName): Step => ({
       delete journal.ownersDomain;
       journal.spec = { ...spec, ...(dnsZone == null ? {} : { dnsZone }) };
     }),
-  verify: () => Promise.resolve(),
 });

@@ -1,12 +1,12 @@
-import { ClusterError } from '../model/errors';
-import { effect } from '../machines/account';
-import type { Journal, JournalRecord } from '../model/journal';
-import type { Run } from '../ports/step';
-import { checkDnsRecords } from './checkDnsRecords';
-import { findRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from './ownRecords';
-import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../model/dnsRecords';
+import { ClusterError } from '../../model/errors';
+import { effect } from '../../machines/account';
+import type { Journal, JournalRecord } from '../../model/journal';
+import type { Run } from '../../ports/step';
+import { checkDnsRecords } from '../../preflight/checkDnsRecords';
+import { findRecords, keepRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from '../../machines/ownRecords';
+import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
-import { partOf } from '../ports/cloud';
+import { partOf } from '../../ports/cloud';
 
 /** A name whose DNS records this cluster manages. */
 export interface ManagedDomain {
@@ -14,7 +14,7 @@ export interface ManagedDomain {
   readonly zone: string;
 }
 
-/** Whether the owner has set the platform's domain with deisctl. All DNS records stay as they are then. */
+/** Whether the owner has set the platform's domain by hand. All DNS records stay as they are then. */
 export const hasOwnersDomain = ({ domain, ownersDomain }: Readonly<Journal>): boolean =>
   ownersDomain !== undefined && ownersDomain === domain;
 
@@ -122,15 +122,6 @@ async function createRecord(run: Run, zone: string, { type, name, data }: Domain
     journal.dnsRecords = (journal.dnsRecords ?? []).map((one) =>
       one.zone === zone && isSameRecord(one, { type, name, data }) ? { ...one, id } : one,
     );
-  });
-}
-
-export async function keepRecords(run: Run, isKept: (record: JournalRecord) => boolean): Promise<void> {
-  if (recordsOf(run).every(isKept)) return;
-  await run.journal.change((journal) => {
-    const kept = (journal.dnsRecords ?? []).filter(isKept);
-    if (kept.length === 0) delete journal.dnsRecords;
-    else journal.dnsRecords = kept;
   });
 }
 

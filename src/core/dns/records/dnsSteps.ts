@@ -1,19 +1,14 @@
-import { isCancelled } from '../model/errors';
-import { ensureSameAccount } from '../machines/account';
-import type { Deletions } from '../machines/deletions';
-import type { ClusterSpec } from '../model/cluster';
-import { waitUntil } from '../plan/poll';
-import type { Run, Step } from '../ports/step';
-import { findRecords, noteChanged } from './ownRecords';
+import { isCancelled } from '../../model/errors';
+import type { ClusterSpec } from '../../model/cluster';
+import { waitUntil } from '../../plan/poll';
+import { unverified, type Run, type Step } from '../../ports/step';
 import {
   applyRecords,
   areRecordsListed,
   compareRecords,
   deleteAddress,
   hasOwnersDomain,
-  keepRecords,
 } from './syncRecords';
-import { partOf } from '../ports/cloud';
 
 const LISTED_MS = 30_000;
 
@@ -61,7 +56,7 @@ export const leaveDnsStep = (name: string): Step => ({
       if (hasOwnersDomain(run.journal.data)) await deleteAddress(run, addressOf(run, name));
       else await applyRecords(run, await compareRecords(run, name));
     }),
-  verify: () => Promise.resolve(),
+  verify: unverified, // A failure is tolerated.
 });
 
 const addressOf = ({ journal }: Run, name: string): string | undefined =>
@@ -72,7 +67,7 @@ export const followNodesStep: Step = {
   ...dnsRecordsStep,
   observe: ({ journal: { data } }) => Promise.resolve(data.spec.dnsZone === undefined || hasOwnersDomain(data)),
   apply: (run) => tolerate(run, () => dnsRecordsStep.apply(run)),
-  verify: () => Promise.resolve(),
+  verify: unverified, // A failure is tolerated.
 };
 
 /** The old droplet is deleted, and the journal has the new one. */
@@ -91,25 +86,3 @@ async function tolerate(run: Run, work: () => Promise<void>): Promise<void> {
     run.log.error(`${run.clusterId}: the DNS records could not be updated. Run Check DNS to see what is wrong`, error);
   }
 }
-
-/** Part of Destroy Cluster. A record that points to a deleted droplet would point to the next owner of its address. */
-export const deleteDnsSteps = (deletions: Deletions): readonly Step[] => [
-  {
-    id: 'deleteDnsRecords',
-    title: 'Delete the DNS records',
-    needs: 'domains',
-    observe: (run) => Promise.resolve(run.journal.data.dnsRecords === undefined),
-    async apply(run) {
-      const { own, changed } = await findRecords(run);
-      // With another team's token every record looks deleted.
-      await ensureSameAccount(run);
-      for (const { zone, id, isShared } of own) {
-        if (isShared) continue;
-        await deletions.effect(run, (signal) => partOf(run.provider, 'domains').deleteDomainRecord(zone, id, signal));
-      }
-      noteChanged(run, changed);
-      await keepRecords(run, () => false);
-    },
-    verify: () => Promise.resolve(),
-  },
-];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { imageProblem, parseImageName } from '../../../../src/core/apps/imageName';
+import { imageProblem, parseImageName } from '../../../../../src/platforms/deis/apps/imageName';
 
 describe('the name of an image', () => {
   it('Image names as in docker pull are accepted, and get the tag that docker would add', () => {

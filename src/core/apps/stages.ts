@@ -1,4 +1,4 @@
-import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction } from '../../../core/apps/dockerfile';
+import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction } from './dockerfile';
 
 type Variables = ReadonlyMap<string, string>;
 
@@ -24,7 +24,7 @@ export interface NeededImage {
   readonly line?: number;
 }
 
-/** What a builder defines on a droplet. */
+/** What a build defines on a droplet. */
 const PLATFORM = ['BUILD', 'TARGET'].flatMap((side): [string, string][] => [
   [`${side}PLATFORM`, 'linux/amd64'],
   [`${side}OS`, 'linux'],

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { parseReply } from '../../../core/parse/reply';
-import type { AppImage } from '../clients/controllerApi';
+import type { AppImage } from './controllerApi';
 
 const builds = v.object({
   results: v.array(

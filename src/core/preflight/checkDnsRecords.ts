@@ -1,4 +1,4 @@
-import { obstacle } from '../preflight/specRules';
+import { obstacle } from './specRules';
 import type { ClusterSpec } from '../model/cluster';
 import type { Obstacle } from '../model/requests';
 import {

@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { refuse } from '../../../core/model/appRules';
 
 const MAX_LENGTH = 255;
 const TAG = /^\w[\w.-]*$/;
@@ -37,8 +37,7 @@ export function imageProblem(given: string): string | undefined {
 
 /** The name with its tag. @throws ClusterError invalidInput */
 export function parseImageName(given: string): string {
-  const problem = imageProblem(given);
-  if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+  refuse(imageProblem(given));
   const name = given.trim();
   return /:[^/]+$/.test(name) ? name : `${name}:latest`;
 }

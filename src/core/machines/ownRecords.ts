@@ -1,5 +1,7 @@
 import type { JournalRecord } from '../model/journal';
-import type { Run } from '../ports/step';
+import type { Run, Step } from '../ports/step';
+import { ensureSameAccount } from './account';
+import type { Deletions } from './deletions';
 import { isSameRecord, type StoredRecord } from '../model/dnsRecords';
 import { partOf } from '../ports/cloud';
 
@@ -70,3 +72,33 @@ export function noteChanged({ clusterId, log }: Run, changed: readonly ChangedRe
   if (isNew && records.length > 0)
     log.warn(`${clusterId}: DNS records that were changed by hand stay: ${records.join(', ')}`);
 }
+
+export async function keepRecords(run: Run, isKept: (record: JournalRecord) => boolean): Promise<void> {
+  if (recordsOf(run).every(isKept)) return;
+  await run.journal.change((journal) => {
+    const kept = (journal.dnsRecords ?? []).filter(isKept);
+    if (kept.length === 0) delete journal.dnsRecords;
+    else journal.dnsRecords = kept;
+  });
+}
+
+/** Part of Destroy Cluster. A record that points to a deleted droplet would point to the next owner of its address. */
+export const deleteDnsSteps = (deletions: Deletions): readonly Step[] => [
+  {
+    id: 'deleteDnsRecords',
+    title: 'Delete the DNS records',
+    needs: 'domains',
+    observe: (run) => Promise.resolve(run.journal.data.dnsRecords === undefined),
+    async apply(run) {
+      const { own, changed } = await findRecords(run);
+      // With another team's token every record looks deleted.
+      await ensureSameAccount(run);
+      for (const { zone, id, isShared } of own) {
+        if (isShared) continue;
+        await deletions.effect(run, (signal) => partOf(run.provider, 'domains').deleteDomainRecord(zone, id, signal));
+      }
+      noteChanged(run, changed);
+      await keepRecords(run, () => false);
+    },
+  },
+];

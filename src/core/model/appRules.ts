@@ -1,0 +1,48 @@
+import { ClusterError } from './errors';
+import { cleanText } from './typedText';
+
+export const MAX_PROCESSES = 100;
+
+type Rule = (text: string) => string | undefined;
+
+/** What a platform accepts. Each rule returns the problem, or undefined. */
+export interface AppRules {
+  readonly maxNameLength: number;
+  readonly appNameProblem: Rule;
+  readonly configKeyProblem: Rule;
+  /** Never shows the value, which may be a secret. */
+  readonly configValueProblem: (value: string, key?: string) => string | undefined;
+  /** For the result of `cleanDomain`. */
+  readonly domainProblem: Rule;
+  readonly processTypeProblem: Rule;
+  readonly commandProblem: Rule;
+  readonly imageProblem: Rule;
+}
+
+/** @throws ClusterError invalidInput, if there is a problem */
+export function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+}
+
+/** Makes a valid name of a folder's name. Undefined if nothing of it is left. */
+export function suggestAppName(rules: AppRules, text: string): string | undefined {
+  const name = text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, rules.maxNameLength)
+    .replace(/^-|-$/g, '');
+  return rules.appNameProblem(name) === undefined ? name : undefined;
+}
+
+/** `https://WWW.Example.com/` means www.example.com. */
+export const cleanDomain = (given: string): string =>
+  cleanText(given)
+    .replace(/^[a-z]+:\/+/i, '')
+    .replace(/\/+$/, '')
+    .replace(/\.$/, '')
+    .toLowerCase();
+
+export const processCountProblem = (text: string): string | undefined =>
+  /^\d{1,3}$/.test(text.trim()) && Number(text) <= MAX_PROCESSES
+    ? undefined
+    : `Enter a whole number from 0 to ${MAX_PROCESSES}.`;

@@ -1,0 +1,39 @@
+import type { OperationContext } from '../model/requests';
+import type { DeployTools } from './deployTools';
+import type { Run } from './step';
+
+export interface DeployContext extends OperationContext {
+  /** Receives the output of docker and git. */
+  readonly write: (text: string) => void;
+}
+
+/**
+ * `docker`: built on a node from its Dockerfile. `git`: pushed to the platform, which builds it. `image`: from a registry. `port` takes the place of
+ * each EXPOSE.
+ */
+export type DeploySource =
+  | { readonly kind: 'docker'; readonly folder: string; readonly port?: number }
+  | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
+  | { readonly kind: 'image'; readonly image: string; readonly port?: number };
+
+export interface Deploy extends DeployTools {
+  readonly app: string;
+  readonly source: DeploySource;
+  readonly context: DeployContext;
+  readonly readOpenSsh: ((key: string) => string) | undefined;
+}
+
+export interface Released {
+  /** Absent if the platform could not be asked afterwards. */
+  readonly release?: number;
+  /** No process is to serve requests. Absent: false. */
+  readonly isScaledToZero?: boolean;
+}
+
+/** Makes a release of a folder or an image. */
+export interface Deployer {
+  /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */
+  deploy(run: Run, deploy: Deploy): Promise<Released>;
+  /** Whether a source of the kind `git` can be built now. Absent: never. */
+  canPush?(run: Run): Promise<boolean>;
+}

@@ -1,0 +1,61 @@
+import type { AppRules } from '../model/appRules';
+import type { App, AppDetails, ConfigChanges } from '../model/apps';
+import type { ClusterSnapshot } from '../model/snapshot';
+import type { ShellChannel } from './nodeConnection';
+import type { Run } from './step';
+
+/** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
+export interface PlatformApps {
+  /** What users may type. */
+  readonly rules: AppRules;
+
+  list(run: Run): Promise<App[]>;
+  readDetails(run: Run, app: string): Promise<AppDetails>;
+  /** The process types that can be scaled. None: the app was never deployed. */
+  readProcessTypes(run: Run, app: string): Promise<readonly string[]>;
+  readLogs(run: Run, app: string, lines: number): Promise<string>;
+  /** Repeats a read while the platform starts. Absent: it is ready whenever its nodes are. */
+  whenReady?<T>(run: Run, read: () => Promise<T>): Promise<T>;
+
+  /** Without a name, the platform chooses one. */
+  create(name: string | undefined): AppChange<App>;
+  destroy(app: string): AppChange;
+  /** Other process types keep their number. */
+  scale(app: string, processes: App['structure']): AppChange;
+  /** Makes a new release, or keeps the earlier configuration. Resolves with what is still wrong with the new one. */
+  setConfig(app: string, values: ConfigChanges): AppChange<string | undefined>;
+  addDomain(app: string, domain: string): AppChange;
+  removeDomain(app: string, domain: string): AppChange;
+  /** Makes a new release with the image and the configuration of an earlier one. */
+  rollBack(app: string, version: number): AppChange;
+
+  /** Runs a command in a new container of the app. */
+  run(run: Run, command: AppCommand): Promise<CommandOutput>;
+}
+
+/** Called again after a transient error: it must not repeat what it has done. `signal` is the user's own cancel. */
+export type AppChange<T = void> = (
+  run: Run,
+  request: { readonly title: string; readonly signal: AbortSignal },
+) => Promise<T>;
+
+export interface AppCommand {
+  readonly app: string;
+  readonly command: string;
+  /** With it, the output goes only there, and the command can ask questions. */
+  readonly terminal: CommandTerminal | undefined;
+  /** What ran where when the cluster was last seen. */
+  readonly units: ClusterSnapshot['units'];
+}
+
+export interface CommandOutput {
+  readonly exitCode: number;
+  /** stdout and stderr. */
+  readonly output: string;
+}
+
+/** Shows a command while it runs, and sends it what the user types. */
+export interface CommandTerminal {
+  readonly size: { readonly columns: number; readonly rows: number };
+  attach(shell: ShellChannel): void;
+}

@@ -1,0 +1,98 @@
+import { refuse } from '../../../core/model/appRules';
+import type { App } from '../../../core/model/apps';
+import { ClusterError } from '../../../core/model/errors';
+import type { PlatformApps } from '../../../core/ports/platformApps';
+import type { Controller } from '../clients/controllerApi';
+import { readDetails } from './appDetails';
+import * as rules from './appRules';
+import { askController } from './askController';
+import { callController, sendOnce } from './callController';
+import { changeConfig } from './changeConfig';
+import { imageProblem } from './imageName';
+import { rollBack } from './rollBack';
+import { refuseTakenAddress, refuseTakenDomain } from './routes';
+import { runInApp } from './runInApp';
+import { readProcessTypes } from './serving';
+import { withController } from './withController';
+
+/** Apps through the controller, as its administrator. */
+export const deisApps: PlatformApps = {
+  rules: { ...rules, maxNameLength: rules.MAX_NAME_LENGTH, imageProblem },
+
+  list: (run) => withController(run, (controller) => controller.listApps()),
+  readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),
+  readProcessTypes: (run, app) => withController(run, (controller) => readProcessTypes(controller, app)),
+  readLogs: (run, app, lines) => withController(run, (controller) => controller.readLogs(app, lines)),
+  // The controller answers before its database does.
+  whenReady: askController,
+
+  create(name) {
+    const send = sendOnce(
+      (controller) => controller.createApp(name),
+      async (controller) =>
+        (await controller.listApps()).find(({ id }) => id === name) ?? (await controller.createApp(name)),
+    );
+    return callController(async (controller, run) => {
+      if (name !== undefined) await refuseTakenAddress(run, name);
+      return await send(controller);
+    });
+  },
+
+  destroy(app) {
+    const send = (controller: Controller): Promise<void> => controller.destroyApp(app);
+    const resume = (controller: Controller): Promise<void> =>
+      send(controller).catch((error: unknown) => {
+        if (!ClusterError.is(error, 'notFound')) throw error; // The first call has destroyed it.
+      });
+    return callController(sendOnce(send, resume), {
+      async progress(controller) {
+        const left = (await controller.listProcesses(app)).length;
+        return left === 1 ? '1 process left' : `${left} processes left`;
+      },
+    });
+  },
+
+  scale: (app, processes) =>
+    callController((controller) => controller.scale(app, processes), { progress: countRunning(app, processes) }),
+
+  setConfig(app, values) {
+    // The length is checked later: a value that is too long may be shortened.
+    for (const [name, value] of Object.entries(values)) {
+      if (value !== null) refuse(rules.configKeyProblem(name) ?? rules.configTextProblem(value, name));
+    }
+    return callController(changeConfig(app, values), { isCancellable: false, progress: countRunning(app) });
+  },
+
+  addDomain: (app, domain) =>
+    callController(async (controller, run) => {
+      if ((await controller.listDomains(app)).includes(domain)) return;
+      const names = (await controller.listApps()).map(({ id }) => id);
+      await refuseTakenDomain(run, app, domain, names);
+      await controller.addDomain(app, domain);
+    }),
+
+  removeDomain: (app, domain) =>
+    callController(async (controller) => {
+      const domains = await controller.listDomains(app);
+      if (!domains.includes(domain)) {
+        refuse(`${app} has no domain ${domain}. Its domains: ${domains.join(', ') || 'none'}.`);
+      }
+      await controller.removeDomain(app, domain);
+    }),
+
+  rollBack: (app, version) =>
+    callController(rollBack(app, version), { isCancellable: false, progress: countRunning(app) }),
+
+  run: runInApp,
+};
+
+/** `2 of 4 processes are up`. */
+const countRunning =
+  (app: string, wanted?: App['structure']) =>
+  async (controller: Controller): Promise<string> => {
+    const all = await controller.listProcesses(app);
+    const processes = wanted === undefined ? all : all.filter(({ type }) => wanted[type] !== undefined);
+    const total =
+      wanted === undefined ? processes.length : Object.values(wanted).reduce((sum, number) => sum + number, 0);
+    return `${processes.filter(({ state }) => state === 'up').length} of ${total} processes are up`;
+  };

@@ -5,7 +5,6 @@ import { ClusterError } from '../src/core/model/errors';
 import type { Account } from '../src/core/model/cloud';
 import { newJournal } from '../src/core/model/journal';
 import { JournalFile } from '../src/core/plan/journalFile';
-import type { Run } from '../src/core/ports/step';
 import type { Clock } from '../src/core/ports/clock';
 import type { CloudApi } from '../src/core/ports/cloud';
 import type { ExecResult, HttpReply, HttpRequest } from '../src/core/ports/nodeConnection';
@@ -14,6 +13,7 @@ import type { FleetApi } from '../src/platforms/deis/clients/fleetApi';
 import { SETTINGS, SPEC } from './samples';
 import { createDeisPlatform } from '../src/platforms/deis/platform';
 import { createClients } from '../src/platforms/deis/clients/clients';
+import type { PlatformRun } from '../src/core/ports/platform';
 
 const HOST_KEY = 'ssh-ed25519 AAAA';
 
@@ -36,7 +36,7 @@ export interface BareNode {
 }
 
 export interface NodesRun {
-  readonly run: Run;
+  readonly run: PlatformRun;
   /** Every command that was run on a node, in order. */
   readonly commands: string[];
   readonly logged: string[];
@@ -112,7 +112,7 @@ export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surro
       dispose: () => undefined,
     },
   };
-  const run: Run = {
+  const run: PlatformRun = {
     clusterId: journal.id,
     provider: provider as Provider,
     platform: createDeisPlatform({ ...createClients(), fleet: fleet as FleetApi }),

@@ -4,7 +4,7 @@ import { ClusterError } from '../model/errors';
 import { hasFinished, withFinishedSetup } from './finishedSetup';
 import { endpointOf } from '../nodes/nodes';
 import { shownState } from '../machines/partlyDeleted';
-import { unfinishedChange } from '../members/describeChange';
+import { unfinishedChange } from '../model/describeChange';
 import type { Log } from '../ports/log';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Provider } from '../ports/provider';

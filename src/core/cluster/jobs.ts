@@ -11,7 +11,7 @@ import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } fr
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
-import type { Platform } from '../ports/platform';
+import type { Platform, PlatformRun } from '../ports/platform';
 
 export interface JobDeps {
   openProvider(name: ProviderName): Promise<Provider>;
@@ -35,9 +35,9 @@ export interface Job {
   /** With `needsQuorum`: the job changes nodes. Refuses if another computer has changed them since the journal was written. */
   readonly changesNodes?: boolean;
   /** Called before the first step, with the lock held. */
-  readonly before?: (run: Run) => Promise<void>;
+  readonly before?: (run: PlatformRun) => Promise<void>;
   /** Called if the cluster has a member that the journal lacks. True: it has changed the journal. */
-  readonly correctRecords?: (run: Run) => Promise<boolean>;
+  readonly correctRecords?: (run: PlatformRun) => Promise<boolean>;
   /** Called after a failure or a cancel, with the lock held. The error is still thrown. */
   readonly onFailure?: (run: Run, error: unknown) => Promise<void>;
 }
@@ -68,7 +68,7 @@ export class Jobs {
   }: Job): Promise<void> {
     await this.operations.run(clusterId, { activity, signal: context.signal }, async (signal) => {
       const opened = await this.open(clusterId, signal);
-      const run: Run = {
+      const run: PlatformRun = {
         ...opened,
         ...(command === undefined ? {} : { command }),
         report: (detail) => this.clusterStore.note(clusterId, detail),
@@ -107,7 +107,7 @@ export class Jobs {
     { needsQuorum = false, before }: Pick<Job, 'needsQuorum' | 'before'> = {},
   ): Promise<void> {
     await this.operations.beside(clusterId, context.signal, async (signal) => {
-      const run = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
+      const run: PlatformRun = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
       try {
         await before?.(run);
         await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
@@ -122,7 +122,7 @@ export class Jobs {
   }
 
   /** Reads the journal from disk and opens its provider. */
-  async open(clusterId: string, signal: AbortSignal): Promise<Run & { readonly platform: Platform }> {
+  async open(clusterId: string, signal: AbortSignal): Promise<PlatformRun> {
     const journal = await this.clusterStore.open(clusterId);
     const provider = await this.deps.openProvider(journal.data.spec.provider);
     return {

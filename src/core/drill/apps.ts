@@ -1,7 +1,6 @@
 import { ClusterError } from '../model/errors';
-import { parseProcessUnit, WEB_TYPES } from '../model/apps';
+import type { DrillUnit } from './drillUnit';
 
-/** An app, as far as its units in fleet show it, so that no login at the controller is needed. */
 export interface DrillApp {
   readonly name: string;
   /** Processes that answer web requests. */
@@ -9,12 +8,10 @@ export interface DrillApp {
 }
 
 /** The apps with web processes. The one with the most comes first, because it should survive best. */
-export function findApps(unitNames: readonly string[]): DrillApp[] {
+export function findApps(units: readonly DrillUnit[]): DrillApp[] {
   const processes = new Map<string, number>();
-  for (const unit of unitNames.map(parseProcessUnit)) {
-    if (unit !== undefined && WEB_TYPES.includes(unit.type)) {
-      processes.set(unit.app, (processes.get(unit.app) ?? 0) + 1);
-    }
+  for (const { app, isWeb } of units) {
+    if (app !== undefined && isWeb) processes.set(app, (processes.get(app) ?? 0) + 1);
   }
   return [...processes]
     .sort(([a, many], [b, more]) => more - many || a.localeCompare(b))

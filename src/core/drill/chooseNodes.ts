@@ -1,9 +1,9 @@
 import { ClusterError } from '../model/errors';
-import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
-import { parseProcessUnit } from '../model/apps';
-import { isRouter } from '../../platforms/deis/model/platformUnits';
-import { isRunning } from '../model/unitHealth';
-import { findApps, type DrillApp } from './apps';
+import { voteOf, type ClusterSnapshot, type NodeSnapshot } from '../model/snapshot';
+import type { DrillApp } from './apps';
+import type { DrillUnit } from './drillUnit';
+import type { DrillSupport } from '../ports/drillSupport';
+import { unitWords } from '../model/units';
 
 export const MAX_DRILL_NODES = 2;
 
@@ -13,23 +13,18 @@ export interface Choice {
   readonly reason: string;
 }
 
-type Cluster = Pick<ClusterSnapshot, 'name' | 'nodes' | 'units'>;
-
-/** Units whose loss interrupts the most, with their weight. */
-const WEIGHTS: Readonly<Record<string, number>> = {
-  'deis-database.service': 8,
-  'deis-store-gateway@1.service': 5,
-  'deis-controller.service': 4,
-  'deis-registry@1.service': 2,
-};
+interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software'> {
+  readonly units: readonly DrillUnit[];
+  readonly drill: DrillSupport;
+}
 
 /** More than all units of a node weigh together. */
 const LEADER = 1_000;
 const ALL_STOPS = 1_000_000;
 
 /**
- * Chooses the nodes whose loss interrupts the most. Nodes that run all web processes or all routers come first, then a pair with the leader of
- * etcd, then those with the database, the controller or most processes.
+ * Chooses the nodes whose loss interrupts the most. Nodes that run all web processes or all routers come first, then a pair with the
+ * leader, then those with the platform's most important parts or most processes.
  */
 export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp): Choice {
   const ready = cluster.nodes.filter(({ state }) => state === 'ready');
@@ -40,6 +35,8 @@ export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp
   return { nodes: worst.map(({ name }) => name), reason: describeNodes(cluster, worst, app) };
 }
 
+const isLeader = (node: NodeSnapshot): boolean => voteOf(node) === 'leader';
+
 /** Each node alone, or all pairs. */
 const groupsOf = (nodes: readonly NodeSnapshot[], count: number): (readonly NodeSnapshot[])[] =>
   count < 2 || nodes.length < 2
@@ -47,22 +44,27 @@ const groupsOf = (nodes: readonly NodeSnapshot[], count: number): (readonly Node
     : nodes.flatMap((node, i) => nodes.slice(i + 1).map((other) => [node, other]));
 
 function lossOfAll(cluster: Cluster, nodes: readonly NodeSnapshot[], app: DrillApp | undefined): number {
-  const units = cluster.units.filter(isRunning);
+  const units = cluster.units.filter(({ isRunning }) => isRunning);
   const runOnlyHere = (group: Cluster['units']): boolean =>
     group.length > 0 && group.every((unit) => nodes.some(({ name }) => name === unit.node));
   const stopsAll =
-    runOnlyHere(units.filter(({ name }) => app !== undefined && findApps([name])[0]?.name === app.name)) ||
-    runOnlyHere(units.filter(({ name }) => isRouter(name)));
-  const hasLeader = nodes.length > 1 && nodes.some(({ etcd }) => etcd === 'leader');
+    runOnlyHere(units.filter((unit) => unit.isWeb && unit.app === app?.name)) ||
+    runOnlyHere(units.filter(({ isRouter }) => isRouter));
+  const hasLeader = nodes.length > 1 && nodes.some(isLeader);
   const loss = nodes.reduce((sum, node) => sum + lossOf(cluster, node, app), 0);
   return loss + (hasLeader ? LEADER : 0) + (stopsAll ? ALL_STOPS : 0);
 }
 
+const unitsOn = ({ units }: Cluster, { name }: NodeSnapshot): DrillUnit[] =>
+  units.filter(({ node, isGlobal }) => node === name && !isGlobal);
+
+const countProcesses = (units: readonly DrillUnit[], app: DrillApp | undefined): number =>
+  units.filter((unit) => app !== undefined && unit.app === app.name).length;
+
 function lossOf(cluster: Cluster, node: NodeSnapshot, app: DrillApp | undefined): number {
-  const units = cluster.units.filter((unit) => unit.node === node.name && !unit.isGlobal).map(({ name }) => name);
-  const processes = units.filter((name) => app !== undefined && parseProcessUnit(name)?.app === app.name).length;
-  const platform = units.reduce((sum, name) => sum + (WEIGHTS[name] ?? 0), 0);
-  return platform + 3 * processes + (node.etcd === 'leader' ? 1 : 0);
+  const units = unitsOn(cluster, node);
+  const platform = units.reduce((sum, { name }) => sum + (cluster.drill.describeUnit?.(name)?.weight ?? 0), 0);
+  return platform + 3 * countProcesses(units, app) + (isLeader(node) ? 1 : 0);
 }
 
 /** Checks the nodes that the caller named. @throws ClusterError invalidInput, notFound */
@@ -93,25 +95,18 @@ export function checkChosenNodes(cluster: Cluster, names: readonly string[], app
   return { nodes: distinct, reason: describeNodes(cluster, nodes, app) };
 }
 
-/** `deis-2 (etcd leader, database) and deis-4 (controller, 2 processes of shop)`. */
+/** `deis-2 (… leader, database) and deis-4 (2 processes of shop)`. */
 const describeNodes = (cluster: Cluster, nodes: readonly NodeSnapshot[], app: DrillApp | undefined): string =>
   nodes.map((node) => `${node.name} (${describeRoles(cluster, node, app)})`).join(' and ');
 
-const ROLES: readonly string[] = ['database', 'controller', 'registry', 'store-gateway', 'builder', 'logger', 'router'];
-
-/** `deis-store-gateway@1.service` runs the store gateway. */
-const roleOf = (unit: string): string[] =>
-  ROLES.filter((role) => unit.startsWith(`deis-${role}.`) || unit.startsWith(`deis-${role}@`)).map((role) =>
-    role.replace('-', ' '),
-  );
-
 function describeRoles(cluster: Cluster, node: NodeSnapshot, app: DrillApp | undefined): string {
-  const units = cluster.units.filter((unit) => unit.node === node.name && !unit.isGlobal);
-  const processes = units.filter(({ name }) => app !== undefined && parseProcessUnit(name)?.app === app.name).length;
+  const { software, drill } = cluster;
+  const units = unitsOn(cluster, node);
+  const processes = countProcesses(units, app);
   const roles = [
-    ...(node.etcd === 'leader' ? ['etcd leader'] : []),
-    ...units.flatMap(({ name }) => roleOf(name)),
+    ...(isLeader(node) ? [`${software.consensus} leader`] : []),
+    ...units.flatMap(({ name }) => drill.describeUnit?.(name)?.role ?? []),
     ...(processes === 0 ? [] : [`${processes} ${processes === 1 ? 'process' : 'processes'} of ${app?.name ?? ''}`]),
   ];
-  return roles.length === 0 ? 'no unit of its own' : roles.join(', ');
+  return roles.length === 0 ? `no ${unitWords(cluster).one} of its own` : roles.join(', ');
 }

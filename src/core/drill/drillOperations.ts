@@ -9,15 +9,12 @@ import { createReport } from './report';
 import { createNodeRestorer } from './restoreNodes';
 import { runDrill } from './runDrill';
 
-export type { DrillPlan, DrillRequest } from './prepareDrill';
-export type { DrillReport } from './drillReport';
-
 /** Fault drills. */
 export interface DrillOperations extends Disposable {
-  /** What a drill would do. Changes nothing. Rejects with breaksQuorum if etcd could not lose the nodes. */
+  /** What a drill would do. Changes nothing. Rejects with breaksQuorum if the cluster could not lose the nodes. */
   preview(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillPlan>;
   /**
-   * After a cancel, rejects with drillStopped, whose message says whether all nodes are on again. Once only Ceph is copying, a cancel
+   * After a cancel, rejects with drillStopped, whose message says whether all nodes are on again. Once only data is being copied, a cancel
    * ends the wait and the report is returned.
    */
   run(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillReport>;

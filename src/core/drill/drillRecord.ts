@@ -5,18 +5,14 @@ import { ClusterFiles } from '../plan/clusterFiles';
 const schema = v.object({
   version: v.literal(1),
   /** Names of the nodes that must be on afterwards. */
-  nodes: v.array(v.string()),
+  nodes: v.pipe(v.array(v.string()), v.readonly()),
   /** When the power-off was first requested, by the provider's clock. Earlier versions read it. */
   requestedAt: v.number(),
-  /** The drill has set Ceph's flag `noout`, which must be unset afterwards. */
+  /** The drill has set the storage's flag `noout`, which must be unset afterwards. */
   hasNoout: v.exactOptional(v.boolean()),
 });
 
-export interface DrillRecord {
-  readonly nodes: readonly string[];
-  readonly requestedAt: number;
-  readonly hasNoout?: boolean;
-}
+export type DrillRecord = Omit<v.InferOutput<typeof schema>, 'version'>;
 
 /**
  * Remembers what a running drill has changed, in `drills/<cluster>.json`. The file is written before the power-off and removed when the

@@ -1,5 +1,3 @@
-import type { Part } from './parts';
-
 /** The result of a drill, as plain JSON. Part of the public automation API. All times are in the cluster's time. */
 export interface DrillReport {
   readonly cluster: string;
@@ -30,14 +28,15 @@ export interface DrillReport {
 }
 
 export interface DataReport {
-  /** How much has all its copies. Null: Ceph did not answer. */
+  /** How much has all its copies. Null: the storage did not answer. */
   readonly replicatedPercent: number | null;
   /** The time from the power-on to this reading. */
   readonly afterSeconds: number;
 }
 
 export interface PartReport {
-  readonly part: Part;
+  /** `web`, `livingRouters`, `routers`, or a part of the platform. */
+  readonly part: string;
   /** From the power-off on. */
   readonly requests: number;
   readonly failed: number;

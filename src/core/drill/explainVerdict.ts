@@ -1,8 +1,8 @@
-import { joinNames } from '../../platforms/deis/setup/outsideRules';
+import { joinNames } from '../model/joinNames';
 import { formatDuration } from '../model/formatDuration';
 import { findApps } from './apps';
 import type { DrillMeasurement } from './measurement';
-import { lostUnits } from './moves';
+import { lostUnits, type Placement } from './moves';
 import { describeAddresses, namesOf, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
@@ -49,8 +49,8 @@ function adviseOnName({ visited, plan }: DrillMeasurement): string | undefined {
 }
 
 function adviseOnProcesses({ plan: { app }, placement }: DrillMeasurement): string | undefined {
-  const count = (units: readonly { readonly name: string }[]): number =>
-    findApps(units.map(({ name }) => name)).find(({ name }) => name === app)?.processes ?? 0;
+  const count = (units: Placement['before']): number =>
+    findApps(units).find(({ name }) => name === app)?.processes ?? 0;
   const lost = count(lostUnits(placement));
   return lost === 0 || lost < count(placement.before)
     ? undefined

@@ -3,63 +3,48 @@ import { isTransient } from '../plan/retry';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
 import { readExactTime } from '../plan/readExactTime';
-import { findMoved, type Placement } from './moves';
+import { findMoved } from './moves';
 import { OwnConnection } from './ownConnection';
-import { partsOf, type Part } from './parts';
+import { partsOf } from './parts';
 import { AdaptiveTimeout } from './adaptiveTimeout';
-import { areRoutersUp, type RouterSites } from './routerProbe';
+import { areRoutersUp } from './routerProbe';
 import type { Sample } from './samples';
-import type { VisitedName } from './visitedName';
 import { Visitor, type NameChange } from './visitor';
-import { requestPage, type PageAnswer, type WebTarget } from './webProbe';
-import type { UnitInstance } from '../../platforms/deis/model/units';
-import { clientsOf } from '../../platforms/deis/clients/clients';
-import { readUnitStart } from '../nodes/systemctl';
+import { requestPage, type PageAnswer } from './webProbe';
+import { toDrillUnit, type DrillUnit } from './drillUnit';
+import type { PlatformRun } from '../ports/platform';
+import type { PreparedDrill } from './prepareDrill';
 
 /** Between two probes of a part, in the provider's time. */
-export const INTERVAL_MS = 1_000;
-const FLEET_INTERVAL_MS = 2_000;
+const INTERVAL_MS = 1_000;
+const UNITS_INTERVAL_MS = 2_000;
 const ANSWER_MS = 5_000;
 const STEADY_ANSWERS = 3;
-/** Requests at once. An SSH connection has eight channels. */
-const MAX_WAITING: Readonly<Record<Part, number>> = { web: 20, livingRouters: 20, routers: 20, controller: 4, etcd: 3 };
+/** Requests for pages at once. */
+const MAX_WAITING = 20;
 
 type Answer = Omit<Sample, 'sentAt'>;
 
 /** A unit that runs on another node since the power-off. */
 export interface MovedUnit {
   readonly name: string;
-  readonly machineId: string;
-  /** When fleet reported it there. */
+  readonly node: string;
+  /** When the platform reported it there. */
   readonly noticedAt: number;
   /** Since when it is active, by the clock of that node. Absent: unknown. */
   readonly startedAt?: number;
 }
 
-interface MonitorInput {
-  readonly run: Run;
-  readonly target: WebTarget;
-  readonly visited: VisitedName;
-  /** Names of the nodes that stay on. The controller, etcd and fleet are asked through them. */
-  readonly staying: readonly string[];
-  readonly placement: Placement;
-  readonly plan: { readonly app?: string };
-  readonly routers: RouterSites;
-}
+type MonitorInput = PreparedDrill & { readonly run: PlatformRun };
 
 /** Probes all parts of a platform until it is stopped. */
 export class Monitor {
-  readonly samples: Readonly<Record<Part, Sample[]>> = {
-    web: [],
-    livingRouters: [],
-    routers: [],
-    controller: [],
-    etcd: [],
-  };
-  readonly #parts: readonly Part[];
+  /** By the id of the part. */
+  readonly samples: Record<string, Sample[]> = {};
   readonly moved = new Map<string, MovedUnit>();
-  /** fleet's latest answer. */
-  instances: readonly UnitInstance[] = [];
+  /** The platform's latest answer. */
+  units: readonly DrillUnit[] = [];
+  readonly #parts: readonly string[];
   readonly #input: MonitorInput;
   /** For visitors too: answers of the living routers show that a dead address is not just slow. */
   readonly #webTimeout: AdaptiveTimeout;
@@ -70,21 +55,15 @@ export class Monitor {
   readonly #own: OwnConnection;
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
-  /** Requests without an answer yet. */
-  readonly #waiting: Readonly<Record<Part, Set<Promise<void>>>> = {
-    web: new Set(),
-    livingRouters: new Set(),
-    routers: new Set(),
-    controller: new Set(),
-    etcd: new Set(),
-  };
+  /** Requests without an answer yet, with their part. */
+  readonly #waiting = new Map<Promise<void>, string>();
   readonly #loops: Promise<unknown>;
   #turn = 0;
   #lastSentAt: number;
 
   constructor(input: MonitorInput) {
     this.#input = input;
-    this.#parts = partsOf(input.plan);
+    this.#parts = partsOf(input.plan.app, input.run.platform.drill).map(({ id }) => id);
     this.#webTimeout = new AdaptiveTimeout(input.run.provider.clock);
     this.#routerTimeout = new AdaptiveTimeout(input.run.provider.clock);
     this.#sshTimeout = new AdaptiveTimeout(input.run.provider.clock);
@@ -95,11 +74,11 @@ export class Monitor {
     this.#visitor = new Visitor(probe, input.visited);
     this.#loops = Promise.all([
       this.#repeat(INTERVAL_MS, () => this.#probeAll()),
-      this.#repeat(FLEET_INTERVAL_MS, () => this.#readFleet()),
+      this.#repeat(UNITS_INTERVAL_MS, () => this.#readUnits()),
     ]);
   }
 
-  get #run(): Run {
+  get #run(): PlatformRun {
     return this.#input.run;
   }
 
@@ -108,18 +87,18 @@ export class Monitor {
   }
 
   /** The parts of the platform whose last requests were not all answered. What visitors get also depends on DNS, so it is none. */
-  silentParts(): Part[] {
+  silentParts(): string[] {
     return this.#parts.filter((part) => part !== 'web' && !this.isAnswering(part));
   }
 
-  isAnswering(part: Part): boolean {
-    const last = this.samples[part].toSorted((a, b) => a.sentAt - b.sentAt).slice(-STEADY_ANSWERS);
+  isAnswering(part: string): boolean {
+    const last = (this.samples[part] ?? []).toSorted((a, b) => a.sentAt - b.sentAt).slice(-STEADY_ANSWERS);
     return last.length === STEADY_ANSWERS && last.every(({ isAnswered }) => isAnswered);
   }
 
   /** Waits for the answers to requests that are on their way. */
   async stop(): Promise<void> {
-    await Promise.all(this.#parts.flatMap((part) => [...this.#waiting[part]]));
+    await Promise.all(this.#waiting.keys());
     this.#stop.abort();
     await this.#loops;
   }
@@ -132,31 +111,30 @@ export class Monitor {
 
   async #probeAll(): Promise<void> {
     const { clock } = this.#run.provider;
-    const { controllers, etcd } = clientsOf(this.#run);
     const sentAt = await readExactTime(clock, this.#signal);
     if (this.#own.noteTurn()) {
       // Nothing was sent after the last requests, so this marks the time.
       const asleep = { sentAt: this.#lastSentAt + 1, isAnswered: false, isUnmeasured: true } as const;
-      for (const part of this.#parts) this.samples[part].push(asleep);
+      for (const part of this.#parts) (this.samples[part] ??= []).push(asleep);
     }
     this.#lastSentAt = sentAt;
     this.#send('web', sentAt, () => this.#request(() => this.#visitor.request()));
     this.#send('livingRouters', sentAt, () => this.#request(() => this.#requestAtRouters()));
     if (this.#parts.includes('routers')) this.#send('routers', sentAt, () => this.#askRouters());
-    this.#send('controller', sentAt, () => this.#ask((node, until) => controllers.isUp(node, until)));
-    this.#send('etcd', sentAt, () => this.#ask((node, until) => etcd.isHealthy(node, until)));
+    for (const probe of this.#run.platform.drill.probes) {
+      this.#send(probe.id, sentAt, () => this.#ask((run, node) => probe.isUp(run, node)), probe.maxWaiting);
+    }
   }
 
   /** Does not wait for the answer: a request that hangs must not delay the next. */
-  #send(part: Part, sentAt: number, ask: () => Promise<Answer>): void {
-    const waiting = this.#waiting[part];
-    if (waiting.size >= MAX_WAITING[part]) return;
+  #send(part: string, sentAt: number, ask: () => Promise<Answer>, maxWaiting = MAX_WAITING): void {
+    if ([...this.#waiting.values()].filter((each) => each === part).length >= maxWaiting) return;
     const request = ask().then(
-      (answer) => void this.samples[part].push({ sentAt, endedAt: this.#run.provider.clock.now(), ...answer }),
+      (answer) => void (this.samples[part] ??= []).push({ sentAt, endedAt: this.#run.provider.clock.now(), ...answer }),
       () => undefined, // The drill was stopped.
     );
-    waiting.add(request);
-    void request.finally(() => waiting.delete(request));
+    this.#waiting.set(request, part);
+    void request.finally(() => this.#waiting.delete(request));
   }
 
   async #request(send: () => Promise<PageAnswer>): Promise<Answer> {
@@ -178,7 +156,7 @@ export class Monitor {
     return (await areRoutersUp(probe, routers)) ? { isAnswered: true } : await this.#explainSilence(startedAt);
   }
 
-  async #ask(isUp: (node: NodeConnection, signal: AbortSignal) => Promise<boolean>): Promise<Answer> {
+  async #ask(isUp: (run: Run, node: NodeConnection) => Promise<boolean>): Promise<Answer> {
     const startedAt = this.#own.time.now();
     try {
       return { isAnswered: await this.#askStaying(isUp) };
@@ -195,12 +173,12 @@ export class Monitor {
   }
 
   /** Asks one node that stays on. The next one is asked if its SSH does not answer. */
-  async #askStaying<T>(ask: (node: NodeConnection, signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #askStaying<T>(ask: (run: Run, node: NodeConnection) => Promise<T>): Promise<T> {
     let lastError: unknown;
     for (const name of this.#input.staying) {
       try {
         return await this.#sshTimeout.run(ANSWER_MS, this.#signal, (signal) =>
-          withNode({ ...this.#run, signal }, name, (node) => ask(node, signal)),
+          withNode({ ...this.#run, signal }, name, (node) => ask({ ...this.#run, signal }, node)),
         );
       } catch (error) {
         this.#signal.throwIfAborted();
@@ -211,29 +189,25 @@ export class Monitor {
     throw lastError;
   }
 
-  async #readFleet(): Promise<void> {
-    const { log } = this.#run;
+  async #readUnits(): Promise<void> {
+    const { log, platform } = this.#run;
+    const { cluster, placement } = this.#input;
     try {
-      this.instances = await this.#askStaying((node, signal) => clientsOf(this.#run).fleet.listInstances(node, signal));
-      const fresh = [...findMoved(this.#input.placement, this.instances)].filter(
-        ([name, machineId]) => this.moved.get(name)?.machineId !== machineId,
-      );
-      await Promise.all(fresh.map(([name, machineId]) => this.#noteMove(name, machineId)));
+      const rows = await this.#askStaying((run, node) => platform.drill.listUnits(run, node));
+      this.units = rows.map((row) => toDrillUnit(cluster, row));
+      const fresh = [...findMoved(placement, this.units)].filter(([name, node]) => this.moved.get(name)?.node !== node);
+      await Promise.all(fresh.map(([name, node]) => this.#noteMove(name, node)));
     } catch (error) {
-      log.debug(`Fault drill: fleet does not answer: ${String(error)}`);
+      log.debug(`Fault drill: can't read what runs: ${String(error)}`);
     }
   }
 
-  async #noteMove(name: string, machineId: string): Promise<void> {
-    const noticedAt = await readExactTime(this.#run.provider.clock, this.#signal);
-    const nodeName = this.#input.placement.names.get(machineId);
-    const startedAt = nodeName === undefined ? undefined : await this.#readStart(nodeName, name).catch(() => undefined);
-    this.moved.set(name, { name, machineId, noticedAt, ...(startedAt === undefined ? {} : { startedAt }) });
-  }
-
-  async #readStart(nodeName: string, unit: string): Promise<number | undefined> {
-    return await withNode({ ...this.#run, signal: this.#signal }, nodeName, (node) =>
-      readUnitStart(node, unit, this.#signal),
-    );
+  async #noteMove(name: string, node: string): Promise<void> {
+    const run = { ...this.#run, signal: this.#signal };
+    const { readStart } = run.platform.drill;
+    const noticedAt = await readExactTime(run.provider.clock, run.signal);
+    const startedAt =
+      readStart && (await withNode(run, node, (own) => readStart(own, name, run.signal)).catch(() => undefined));
+    this.moved.set(name, { name, node, noticedAt, ...(startedAt === undefined ? {} : { startedAt }) });
   }
 }

@@ -1,56 +1,51 @@
-import { isRouter } from '../../platforms/deis/model/platformUnits';
-import { isRunning } from '../model/unitHealth';
-import type { UnitInstance } from '../../platforms/deis/model/units';
-
-/** A unit instance and the node it runs on. */
-export interface Placed extends Pick<UnitInstance, 'name' | 'machineId'> {
-  readonly isGlobal: boolean;
-}
+import type { ClusterSnapshot } from '../model/snapshot';
+import type { DrillUnit } from './drillUnit';
 
 export interface Placement {
   /** Everything that ran before the power-off. */
-  readonly before: readonly Placed[];
-  /** Machines that are powered off. */
+  readonly before: readonly DrillUnit[];
+  /** The nodes that are powered off. */
   readonly off: readonly string[];
-  /** The names of all nodes, by machine id. */
-  readonly names: ReadonlyMap<string, string>;
+  /** The other nodes that the platform knows. */
+  readonly on: readonly string[];
 }
 
-/** The single units that ran on the nodes that are off. Global units have instances elsewhere and don't move. */
-export const lostUnits = ({ before, off }: Placement): Placed[] =>
-  before.filter(({ isGlobal, machineId }) => !isGlobal && off.includes(machineId));
+export const placementOf = (
+  { nodes, units }: Pick<ClusterSnapshot, 'nodes'> & { readonly units: readonly DrillUnit[] },
+  off: readonly string[],
+): Placement => ({
+  before: units.filter(({ isRunning }) => isRunning),
+  off,
+  on: nodes.flatMap(({ name, machineId }) => (machineId === undefined || off.includes(name) ? [] : [name])),
+});
 
-/** Running instances that have left the nodes that are off, by name with their new machine. */
-export function findMoved(placement: Placement, now: readonly UnitInstance[]): Map<string, string> {
+/** The single units that ran on the nodes that are off. Global units have instances elsewhere and don't move. */
+export const lostUnits = ({ before, off }: Placement): DrillUnit[] =>
+  before.filter(({ isGlobal, node }) => !isGlobal && off.includes(node));
+
+/** Running units that have left the nodes that are off, by name with their new node. */
+export function findMoved(placement: Placement, now: readonly DrillUnit[]): Map<string, string> {
   const names = lostUnits(placement).map(({ name }) => name);
-  return new Map(
-    now
-      .filter((row) => names.includes(row.name) && !placement.off.includes(row.machineId))
-      .filter(isRunning)
-      .map(({ name, machineId }) => [name, machineId]),
+  const moved = now.filter(
+    ({ name, node, isRunning }) => isRunning && names.includes(name) && !placement.off.includes(node),
   );
+  return new Map(moved.map(({ name, node }) => [name, node]));
 }
 
 /** Units that have not moved yet but can. A node has at most one router, so some routers may find no free node. */
 export function findWaiting(placement: Placement, moved: readonly string[]): string[] {
-  const waiting = lostUnits(placement)
-    .map(({ name }) => name)
-    .filter((name) => !moved.includes(name));
-  const staying = [...placement.names.keys()].filter((id) => !placement.off.includes(id));
-  const withRouter = placement.before.filter(({ name, machineId }) => isRouter(name) && staying.includes(machineId));
-  const movedRouters = moved.filter(isRouter).length;
-  const free = Math.max(0, staying.length - withRouter.length - movedRouters);
-  const routers = waiting.filter(isRouter);
-  return [...waiting.filter((name) => !isRouter(name)), ...routers.slice(0, free)];
+  const { before, on } = placement;
+  const waiting = lostUnits(placement).filter(({ name }) => !moved.includes(name));
+  const taken = before.filter((unit) => unit.isRouter && (on.includes(unit.node) || moved.includes(unit.name)));
+  const routers = waiting.filter((unit) => unit.isRouter).slice(0, Math.max(0, on.length - taken.length));
+  return [...waiting.filter((unit) => !unit.isRouter), ...routers].map(({ name }) => name);
 }
 
-/** What ran before and does not run now: global units on each machine, the others on any. */
-export function findMissing({ before }: Pick<Placement, 'before'>, now: readonly UnitInstance[]): string[] {
-  const running = now.filter(isRunning);
-  return before
+/** What ran before and does not run now: global units on each node, the others on any. */
+export const findMissing = ({ before }: Pick<Placement, 'before'>, now: readonly DrillUnit[]): string[] =>
+  before
     .filter(
-      ({ name, machineId, isGlobal }) =>
-        !running.some((row) => row.name === name && (!isGlobal || row.machineId === machineId)),
+      ({ name, node, isGlobal }) =>
+        !now.some((unit) => unit.isRunning && unit.name === name && (!isGlobal || unit.node === node)),
     )
     .map(({ name }) => name);
-}

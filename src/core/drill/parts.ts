@@ -1,20 +1,17 @@
-/** `web` is what a visitor gets by name. `livingRouters` is the same page from the routers that stay on, without DNS. */
-export type Part = 'web' | 'livingRouters' | 'routers' | 'controller' | 'etcd';
+import type { DrillSupport } from '../ports/drillSupport';
 
-/** What a drill measures. Without an app, the first two request the health check of the routers. */
-export const partsOf = ({ app }: { readonly app?: string }): readonly Part[] => [
-  'web',
-  'livingRouters',
-  ...(app === undefined ? [] : (['routers'] as const)),
-  'controller',
-  'etcd',
+export interface DrillPart {
+  readonly id: string;
+  readonly title: string;
+}
+
+/**
+ * What a drill measures: what a visitor gets by name, the same page from the routers that stay on, their health check, and the parts of
+ * the platform. Without an app, the first two request the health check.
+ */
+export const partsOf = (app: string | undefined, { probes }: DrillSupport): readonly DrillPart[] => [
+  { id: 'web', title: 'As a visitor' },
+  { id: 'livingRouters', title: 'At the living routers' },
+  ...(app === undefined ? [] : [{ id: 'routers', title: 'Health of the routers' }]),
+  ...probes,
 ];
-
-/** The names of the parts in the report. */
-export const PART_NAMES: Readonly<Record<Part, string>> = {
-  web: 'As a visitor',
-  livingRouters: 'At the living routers',
-  routers: 'Health of the routers',
-  controller: 'Controller',
-  etcd: 'etcd',
-};

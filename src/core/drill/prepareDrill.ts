@@ -6,18 +6,19 @@ import { domainOf } from '../../platforms/deis/setup/configureStep';
 import { failureTolerance } from '../model/quorum';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { isRunning } from '../model/unitHealth';
 import type { Run } from '../ports/step';
 import type { PowerOffForecast } from '../model/requests';
 import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
-import { findWaiting, lostUnits, type Placement } from './moves';
+import { findWaiting, lostUnits, placementOf, type Placement } from './moves';
 import { findRouterSites, type RouterSites } from './routerProbe';
-import { checkStoredData, type StoredDataState } from './storedData';
 import { describeAddresses, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
 import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
+import type { StoredDataState } from '../ports/drillSupport';
+import type { PlatformRun } from '../ports/platform';
+import { toDrillUnit } from './drillUnit';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {
@@ -45,11 +46,13 @@ export interface DrillPlan {
 /** The plan, and what is needed to carry it out. */
 export interface PreparedDrill {
   readonly plan: DrillPlan;
+  readonly cluster: ClusterSnapshot;
   readonly target: WebTarget;
   readonly visited: VisitedName;
   readonly placement: Placement;
   readonly routers: RouterSites;
   readonly dataBefore: StoredDataState;
+  /** Names of the nodes that stay on. The platform is asked through them. */
   readonly staying: readonly string[];
 }
 
@@ -66,12 +69,19 @@ export interface DrillRequest {
  * Decides what to power off and what to probe. Changes nothing.
  * @throws ClusterError breaksQuorum, invalidInput, notFound, unitFailed
  */
-export async function prepareDrill(run: Run, cluster: ClusterSnapshot, request: DrillRequest): Promise<PreparedDrill> {
+export async function prepareDrill(
+  run: PlatformRun,
+  cluster: ClusterSnapshot,
+  request: DrillRequest,
+): Promise<PreparedDrill> {
   ensurePossible(cluster);
-  const apps = findApps(runningUnits(cluster).map(({ name }) => name));
+  const { drill } = run.platform;
+  const units = cluster.units.map((unit) => toDrillUnit(cluster, unit));
+  const running = { ...cluster, units, drill };
+  const apps = findApps(units.filter(({ isRunning }) => isRunning));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);
-  const choose = (count: number) => chooseWorstNodes(cluster, count, app);
+  const choose = (count: number) => chooseWorstNodes(running, count, app);
   // A cluster of three may lose only one node.
   const worst = choose(MAX_DRILL_NODES);
   const choice =
@@ -79,15 +89,15 @@ export async function prepareDrill(run: Run, cluster: ClusterSnapshot, request: 
       ? forecast(status, worst.nodes).breaksQuorum
         ? choose(1)
         : worst
-      : checkChosenNodes(cluster, request.nodes, app);
+      : checkChosenNodes(running, request.nodes, app);
   const { sentence: quorum } = forecastDrill(status, choice.nodes);
 
-  const placement = placementOf(cluster, choice.nodes);
+  const placement = placementOf(running, choice.nodes);
   const waiting = findWaiting(placement, []);
   const routers = findRouterSites(cluster, choice.nodes);
   const visited = await findVisitedName(run, cluster, app?.name);
   const target = { ...findRouters(cluster, routers), ...(app === undefined ? {} : { host: visited.name }) };
-  const dataBefore = await checkStoredData(run);
+  const dataBefore = (await drill.storage?.check(run)) ?? { needsNoout: false };
   const weaknesses = [
     ...(cluster.state === 'healthy' ? [] : [cluster.summary]),
     ...(dataBefore.weakness === undefined ? [] : [dataBefore.weakness]),
@@ -104,6 +114,7 @@ export async function prepareDrill(run: Run, cluster: ClusterSnapshot, request: 
       ...(apps.length < 2 ? {} : { apps: apps.map(({ name }) => name) }),
       ...(weaknesses.length === 0 ? {} : { weakness: weaknesses.join('; ') }),
     },
+    cluster,
     target,
     visited,
     placement,
@@ -151,25 +162,9 @@ function ensurePossible(cluster: ClusterSnapshot): void {
   if (nodesWithRouter(cluster).length === 0) {
     throw new ClusterError(
       `No router runs on ${cluster.name}, so there is nothing to test. Run Start Platform first.`,
-      {
-        code: 'unitFailed',
-        remedy: 'startPlatform',
-      },
+      { code: 'unitFailed', remedy: 'startPlatform' },
     );
   }
-}
-
-const runningUnits = ({ units }: Pick<ClusterSnapshot, 'units'>): ClusterSnapshot['units'] => units.filter(isRunning);
-
-export function placementOf(cluster: Pick<ClusterSnapshot, 'nodes' | 'units'>, off: readonly string[]): Placement {
-  const machines = cluster.nodes.flatMap(({ name, machineId }) =>
-    machineId === undefined ? [] : [[machineId, name] as const],
-  );
-  return {
-    before: runningUnits(cluster),
-    off: machines.flatMap(([machineId, name]) => (off.includes(name) ? [machineId] : [])),
-    names: new Map(machines),
-  };
 }
 
 function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites): WebTarget {
@@ -178,7 +173,7 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
   return { routers, others: [...staying.filter((address) => !all.includes(address)), ...leaving] };
 }
 
-/** Without an app, the controller's name leads to the routers. */
+/** Without an app, the name `deis` leads to the routers. */
 async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
   const domain = (await readPlatformConfig(run)).domain ?? domainOf(run);
   const name = `${app}.${domain}`;

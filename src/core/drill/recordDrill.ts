@@ -1,12 +1,11 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
-import type { Run } from '../ports/step';
+import type { PlatformRun } from '../ports/platform';
 import type { DrillRecord, DrillRecords } from './drillRecord';
 import type { PreparedDrill } from './prepareDrill';
-import { setNoout, unsetNoout } from './storedData';
 
 /** Notes what the next window must undo if this one is killed, and sets `noout`. Called right before the power-off. */
 export async function recordDrillStart(
-  run: Run,
+  run: PlatformRun,
   records: DrillRecords,
   { plan, dataBefore }: Pick<PreparedDrill, 'plan' | 'dataBefore'>,
 ): Promise<DrillRecord> {
@@ -23,7 +22,7 @@ export async function recordDrillStart(
     const lasting = untilDestroyed(run);
     try {
       // A command that is cancelled may still take effect on its node, even after the flag was unset.
-      await setNoout(lasting);
+      await run.platform.drill.storage?.setNoout(lasting);
       run.signal.throwIfAborted();
     } catch (error) {
       await recordDrillEnd(lasting, records, beforePowerOff);
@@ -34,9 +33,9 @@ export async function recordDrillStart(
   return record;
 }
 
-/** Unsets `noout`. The record stays while `nodes` are off or Ceph does not answer, and a window tries again later. */
-export async function recordDrillEnd(run: Run, records: DrillRecords, record: DrillRecord): Promise<void> {
-  const hasNoout = record.hasNoout === true && !(await unsetNoout(run));
+/** Unsets `noout`. The record stays while `nodes` are off or the storage does not answer, and a window tries again later. */
+export async function recordDrillEnd(run: PlatformRun, records: DrillRecords, record: DrillRecord): Promise<void> {
+  const hasNoout = record.hasNoout === true && (await run.platform.drill.storage?.unsetNoout(run)) === false;
   if (hasNoout || record.nodes.length > 0) await records.write(run.clusterId, { ...record, hasNoout });
   else await records.remove(run.clusterId);
 }

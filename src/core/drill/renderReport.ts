@@ -2,18 +2,18 @@ import type { Speed } from '../ports/speed';
 import type { DrillMeasurement } from './measurement';
 import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';
-import type { Part } from './parts';
 import type { Availability } from './samples';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../model/formatDuration';
-import { PART_NAMES } from './parts';
+import { partsOf } from './parts';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS } from './visitor';
+import { unitWords } from '../model/units';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;
   readonly measured: DrillMeasurement;
-  readonly availability: Readonly<Record<Part, Availability>>;
+  readonly availability: (part: string) => Availability;
   readonly isBilled: boolean;
   readonly isSimulated: boolean;
   /** Of a practice cloud. */
@@ -22,6 +22,8 @@ interface Input {
 
 export function renderReport(input: Input): string {
   const { facts, measured, isSimulated, speed } = input;
+  const { one } = unitWords(measured.cluster);
+  const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
   const advice = findAdvice(measured);
   return [
     `# Fault drill on ${facts.cluster}`,
@@ -39,7 +41,7 @@ export function renderReport(input: Input): string {
       facts.parts
         .toSpliced(1, 0, facts.livingRouters)
         .map((part) => [
-          PART_NAMES[part.part],
+          titles.get(part.part) ?? part.part,
           String(part.requests),
           String(part.failed),
           part.failed === 0 ? 'none' : formatGap(part.longestGapSeconds),
@@ -48,9 +50,9 @@ export function renderReport(input: Input): string {
     ),
     '## What moved',
     facts.moved.length === 0
-      ? 'No unit moved to another node.'
+      ? `No ${one} moved to another node.`
       : table(
-          ['Unit', 'From', 'To', 'Ran again after'],
+          [one.replace(/^./, (first) => first.toUpperCase()), 'From', 'To', 'Ran again after'],
           facts.moved.map(({ unit, from, to, afterSeconds }) => [
             code(unit),
             from,
@@ -58,7 +60,7 @@ export function renderReport(input: Input): string {
             formatDuration(Math.max(0, afterSeconds) * 1000),
           ]),
         ),
-    describeRest(facts),
+    describeRest(input),
     '## How it was measured',
     describeMethod(input),
   ]
@@ -75,21 +77,22 @@ function describeNodes({ facts, measured }: Input): string {
   const back =
     notBack.length === 0
       ? `Everything that ran before runs again, ${formatDuration(measured.endedAt - measured.onAt)} after the power-on.`
-      : `These units ran before and do not run now: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
-  return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(facts)}`;
+      : `These ${unitWords(measured.cluster).many} ran before and do not run now: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
+  return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured)}`;
 }
 
-function describeData({ data }: Input['facts']): string {
-  if (data === undefined) return '';
+function describeData({ data, support }: DrillMeasurement): string {
+  const storage = support.storage?.name;
+  if (data === undefined || storage === undefined) return '';
   const { replicatedPercent: percent, afterSeconds } = data;
   const after = `${formatDuration(afterSeconds * 1000)} after the power-on`;
   if (percent === 100) return " All of the platform's data is fully replicated.";
   if (percent === null) {
-    return ` Ceph, the platform's storage, did not answer ${after}, so its data may not be fully replicated.`;
+    return ` ${storage}, the platform's storage, did not answer ${after}, so its data may not be fully replicated.`;
   }
   return (
     ` Only ${percent} % of the platform's data was fully replicated ${after}. ` +
-    'Wait until Ceph has copied the rest before you power off another node.'
+    `Wait until ${storage} has copied the rest before you power off another node.`
   );
 }
 
@@ -103,17 +106,17 @@ function describeRecovery(part: PartReport, offSeconds: number): string {
   return `${formatGap(after)}${failsAgain ? '; failed again after the power-on' : ''}`;
 }
 
-function describeRest({ notMoved }: DrillReport | Input['facts']): string | undefined {
-  return notMoved.length === 0
-    ? undefined
-    : `Not moved: ${notMoved.map(code).join(', ')}. A node has at most one router, so a router moves only to a node without one.`;
+function describeRest({ facts: { notMoved }, measured }: Input): string | undefined {
+  if (notMoved.length === 0) return undefined;
+  const rule = ' A node has at most one router, so a router moves only to a node without one.';
+  return `Not moved: ${notMoved.map(code).join(', ')}.${measured.placement.before.some(({ isRouter }) => isRouter) ? rule : ''}`;
 }
 
 function describeMethod({ facts, measured, availability, isBilled }: Input): string {
   const { target, visited, offAt, endedAt } = measured;
   const page = code(`http://${visited.name}${pageOf(visited.name, target.host).path}`);
-  const pause = Math.max(...Object.values(availability).map(({ longestPauseMs }) => longestPauseMs));
-  const { before, unmeasuredMs } = availability.web;
+  const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
+  const { before, unmeasuredMs } = availability('web');
   const { status = 200 } = target;
   const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the power-off too`;
   return [
@@ -126,7 +129,7 @@ function describeMethod({ facts, measured, availability, isBilled }: Input): str
       : [
           '- The health check of each router was requested too. The routers count as answering when as many do as before, or one on each node that is on.',
         ]),
-    '- The controller and etcd were asked over SSH, through nodes that stayed on. Start times of units are from systemd on their new nodes.',
+    `- ${measured.support.method}`,
     `- Times count from the moment at which the provider reported the first node as off. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
     `- Before the power-off, ${before.failed} of ${before.sent} requests to ${page} failed.`,
     ...(unmeasuredMs === 0

@@ -2,7 +2,7 @@ import { isBilled, isSimulated, type ClusterSpec } from '../model/cluster';
 import type { Speed } from '../ports/speed';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
-import { partsOf, type Part } from './parts';
+import { partsOf } from './parts';
 import { lostUnits } from './moves';
 import { formatGap, renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
@@ -19,17 +19,10 @@ export function createReport(
   speed?: Speed,
 ): DrillReport {
   const { plan, samples, offAt, onAt } = measured;
-  const evaluate = (part: Part): Availability => evaluateSamples(samples[part], measured);
-  const availability = {
-    web: evaluate('web'),
-    livingRouters: evaluate('livingRouters'),
-    routers: evaluate('routers'),
-    controller: evaluate('controller'),
-    etcd: evaluate('etcd'),
-  };
-  const describe = (part: Part): PartReport => describePart(part, availability[part], measured);
+  const availability = (part: string): Availability => evaluateSamples(samples[part] ?? [], measured);
+  const describe = (part: string): PartReport => describePart(part, availability(part), measured);
   const [web, livingRouters] = [describe('web'), describe('livingRouters')];
-  const { unmeasuredMs } = availability.web;
+  const { unmeasuredMs } = availability('web');
   const moved = describeMoves(measured);
   const { stopping } = plan;
   const facts: Omit<DrillReport, 'markdown'> = {
@@ -45,7 +38,7 @@ export function createReport(
     ].join(' '),
     offSeconds: seconds(onAt - offAt),
     ...(unmeasuredMs === 0 ? {} : { notMeasuredSeconds: gapSeconds(unmeasuredMs) }),
-    parts: partsOf(plan).flatMap((part) => (part === 'livingRouters' ? [] : [describe(part)])),
+    parts: partsOf(plan.app, measured.support).flatMap(({ id }) => (id === 'livingRouters' ? [] : [describe(id)])),
     livingRouters,
     moved,
     notMoved: [...measured.notMoved, ...stopping.filter((name) => !moved.some(({ unit }) => unit === name))],
@@ -63,7 +56,7 @@ export function createReport(
   return { ...facts, markdown };
 }
 
-function describePart(part: Part, availability: Availability, { offAt, onAt }: DrillMeasurement): PartReport {
+function describePart(part: string, availability: Availability, { offAt, onAt }: DrillMeasurement): PartReport {
   const { sent, failed, detoured, outages, longestOutageMs, longestPauseMs } = availability;
   const recovered = recoveryMs(outages, offAt, onAt);
   return {
@@ -84,13 +77,12 @@ function describePart(part: Part, availability: Availability, { offAt, onAt }: D
 }
 
 function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveReport[] {
-  const nameOf = (machineId: string | undefined): string => placement.names.get(machineId ?? '') ?? 'an unknown node';
   const lost = lostUnits(placement);
   return moved
-    .map(({ name, machineId, noticedAt, startedAt = noticedAt }) => ({
+    .map(({ name, node, noticedAt, startedAt = noticedAt }) => ({
       unit: name,
-      from: nameOf(lost.find((unit) => unit.name === name)?.machineId),
-      to: nameOf(machineId),
+      from: lost.find((unit) => unit.name === name)?.node ?? '',
+      to: node,
       // The clock of the node may be wrong.
       afterSeconds: seconds(startedAt < offAt || startedAt > noticedAt ? noticedAt - offAt : startedAt - offAt),
     }))

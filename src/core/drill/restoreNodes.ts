@@ -9,7 +9,7 @@ import { describeRestoredPower, findStillOff, restorePower } from './restorePowe
 /** Another window may be killed while this one is open. */
 const CHECK_INTERVAL_MS = 15_000;
 /**
- * A power-on that DigitalOcean can't complete takes minutes, and so does Ceph without a quorum. Nothing else can be done with the cluster
+ * A power-on that DigitalOcean can't complete takes minutes, and so does storage without a quorum. Nothing else can be done with the cluster
  * meanwhile.
  */
 const PAUSE_MS = 10 * 60_000;
@@ -20,7 +20,7 @@ interface Restorer extends Disposable {
 }
 
 /**
- * Powers on the nodes of drills whose window was killed, and unsets Ceph's flag `noout`. It does not ask: the nodes were on before the
+ * Powers on the nodes of drills whose window was killed, and unsets the storage's flag `noout`. It does not ask: the nodes were on before the
  * drill, a cluster without them may not survive another failure, and powered-off droplets are billed anyway.
  */
 export function createNodeRestorer(parts: OperatorParts, records: DrillRecords): Restorer {

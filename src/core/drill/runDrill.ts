@@ -1,11 +1,10 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
 import { ClusterError, isCancelled } from '../model/errors';
-import { withoutSuffix } from '../../platforms/deis/model/units';
+import { withoutSuffix } from '../model/units';
 import { ensureSameAccount } from '../machines/account';
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
 import { runPlan } from '../plan/runPlan';
-import type { PlatformRun } from '../ports/platform';
 import type { OperationContext } from '../model/requests';
 import { checkTarget } from './checkTarget';
 import { readExactTime } from '../plan/readExactTime';
@@ -14,18 +13,18 @@ import type { DrillMeasurement } from './measurement';
 import { Monitor } from './monitor';
 import { findMissing, findWaiting } from './moves';
 import { recordDrillEnd, recordDrillStart } from './recordDrill';
-import type { Part } from './parts';
 import { forecastDrill, type PreparedDrill } from './prepareDrill';
 import { describeRestoredPower, findStillOff, restorePower, type LeftOff } from './restorePower';
 import { AdaptiveTimeout } from './adaptiveTimeout';
-import { waitForData } from './storedData';
+import { waitForData } from './waitForData';
 import { waitForRecovery } from './waitForRecovery';
 import { offers } from '../ports/cloud';
+import type { PlatformRun } from '../ports/platform';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;
 const MAX_BASELINE_MS = 5 * 60_000;
-/** fleet notices a lost node after up to 30 seconds. */
+/** A platform notices a lost node after up to 30 seconds. */
 const MIN_OFF_MS = 60_000;
 /** The database restores its backup, and images may have to be pulled. */
 const MAX_OFF_MS = 15 * 60_000;
@@ -70,7 +69,16 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       });
       await recordDrillEnd(untilDestroyed(run), records, { ...record, nodes: [] });
       const { samples, nameChanges, moved } = monitor;
-      const measured = { ...prepared, ...times, target, startedAt, samples, nameChanges, moved: [...moved.values()] };
+      const measured = {
+        ...prepared,
+        ...times,
+        support: run.platform.drill,
+        target,
+        startedAt,
+        samples,
+        nameChanges,
+        moved: [...moved.values()],
+      };
       return data === undefined ? measured : { ...measured, data };
     } catch (error) {
       drill.report(`Stopping: powering on ${nodes.join(' and ')}`);
@@ -78,7 +86,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       const left = await restorePower(lasting, nodes, off);
       // The record stays for the case that the destroy fails.
       lasting.signal.throwIfAborted();
-      // If Ceph begins to copy the data of nodes that still boot, it stops when they are up.
+      // If the storage begins to copy the data of nodes that still boot, it stops when they are up.
       await recordDrillEnd(lasting, records, { ...record, nodes: findStillOff(left) });
       throw stopped(error, describeRestoredPower(nodes, left), left);
     }
@@ -96,15 +104,12 @@ function stopped(error: unknown, nodes: string, left: readonly LeftOff[]): Clust
   });
 }
 
-function ensureAnswering({ plan }: PreparedDrill, silent: readonly Part[]): void {
+function ensureAnswering({ plan }: PreparedDrill, silent: readonly string[]): void {
   if (silent.length > 0 && plan.weakness === undefined) {
     const names = silent.map((part) => (part === 'livingRouters' ? plan.probed : part)).join(' and ');
     throw new ClusterError(
       `No node was powered off: ${names} did not answer reliably before the drill. Refresh, then try again.`,
-      {
-        code: 'unitFailed',
-        remedy: 'refresh',
-      },
+      { code: 'unitFailed', remedy: 'refresh' },
     );
   }
 }
@@ -139,8 +144,8 @@ async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): 
   drill.report(`Powering on ${names}`, 0.6);
   const onAt = await readExactTime(run.provider.clock, run.signal);
   await Promise.all(plan.nodes.map((name) => runNodePlan(run, name, 'power_on')));
-  const missing = (): string[] => findMissing(placement, monitor.instances);
-  const silent = (): Part[] => (hadVisitors && !monitor.isAnswering('web') ? ['web'] : monitor.silentParts());
+  const missing = (): string[] => findMissing(placement, monitor.units);
+  const silent = (): string[] => (hadVisitors && !monitor.isAnswering('web') ? ['web'] : monitor.silentParts());
   await waitForRecovery(run, {
     maxMs: MAX_RETURN_MS,
     isDone: () => missing().length === 0 && silent().length === 0,
@@ -149,7 +154,7 @@ async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): 
   return { offAt, onAt, endedAt: await readExactTime(run.provider.clock, run.signal), notMoved, notBack: missing() };
 }
 
-function describeWaiting(units: readonly string[], silent: readonly Part[]): string {
+function describeWaiting(units: readonly string[], silent: readonly string[]): string {
   const parts = silent.map((part) => (part === 'web' || part === 'livingRouters' ? 'web requests' : part));
   const names = [...parts, ...units.map((name) => withoutSuffix(name))];
   if (names.length === 0) return 'Everything answers. Still measuring';

@@ -1,14 +1,14 @@
 import type { DrillMeasurement } from './measurement';
-import { PART_NAMES, partsOf, type Part } from './parts';
+import { partsOf } from './parts';
 import type { DrillReport } from './drillReport';
 import type { Availability } from './samples';
 import { formatDuration } from '../model/formatDuration';
-import { withoutSuffix } from '../../platforms/deis/model/units';
+import { withoutSuffix } from '../model/units';
 
 interface Input {
   readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;
-  readonly measured: Pick<DrillMeasurement, 'startedAt' | 'offAt' | 'onAt' | 'endedAt'>;
-  readonly availability: Readonly<Record<Part, Availability>>;
+  readonly measured: Pick<DrillMeasurement, 'startedAt' | 'offAt' | 'onAt' | 'endedAt' | 'support'>;
+  readonly availability: (part: string) => Availability;
 }
 
 interface Span {
@@ -41,18 +41,13 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
   const x = (at: number): number =>
     Math.round((LEFT + (Math.min(Math.max(at, startedAt), endedAt) - startedAt) * scale) * 10) / 10;
   const lanes: Lane[] = [
-    ...partsOf(facts).map((part): Lane => {
-      const { before, outages, unmeasured } = availability[part];
+    ...partsOf(facts.app, measured.support).map(({ id, title }): Lane => {
+      const { before, outages, unmeasured } = availability(id);
       const gaps = [
         ...before.outages.map(({ from, to = offAt }) => ({ from, to })),
         ...outages.map(({ from, to = endedAt }) => ({ from, to })),
       ];
-      return {
-        label: PART_NAMES[part],
-        gaps,
-        unmeasured,
-        note: describeFailures(availability[part]),
-      };
+      return { label: title, gaps, unmeasured, note: describeFailures(availability(id)) };
     }),
     ...facts.moved.slice(0, MAX_UNITS).map(({ unit, to, afterSeconds }): Lane => ({
       label: withoutSuffix(unit),

@@ -1,4 +1,4 @@
-import { joinNames } from '../../platforms/deis/setup/outsideRules';
+import { joinNames } from '../model/joinNames';
 
 /** The name that a visitor types, and where it leads before the drill. */
 export interface VisitedName {

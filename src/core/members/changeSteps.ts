@@ -3,45 +3,45 @@ import { ClusterError } from '../model/errors';
 import { findDroplets, findNamesakes, mayStillAppear } from '../machines/droplets';
 import { forgetFailedResume } from '../cluster/finishedSetup';
 import { refuseOpenDroplet } from '../machines/firewall';
-import { userDataOf } from '../../platforms/deis/setup/userData';
 import { nodeNamed } from '../nodes/nodes';
 import { checkAccount, evaluateLimit } from '../preflight/accountRules';
 import { checkRegion, checkSize } from '../preflight/placeRules';
 import type { ClusterSpec } from '../model/cluster';
-import type { Journal, JournalNode, LeavingNode, NodeChange } from '../model/journal';
-import type { Run, Step } from '../ports/step';
-import { refuseToLeaveCeph } from '../../platforms/deis/members/ceph';
-import { keepFounderStep } from '../../platforms/deis/members/cephFounder';
-import { describeUnfinished } from './describeChange';
-import { listMembers, memberAt, refuseToBreakQuorum } from '../../platforms/deis/members/etcdMembers';
-import { joinSteps } from '../../platforms/deis/members/joinSteps';
-import { leaveSteps } from '../../platforms/deis/members/leaveSteps';
-import { movedUnitsStep } from '../../platforms/deis/members/movedUnitsStep';
-import { findMaxRouters, fitRoutersStep } from '../../platforms/deis/members/fitRoutersStep';
-import { spreadStep } from '../../platforms/deis/members/spreadStep';
+import type { Journal, JournalNode, LeavingNode } from '../model/journal';
+import { inScope, unverified, type Run, type Step } from '../ports/step';
+import { describeUnfinished } from '../model/describeChange';
+import { activeStep } from '../machines/activeStep';
+import { dropletsStep } from '../machines/dropletsStep';
+import { firewallStep } from '../machines/firewallStep';
+import { hostKeyStep } from '../machines/hostKeyStep';
+import { sshKeyStep } from '../machines/sshKeyStep';
+import { tagStep } from '../machines/tagStep';
+import type { WantedChange } from '../ports/membership';
+import type { Platform } from '../ports/platform';
+import { ensureVotes } from './forecastVotes';
+import { deleteDropletStep } from './oldMachine';
 import { offers } from '../ports/cloud';
 
 const POLL_MS = 2_000;
 
-type Wanted = Pick<NodeChange, 'verb' | 'node'>;
-
 /** The steps of a node change. An interrupted run continues where it stopped. */
-export function changePlan(wanted: Wanted, spec: ClusterSpec): Step[] {
+export function changePlan(wanted: WantedChange, spec: ClusterSpec, platform: Platform): Step[] {
   const { verb, node } = wanted;
+  const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
+  const makeMachine = [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
   return [
-    beginStep(wanted),
-    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leaveSteps(node)]),
-    keepFounderStep(node),
-    // Routers go last: until the node has left, Replace Node may take the place of Remove Node.
-    ...(verb === 'remove' ? [fitRoutersStep, movedUnitsStep(node)] : joinSteps(node, spec)),
+    beginStep(wanted, platform),
+    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, deleteDropletStep(node)]),
+    ...between,
+    ...(verb === 'remove' ? [] : [sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
     followNodesStep,
-    spreadStep,
+    ...settle,
     finishStep(wanted),
   ];
 }
 
 /** Checks everything before the first change, then records the change in the journal. */
-const beginStep = (wanted: Wanted): Step => ({
+const beginStep = (wanted: WantedChange, platform: Platform): Step => ({
   id: `${wanted.node}.begin`,
   title: 'Check that the change is safe',
 
@@ -50,30 +50,28 @@ const beginStep = (wanted: Wanted): Step => ({
   async apply(run) {
     await endEarlierChange(run, wanted);
     const node = run.journal.data.nodes.find(({ name }) => name === wanted.node) ?? { name: wanted.node, hostKeys: [] };
-    await refuseToBreakQuorum(run, wanted.verb, node);
+    ensureVotes(run, wanted.verb, await platform.members.countVotes(run, node));
     const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
     if (wanted.verb !== 'remove') {
+      await platform.setup.userData(run);
       await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
       await refuseOpenDroplet(run);
     }
-    if (leaving?.privateAddress !== undefined) {
-      await refuseToLeaveCeph(run, { name: node.name, privateAddress: leaving.privateAddress });
-    }
-    const maxRouters = wanted.verb === 'remove' ? await findMaxRouters(run) : run.journal.data.maxRouters;
+    const { memberId, maxRouters } = await platform.members.check(run, wanted, node);
     await run.journal.change((journal) => {
       journal.maxRouters = maxRouters;
-      journal.nodeChange = { ...wanted, ...(leaving === undefined ? {} : { leaving }) };
+      journal.nodeChange = { ...wanted, ...(leaving === undefined ? {} : { leaving: { ...leaving, memberId } }) };
       if (!journal.nodes.some(({ name }) => name === wanted.node))
         journal.nodes.push({ name: wanted.node, hostKeys: [] });
       journal.spec = { ...journal.spec, instances: journal.nodes.length };
     });
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // An Add Node counts as under way only when it has requested its droplet.
 });
 
 /** An Add Node without a droplet is undone: the account may never allow one, and other changes must not wait for it. */
-async function endEarlierChange(run: Run, { verb, node }: Wanted): Promise<void> {
+async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise<void> {
   const earlier = run.journal.data.nodeChange;
   await adoptNewDroplet(run, earlier?.node ?? node);
   if (earlier === undefined || (earlier.node === node && verb !== 'add')) {
@@ -107,7 +105,7 @@ async function adoptNewDroplet(run: Run, name: string): Promise<void> {
 }
 
 /** A new droplet that was deleted again is replaced like any other. An Add Node that has not requested one begins again. */
-async function isUnderWay(run: Run, { verb, node }: Wanted): Promise<boolean> {
+async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boolean> {
   const { nodeChange, dropletsRequestedAt } = run.journal.data;
   if (nodeChange?.verb !== verb || nodeChange.node !== node) {
     return false;
@@ -124,22 +122,14 @@ async function isUnderWay(run: Run, { verb, node }: Wanted): Promise<boolean> {
 
 async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
   const { dropletId, publicAddress, privateAddress } = node;
-  const memberId = memberAt(await listMembers(run), privateAddress)?.id;
   const namesakeIds = await findNamesakes(run, node);
-  return {
-    ...(namesakeIds.length === 0 ? {} : { namesakeIds }),
-    ...(dropletId === undefined ? {} : { dropletId }),
-    ...(publicAddress === undefined ? {} : { publicAddress }),
-    ...(privateAddress === undefined ? {} : { privateAddress }),
-    ...(memberId === undefined ? {} : { memberId }),
-  };
+  return { dropletId, publicAddress, privateAddress, ...(namesakeIds.length === 0 ? {} : { namesakeIds }) };
 }
 
 /** Checked before the old droplet of `node` is deleted: a new one must be possible. */
 async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
   const { cloud } = run.provider;
   const { spec } = run.journal.data;
-  await userDataOf(run);
   if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) return;
   const [account, count, old, sizes, regions, image] = await Promise.all([
     cloud.getAccount(run.signal),
@@ -168,7 +158,7 @@ async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, nam
   }
 }
 
-const finishStep = ({ verb, node }: Wanted): Step => ({
+const finishStep = ({ verb, node }: WantedChange): Step => ({
   id: `${node}.finish`,
   title: 'Update the records',
   observe: (run) => Promise.resolve(run.journal.data.nodeChange === undefined),
@@ -178,7 +168,6 @@ const finishStep = ({ verb, node }: Wanted): Step => ({
       forgetFailedResume(journal);
       if (verb === 'remove') forgetNode(journal, node);
     }),
-  verify: () => Promise.resolve(),
 });
 
 function forgetNode(journal: Journal, name: string): void {

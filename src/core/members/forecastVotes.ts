@@ -1,20 +1,13 @@
 import { describeMajority, quorumSize } from '../model/quorum';
+import { ClusterError } from '../model/errors';
 import type { NodeChange } from '../model/journal';
-
-/** The members of etcd before a change. `members` counts all configured ones, including dead ones. */
-export interface Votes {
-  readonly members: number;
-  /** Members that answer and have quorum, including the node itself. */
-  readonly up: number;
-  readonly isNodeMember: boolean;
-  readonly isNodeUp: boolean;
-}
+import type { ChangeVotes } from '../ports/membership';
+import type { Run } from '../ports/step';
 
 export interface VoteForecast {
-  readonly membersAfter: number;
-  /** Present if etcd would lose its quorum during the change. */
+  /** Present if the quorum would be lost during the change. */
   readonly refusal?: string;
-  /** "4 etcd members need 3 for a majority, so 1 may fail." */
+  /** "4 … members need 3 for a majority, so 1 may fail." */
   readonly sentence: string;
 }
 
@@ -24,7 +17,12 @@ const NOTHING_CHANGED = 'Nothing was changed. Power on the other nodes first, or
  * The old member leaves first. A new member counts before it has started, so the quorum has to hold after each of the two
  * changes. `advice`: what to do after a refusal.
  */
-export function forecastVotes(verb: NodeChange['verb'], votes: Votes, advice = NOTHING_CHANGED): VoteForecast {
+export function forecastVotes(
+  consensus: string,
+  verb: NodeChange['verb'],
+  votes: ChangeVotes,
+  advice = NOTHING_CHANGED,
+): VoteForecast {
   const { up } = votes;
   const staying = votes.members - (verb !== 'add' && votes.isNodeMember ? 1 : 0);
   const upWithout = up - (verb !== 'add' && votes.isNodeUp ? 1 : 0);
@@ -32,7 +30,13 @@ export function forecastVotes(verb: NodeChange['verb'], votes: Votes, advice = N
   const leaves = up >= quorumSize(votes.members) && upWithout >= quorumSize(staying);
   // A single member has to accept this: it waits for the second one to start.
   const joins = verb === 'remove' || upWithout >= quorumSize(membersAfter) || (staying === 1 && upWithout === 1);
-  const sentence = `${describeMajority(membersAfter)}.`;
-  const refusal = `etcd would lose its majority: only ${up} of ${votes.members} members are up. ${sentence} ${advice}`;
-  return { membersAfter, sentence, ...(leaves && joins ? {} : { refusal }) };
+  const sentence = `${describeMajority(membersAfter, consensus)}.`;
+  const refusal = `${consensus} would lose its majority: only ${up} of ${votes.members} members are up. ${sentence} ${advice}`;
+  return { sentence, ...(leaves && joins ? {} : { refusal }) };
+}
+
+/** @throws ClusterError quorumLost if the quorum would be lost during the change */
+export function ensureVotes(run: Run, verb: NodeChange['verb'], votes: ChangeVotes, advice?: string): void {
+  const { refusal } = forecastVotes(run.platform.consensus, verb, votes, advice);
+  if (refusal !== undefined) throw new ClusterError(refusal, { code: 'quorumLost', remedy: 'powerOnNode' });
 }

@@ -6,16 +6,15 @@ import { findNamesakes } from '../machines/droplets';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
-import { highestRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperationContext } from '../model/requests';
 import type { Journal, NodeChange } from '../model/journal';
 import { forecastVotes } from './forecastVotes';
-import { listForJoin, memberAt } from '../../platforms/deis/members/etcdMembers';
 import { changePlan, undoEmptyAdd } from './changeSteps';
-import { describeUnfinished } from './describeChange';
+import { describeUnfinished } from '../model/describeChange';
 import { adviseOnAddress, type MovedNode } from './movedAddress';
-import { findOldAddresses, restoreOldAddresses } from '../../platforms/deis/members/oldAddresses';
+import type { WantedChange } from '../ports/membership';
+import type { Platform } from '../ports/platform';
 
 export type NodeVerb = NodeChange['verb'];
 
@@ -23,9 +22,9 @@ export type NodeVerb = NodeChange['verb'];
 export interface NodeChangeForecast {
   /** For Add Node: the name of the new node. */
   readonly node: string;
-  /** Why the change is not possible, although etcd has quorum. */
+  /** Why the change is not possible, although the cluster has quorum. */
   readonly refusal?: string;
-  /** "4 etcd members need 3 for a majority, so 1 may fail." */
+  /** "4 … members need 3 for a majority, so 1 may fail." */
   readonly sentence: string;
   /** The price of one droplet; absent if its size is no longer sold. */
   readonly price?: Price;
@@ -57,10 +56,10 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
 
   async function change(
     clusterId: string,
-    choose: (journal: Journal) => Pick<NodeChange, 'verb' | 'node'>,
+    choose: (journal: Journal, platform: Platform) => WantedChange,
     context: OperationContext,
   ): Promise<NodeChangeResult> {
-    let wanted: Pick<NodeChange, 'verb' | 'node'> | undefined;
+    let wanted: WantedChange | undefined;
     let oldAddress: string | undefined;
     await jobs.run({
       clusterId,
@@ -68,15 +67,15 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       context,
       needsQuorum: true,
       changesNodes: true,
-      steps: ({ data }) => {
-        wanted = choose(data);
+      steps: ({ data }, platform) => {
+        wanted = choose(data, platform);
         const { node } = wanted;
         oldAddress =
           data.nodeChange?.leaving?.publicAddress ?? data.nodes.find(({ name }) => name === node)?.publicAddress;
-        return changePlan(wanted, data.spec);
+        return changePlan(wanted, data.spec, platform);
       },
       before: refusePartlyDeleted,
-      correctRecords: restoreOldAddresses,
+      correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
       async onFailure({ journal }, error) {
         // The account does not allow the droplet, so Resume Setup could not finish the change.
         const isRefused = ClusterError.is(error, 'cloudRefused') && journal.data.dropletsRequestedAt === undefined;
@@ -93,32 +92,25 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
   return {
     async forecast(clusterId, verb, nodeName, signal = new AbortController().signal) {
       await deps.observer.refresh(clusterId);
-      const data = withoutEmptyAdd((await clusterStore.open(clusterId)).data, nodeName);
-      const { node } = checkChange(data, verb, nodeName);
       const run = await jobs.open(clusterId, signal);
-      // As etcd lists them: lost nodes are missing after Recover Quorum.
-      const members = await explained(run, listForJoin(run));
-      const oldAddress = (await findOldAddresses(run, members)).get(node);
-      const { nodes, units, missingUnits } = parts.snapshotOf(clusterId);
-      const routers = highestRouter([...units.map(({ name }) => name), ...missingUnits]);
-      const isUp = ({ etcd }: { etcd: string }): boolean => ['leader', 'follower', 'member'].includes(etcd);
-      const own = nodes.find(({ name }) => name === node);
-      const isNodeMember = memberAt(members, oldAddress ?? own?.privateAddress) !== undefined;
-      const { refusal, sentence } = forecastVotes(verb, {
-        members: members.length,
-        up: nodes.filter(isUp).length,
-        isNodeMember,
-        isNodeUp: isNodeMember && own !== undefined && isUp(own),
-      });
-      const { cloud } = await deps.openProvider(data.spec.provider);
-      const size = (await cloud.listSizes?.(signal))?.find(({ slug }) => slug === data.spec.sizeSlug);
+      const { members, consensus } = run.platform;
+      const data = withoutEmptyAdd(run.journal.data, nodeName);
+      const wanted = checkChange(data, run.platform, verb, nodeName);
+      const { node } = wanted;
       const recorded = verb === 'add' ? undefined : data.nodes.find(({ name }) => name === node);
+      const { votes, routersLost } = await explained(
+        run,
+        members.forecast?.(run, wanted, parts.snapshotOf(clusterId)) ??
+          members.countVotes(run, recorded ?? { name: node }).then((counted) => ({ votes: counted, routersLost: 0 })),
+      );
+      const { refusal, sentence } = forecastVotes(consensus, verb, votes);
+      const size = (await run.provider.cloud.listSizes?.(signal))?.find(({ slug }) => slug === data.spec.sizeSlug);
       const namesakeIds = recorded === undefined ? [] : await findNamesakes(run, recorded);
       return {
         node,
         sentence,
         ...(namesakeIds.length === 0 ? {} : { namesakeIds }),
-        routersLost: verb === 'remove' ? Math.max(0, routers - (data.nodes.length - 1)) : 0,
+        routersLost,
         // An interrupted change was checked when it began.
         ...(refusal === undefined || data.nodeChange?.verb === verb ? {} : { refusal }),
         ...(size === undefined ? {} : { price: priceOf(size, 1) }),
@@ -126,10 +118,11 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     },
 
     replace: (clusterId, nodeName, context) =>
-      change(clusterId, (journal) => checkChange(journal, 'replace', nodeName), context),
-    add: (clusterId, context) => change(clusterId, (journal) => checkChange(journal, 'add'), context),
+      change(clusterId, (journal, platform) => checkChange(journal, platform, 'replace', nodeName), context),
+    add: (clusterId, context) =>
+      change(clusterId, (journal, platform) => checkChange(journal, platform, 'add'), context),
     remove: (clusterId, nodeName, context) =>
-      change(clusterId, (journal) => checkChange(journal, 'remove', nodeName), context),
+      change(clusterId, (journal, platform) => checkChange(journal, platform, 'remove', nodeName), context),
 
     async finish(clusterId, context) {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
@@ -148,25 +141,19 @@ function withoutEmptyAdd(journal: Readonly<Journal>, nodeName?: string): Journal
 }
 
 /** Determines the node of the change. @throws ClusterError if the cluster does not allow the change */
-function checkChange(saved: Journal, verb: NodeVerb, nodeName?: string): Pick<NodeChange, 'verb' | 'node'> {
+function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeName?: string): WantedChange {
   const journal = withoutEmptyAdd(saved, nodeName);
   const { id, nodes, nodeChange, isFormed } = journal;
   if (isFormed !== true) {
     throw new ClusterError(
       `The setup of cluster ${id} is not finished. Run Resume Setup, which creates missing droplets.`,
-      {
-        code: 'invalidInput',
-        remedy: 'resumeSetup',
-      },
+      { code: 'invalidInput', remedy: 'resumeSetup' },
     );
   }
   const isAdding = verb === 'add' && nodeChange?.verb === 'add';
   const node = isAdding ? nodeChange.node : (nodeName ?? nextName(journal));
   if (nodeChange !== undefined && nodeChange.node !== node) {
-    throw new ClusterError(describeUnfinished(nodeChange), {
-      code: 'invalidInput',
-      remedy: 'resumeSetup',
-    });
+    throw new ClusterError(describeUnfinished(nodeChange), { code: 'invalidInput', remedy: 'resumeSetup' });
   }
   if (verb !== 'add' && !nodes.some(({ name }) => name === node)) {
     throw new ClusterError(`Cluster ${id} has no node ${node}.`, { code: 'notFound', remedy: 'refresh' });
@@ -174,19 +161,14 @@ function checkChange(saved: Journal, verb: NodeVerb, nodeName?: string): Pick<No
   const isUnderWay = nodeChange?.verb === verb;
   if (!isUnderWay && verb === 'add' && nodes.length >= MAX_NODES) {
     throw new ClusterError(
-      `Cluster ${id} already has ${nodes.length} nodes. More than ${MAX_NODES} would slow down etcd.`,
-      {
-        code: 'invalidInput',
-      },
+      `Cluster ${id} already has ${nodes.length} nodes. More than ${MAX_NODES} would slow down ${platform.consensus}.`,
+      { code: 'invalidInput' },
     );
   }
   if (!isUnderWay && verb === 'remove' && nodes.length <= MIN_NODES) {
     throw new ClusterError(
-      `Deis needs ${MIN_NODES} nodes, and cluster ${id} has ${nodes.length}. Replace the node, or add another one first.`,
-      {
-        code: 'invalidInput',
-        remedy: 'replaceNode',
-      },
+      `${platform.members.minimumRule}, and cluster ${id} has ${nodes.length}. Replace the node, or add another one first.`,
+      { code: 'invalidInput', remedy: 'replaceNode' },
     );
   }
   return { verb, node };

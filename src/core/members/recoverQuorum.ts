@@ -2,14 +2,8 @@ import type { OperatorParts } from '../cluster/operatorParts';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperationContext } from '../model/requests';
-import {
-  canReturn,
-  findQuorumLoss,
-  lostData,
-  wouldSaveData,
-  type QuorumLoss,
-} from '../../platforms/deis/members/quorumLoss';
-import { recoverPlan, refuseRecovery } from '../../platforms/deis/members/recoverSteps';
+import { canReturn, findQuorumLoss, lostData, wouldSaveData, type QuorumLoss } from './quorumLoss';
+import { recoverPlan, refuseRecovery } from './recoverSteps';
 
 export interface RecoveryForecast extends QuorumLoss {
   /** True if the lost nodes may come back with all data. Then `recover` needs `force`. */
@@ -26,21 +20,21 @@ export interface RecoveryForecast extends QuorumLoss {
 
 /** Recovers a cluster that has lost most of its nodes for good. */
 export interface RecoveryOperations {
-  /** Changes nothing. Rejects if etcd has quorum or no data is left. */
+  /** Changes nothing. Rejects if the cluster has quorum or no data is left. */
   forecast(clusterId: string, signal: AbortSignal): Promise<RecoveryForecast>;
-  /** Restarts etcd and Ceph from the newest data. The lost nodes are replaced afterwards. An interrupted call can be repeated. */
+  /** Restarts the cluster from the newest data. The lost nodes are replaced afterwards. An interrupted call can be repeated. */
   recover(clusterId: string, context: OperationContext, options?: { force: boolean }): Promise<ClusterSnapshot>;
 }
 
 export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperations => ({
   async forecast(clusterId, signal) {
     const run = await parts.jobs.open(clusterId, signal);
-    const loss = await findQuorumLoss(run);
+    const loss = await findQuorumLoss(run, run.platform.recovery);
     const { recovery } = run.journal.data;
-    // If the node with the chosen data is gone, the recovery chooses again, unless etcd has quorum without it.
+    // If the node with the chosen data is gone, the recovery chooses again, unless there is quorum without it.
     const isUnderWay =
       recovery !== undefined && (loss.hasQuorum || ![...loss.gone, ...loss.left].includes(recovery.newest));
-    if (!isUnderWay) refuseRecovery(loss, true);
+    if (!isUnderWay) refuseRecovery(run.platform, loss, true);
     return {
       ...loss,
       canReturn: canReturn(loss),
@@ -56,7 +50,7 @@ export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperatio
       clusterId,
       activity: 'working',
       context,
-      steps: () => recoverPlan(force),
+      steps: (_journal, platform) => recoverPlan(platform, force),
       before: refusePartlyDeleted,
     });
     await parts.deps.observer.refresh(clusterId);

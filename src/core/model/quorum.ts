@@ -10,10 +10,10 @@ export const failureTolerance = (members: number): number => Math.max(0, Math.ce
 export const remainingTolerance = (members: number, up: number): number => up - quorumSize(members);
 
 /** `5 etcd members need 3 for a majority, so 2 may fail`. */
-export function describeMajority(members: number): string {
+export function describeMajority(members: number, consensus = 'etcd'): string {
   const tolerance = failureTolerance(members);
   const may = tolerance === 0 ? 'none' : String(tolerance);
-  return `${members} etcd members need ${quorumSize(members)} for a majority, so ${may} may fail`;
+  return `${members} ${consensus} members need ${quorumSize(members)} for a majority, so ${may} may fail`;
 }
 
 /** `none may fail`, `1 more may fail` while others are down, or `2 may fail`. Only for a cluster that has quorum. */

@@ -10,3 +10,7 @@ export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') &&
 /** Also true if it is stopped. During a setup, the units tell. */
 export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, 'platform' | 'units'>): boolean =>
   platform === undefined ? units.some(({ name }) => isDeisUnit(name)) : platform.state !== 'notInstalled';
+
+/** What moves between nodes, in the user's words: units, or the processes of apps where there are no units to manage. */
+export const unitWords = ({ software }: Pick<ClusterSnapshot, 'software'>): { one: string; many: string } =>
+  software.lacks.includes('units') ? { one: 'process', many: 'processes' } : { one: 'unit', many: 'units' };

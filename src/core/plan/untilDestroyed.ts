@@ -2,7 +2,7 @@ import { isCancelledByDestroy } from '../model/errors';
 import type { Run } from '../ports/step';
 
 /** For work that must not stop in the middle: only Destroy Cluster ends it. */
-export function untilDestroyed(run: Run): Run {
+export function untilDestroyed<R extends Run>(run: R): R {
   const end = new AbortController();
   const endIfDestroyed = (): void => {
     if (isCancelledByDestroy(run.signal.reason)) end.abort(run.signal.reason);

@@ -2,6 +2,10 @@ import type { PlatformSetup } from './platformSetup';
 import type { Deployer } from './deployer';
 import type { PlatformApps } from './platformApps';
 import type { PlatformTraits } from './platformTraits';
+import type { DrillSupport } from './drillSupport';
+import type { Membership } from './membership';
+import type { Recovery } from './recovery';
+import type { Repairs } from './repairs';
 import type { Run } from './step';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
@@ -13,6 +17,14 @@ export interface Platform extends PlatformTraits {
   // Watch
 
   // Change nodes
+  /** Replace, Add and Remove Node. */
+  readonly members: Membership;
+  /** Recover Quorum, after most nodes are lost. */
+  readonly recovery: Recovery;
+  /** What Repair Cluster restores besides the provider's parts. */
+  readonly repairs: Repairs;
+  /** What a fault drill measures besides the visitor and the routers. */
+  readonly drill: DrillSupport;
 
   // Apps
   /** List, create, scale, configure, roll back, destroy; logs and commands; the rules for names and values. */
@@ -23,5 +35,5 @@ export interface Platform extends PlatformTraits {
   // Manage the platform itself
 }
 
-/** A run that knows the whole platform. */
+/** A run with the whole platform. */
 export type PlatformRun = Run & { readonly platform: Platform };

@@ -5,11 +5,12 @@ import type { Provider } from '../ports/provider';
 import { nodeName } from '../model/names';
 import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';
 import { checkImage } from '../../platforms/deis/setup/imageRules';
-import { evaluateFiles, evaluateImages, joinNames } from '../../platforms/deis/setup/outsideRules';
+import { evaluateFiles, evaluateImages } from '../../platforms/deis/setup/outsideRules';
 import { checkRegion, checkSize } from './placeRules';
 import { checkSpec, warning } from './specRules';
 import { takeSurvey, type Survey } from './survey';
 import { evaluate, lacksToken, type Verdict } from './verdict';
+import { joinNames } from '../model/joinNames';
 
 /** Local facts for the preflight. */
 export interface Known {

@@ -3,7 +3,7 @@ import { findUntagged, restoreTag } from '../machines/tagStep';
 import { clusterTag } from '../model/cluster';
 import { SSH_PORT } from '../model/portNumbers';
 import type { Run } from '../ports/step';
-import type { Part } from './part';
+import type { Part } from '../ports/repairs';
 
 export const tagPart: Part = {
   id: 'tag',

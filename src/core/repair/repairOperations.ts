@@ -10,9 +10,8 @@ import type { OperationContext } from '../model/requests';
 import { isTransient } from '../plan/retry';
 import type { Run, Step } from '../ports/step';
 import { firewallPart, tagPart } from './cloudParts';
-import type { Findings, Part } from './part';
-import { swapPart } from '../../platforms/deis/repair/swapPart';
-import { keepRoutersStep, unitsPart } from '../../platforms/deis/repair/unitsPart';
+import type { Findings, Part } from '../ports/repairs';
+import type { Platform, PlatformRun } from '../ports/platform';
 import type { PlatformSetup } from '../ports/platformSetup';
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
@@ -25,10 +24,10 @@ export interface RepairOperations {
   keepRouters(clusterId: string, context: OperationContext): Promise<void>;
 }
 
-const PARTS: readonly Part[] = [tagPart, firewallPart, swapPart, unitsPart];
+const partsOf = ({ repairs }: Platform): Part[] => [tagPart, firewallPart, ...repairs.parts];
 
 export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs' | 'deps'>): RepairOperations {
-  const work = async (clusterId: string, context: OperationContext, parts: readonly Part[]): Promise<Findings> => {
+  const work = async (clusterId: string, context: OperationContext, restores: boolean): Promise<Findings> => {
     let checked: Checked = { findings: { missing: [], left: [] }, skipped: [] };
     const isSkipped = (part: Part): boolean => checked.skipped.includes(part);
     await jobs.run({
@@ -36,8 +35,8 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
       activity: 'working',
       context,
       command: REPAIR_COMMAND,
-      steps: (_, { setup }) =>
-        parts.length === 0 ? [] : [...parts.map((part) => toStep(part, isSkipped)), checkPortsStep(setup)],
+      steps: (_journal, platform) =>
+        restores ? [...partsOf(platform).map((part) => toStep(part, isSkipped)), checkPortsStep(platform.setup)] : [],
       async before(run) {
         await refusePartlyDeleted(run);
         await ensureSameAccount(run);
@@ -48,9 +47,9 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
     return checked.findings;
   };
   return {
-    find: (clusterId, context) => work(clusterId, context, []),
+    find: (clusterId, context) => work(clusterId, context, false),
     async restore(clusterId, context) {
-      const found = await work(clusterId, context, PARTS);
+      const found = await work(clusterId, context, true);
       await deps.observer.refresh(clusterId);
       return found;
     },
@@ -61,7 +60,7 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
         context,
         command: REPAIR_COMMAND,
         needsQuorum: true,
-        steps: () => [keepRoutersStep],
+        steps: (_journal, { repairs: { keepRouters } }) => (keepRouters === undefined ? [] : [keepRouters]),
         before: refusePartlyDeleted,
       });
       await deps.observer.refresh(clusterId);
@@ -75,33 +74,35 @@ interface Checked {
   readonly skipped: readonly Part[];
 }
 
-async function findAll(run: Run, { isSilent, inQuorum }: MemberStatus): Promise<Checked> {
+async function findAll(run: PlatformRun, { isSilent, inQuorum }: MemberStatus): Promise<Checked> {
   const hasQuorum = inQuorum.length > 0;
   const found: Findings[] = [];
   const skipped: Part[] = [];
-  for (const part of PARTS) {
+  for (const part of partsOf(run.platform)) {
     run.signal.throwIfAborted();
     const isSkipped = skipped.length > 0 || (part.needsQuorum && !hasQuorum);
-    const findings = isSkipped ? undefined : await findIfFleetAnswers(run, part);
+    const findings = isSkipped ? undefined : await findIfAnswered(run, part);
     if (findings === undefined) skipped.push(part);
     else found.push(findings);
   }
-  const withoutQuorum = isSilent === true ? "this computer can't reach any node" : 'etcd has no quorum';
-  const reason = hasQuorum ? 'fleet does not answer. Run Repair Cluster again in a few minutes' : withoutQuorum;
+  const { subject, asks } = run.platform.repairs;
+  const withoutQuorum =
+    isSilent === true ? "this computer can't reach any node" : `${run.platform.consensus} has no quorum`;
+  const reason = hasQuorum ? `${asks} does not answer. Run Repair Cluster again in a few minutes` : withoutQuorum;
   const [routersToKeep] = found.flatMap((each) => each.routersToKeep ?? []);
   const findings = {
     missing: found.flatMap(({ missing }) => missing),
     left: [
       ...found.flatMap(({ left }) => left),
-      ...(skipped.length === 0 ? [] : [`Can't check swap and the platform's units: ${reason}.`]),
+      ...(skipped.length === 0 ? [] : [`Can't check ${subject}: ${reason}.`]),
     ],
     ...(routersToKeep === undefined ? {} : { routersToKeep }),
   };
   return { findings, skipped };
 }
 
-/** Undefined if the part needs fleet, and no node has one that answers, as in the first minutes after a lost quorum. */
-async function findIfFleetAnswers(run: Run, part: Part): Promise<Findings | undefined> {
+/** Undefined if the program that the part asks answers on no node, as in the first minutes after a lost quorum. */
+async function findIfAnswered(run: Run, part: Part): Promise<Findings | undefined> {
   try {
     return await part.find(run);
   } catch (error) {
@@ -149,10 +150,7 @@ const toStep = (part: Part, isSkipped: (part: Part) => boolean): Step => {
       if (!(await isComplete(run))) {
         throw new ClusterError(
           `Still missing: ${(await part.find(run)).missing.join('; ')}. Run Repair Cluster again.`,
-          {
-            code: 'badReply',
-            remedy: 'showLog',
-          },
+          { code: 'badReply', remedy: 'showLog' },
         );
       }
     },

@@ -8,6 +8,10 @@ import { deisSetup } from './setup/setup';
 import { UNIT_NAMES } from './model/platformUnits';
 import { createVotes } from './watch/votes';
 import { addSlowToRecover } from '../../core/plan/retry';
+import { drillSupport } from './drill/drillSupport';
+import { membership } from './members/membership';
+import { recovery } from './members/recoverSteps';
+import { repairs } from './repair/unitsPart';
 
 declare module '../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -36,6 +40,10 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   unitNames: UNIT_NAMES,
 
   // Change nodes
+  members: membership,
+  recovery,
+  repairs,
+  drill: drillSupport,
 
   // Apps
   apps: deisApps,

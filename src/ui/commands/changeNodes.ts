@@ -13,14 +13,16 @@ import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { Target } from '../target';
 
-/** Asks the members of etcd, which takes long while nodes don't answer. */
+/** Asks the members, which takes long while nodes don't answer. */
 export const forecastChange = (
   members: MemberOperations,
-  { id, name }: ClusterSnapshot,
+  { id, name, software }: ClusterSnapshot,
   verb: NodeVerb,
   node?: string,
 ): Promise<NodeChangeForecast> =>
-  withProgress(`Checking the etcd members of ${name}`, ({ signal }) => members.forecast(id, verb, node, signal));
+  withProgress(`Checking the ${software.consensus} members of ${name}`, ({ signal }) =>
+    members.forecast(id, verb, node, signal),
+  );
 
 interface Question {
   readonly cluster: ClusterSnapshot;

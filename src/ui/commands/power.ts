@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import { isBilled, isSimulated } from '../../core/model/cluster';
-import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
+import { isPlatformInstalled, unitWords } from '../../core/model/units';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
 import { REMEDIES, runRemedy } from '../reportError';
@@ -43,8 +43,8 @@ const TEXTS: Readonly<Record<PowerVerb, Texts>> = {
     node: isPoweredOn,
     none: 'No node is powered on.',
     done: 'has rebooted',
-    warning: (_cluster, { sentence }) =>
-      `${sentence}\n\nThe node rejoins etcd when it has booted. Its units restart on it or on other nodes.`,
+    warning: (cluster, { sentence }) =>
+      `${sentence}\n\nThe node rejoins ${cluster.software.consensus} when it has booted. Its ${unitWords(cluster).many} restart on it or on other nodes.`,
   },
   power_on: {
     verb: 'Power On',
@@ -61,10 +61,11 @@ function describePowerOff(cluster: ClusterSnapshot, { sentence, breaksQuorum }: 
     : isSimulated(cluster)
       ? 'This droplet is simulated and free. Real droplets are still billed while powered off.'
       : 'Its container is killed. Its disk is kept.';
-  const platform = isPlatformInstalled(cluster)
-    ? ' The database and the controller may be down for up to 5 minutes.'
-    : '';
-  const units = breaksQuorum ? [] : [`Its units start on other nodes.${platform}`];
+  const platform =
+    !cluster.software.lacks.includes('installation') && isPlatformInstalled(cluster)
+      ? ' The database and the controller may be down for up to 5 minutes.'
+      : '';
+  const units = breaksQuorum ? [] : [`Its ${unitWords(cluster).many} start on other nodes.${platform}`];
   return [sentence, ...units, billed].join('\n\n');
 }
 
@@ -83,8 +84,9 @@ export function powerCommand(action: PowerVerb): Command {
     const { cluster, node } = found;
     const core = await operator.get();
     if (call.by === 'user' && warning !== undefined) {
-      const forecast = await withProgress(`Checking the etcd members of ${cluster.name}`, ({ signal }) =>
-        core.nodes.forecastPowerOff(cluster.id, node.name, signal),
+      const forecast = await withProgress(
+        `Checking the ${cluster.software.consensus} members of ${cluster.name}`,
+        ({ signal }) => core.nodes.forecastPowerOff(cluster.id, node.name, signal),
       );
       const detail = warning(cluster, forecast);
       if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return;
@@ -117,7 +119,7 @@ async function offerNextNode(cluster: ClusterSnapshot | undefined, nodeName: str
   const existing = cluster.nodes.filter(({ state }) => state !== 'gone').length;
   const remedy = existing < quorum.needed ? 'recoverQuorum' : 'powerOnNode';
   const { title } = REMEDIES[remedy];
-  const message = `${nodeName} is on. etcd needs ${more} for its quorum.`;
+  const message = `${nodeName} is on. ${cluster.software.consensus} needs ${more} for its quorum.`;
   if ((await vscode.window.showInformationMessage(message, title)) === title) {
     await runRemedy(remedy, new Target(cluster.id));
   }

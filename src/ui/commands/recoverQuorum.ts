@@ -41,8 +41,8 @@ export const recoverQuorum: Command = async ({ operator }, call) => {
   return undefined;
 };
 
-async function isConfirmed({ name }: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
-  const options = { modal: true, detail: describe(forecast) };
+async function isConfirmed({ name, software }: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
+  const options = { modal: true, detail: describe(forecast, software.consensus) };
   if ((await vscode.window.showWarningMessage(`Recover the quorum of ${name}?`, options, BUTTON)) !== BUTTON) {
     return false;
   }
@@ -53,7 +53,7 @@ async function isConfirmed({ name }: ClusterSnapshot, forecast: RecoveryForecast
   return await confirmByTyping(name, `Recover the Quorum of ${name} and Discard Data`, prompt);
 }
 
-function describe(forecast: RecoveryForecast): string {
+function describe(forecast: RecoveryForecast, consensus: string): string {
   if (forecast.isUnderWay) {
     return 'A recovery was interrupted. It continues with the same data.';
   }
@@ -65,16 +65,16 @@ function describe(forecast: RecoveryForecast): string {
   return [
     ...(gone.length === 0 ? [] : [`Permanently lost: ${gone.join(', ')}.`]),
     ...(mayReturn.length === 0 ? [] : [`Unreachable, but may still have data: ${mayReturn.join(', ')}.`]),
-    ...adviceOnUnreachable(forecast),
-    `etcd continues with the newest remaining data: ${newest?.node ?? ''}${age}.`,
+    ...adviceOnUnreachable(forecast, consensus),
+    `${consensus} continues with the newest remaining data: ${newest?.node ?? ''}${age}.`,
     'The latest changes may be lost. A backup of the data is kept on the node.',
     ...adviceOnCeph(forecast),
   ].join('\n\n');
 }
 
-function adviceOnUnreachable({ canReturn, wouldSaveData }: RecoveryForecast): string[] {
+function adviceOnUnreachable({ canReturn, wouldSaveData }: RecoveryForecast, consensus: string): string[] {
   if (canReturn) {
-    return ['Power these nodes on or reboot them first. etcd then recovers by itself, without data loss.'];
+    return [`Power these nodes on or reboot them first. ${consensus} then recovers by itself, without data loss.`];
   }
   return wouldSaveData
     ? ["Power these nodes on or reboot them first. They may have the only copy of some of the platform's data."]

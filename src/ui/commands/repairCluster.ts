@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Findings } from '../../core/repair/part';
+import type { Findings } from '../../core/ports/repairs';
 import type { RepairOperations } from '../../core/repair/repairOperations';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';

@@ -39,6 +39,9 @@ export const replaceNode: Command = async ({ operator }, call) => {
     members.replace(cluster.id, node.name, context),
   );
   if (call.by === 'user')
-    void reportChange(`${node.name} is replaced and has rejoined etcd.${describeLeftRecords(dns, cluster.id)}`, result);
+    void reportChange(
+      `${node.name} is replaced and has rejoined ${cluster.software.consensus}.${describeLeftRecords(dns, cluster.id)}`,
+      result,
+    );
   return result;
 };

@@ -1,7 +1,8 @@
 import os from 'node:os';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
-import type { DrillPlan, DrillReport, DrillRequest } from '../../core/drill/drillOperations';
+import type { DrillReport } from '../../core/drill/drillReport';
+import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
 import { isBilled, isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Speed } from '../../core/ports/speed';
@@ -13,6 +14,7 @@ import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
 import type { Arguments } from '../arguments';
+import { unitWords } from '../../core/model/units';
 
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
   const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
@@ -120,12 +122,13 @@ async function pickNodes(names: readonly string[]): Promise<readonly string[] | 
 
 function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | undefined): string {
   const count = plan.moving.length;
+  const { one, many } = unitWords(cluster);
   return [
     ...(plan.weakness === undefined
       ? []
       : [`The cluster is not healthy: ${plan.weakness}. The drill may cause an outage.`]),
     `${plan.reason}.`,
-    `${plan.quorum} ${count === 0 ? 'No unit has to move' : `${count} ${count === 1 ? 'unit moves' : 'units move'} to other nodes`}.`,
+    `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
     `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(speed)}.`,
     ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),

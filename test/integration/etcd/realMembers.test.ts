@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
 import { joinEtcdStep } from '../../../src/platforms/deis/members/joinEtcdStep';
 import { leaveSteps } from '../../../src/platforms/deis/members/leaveSteps';
-import { recoverPlan } from '../../../src/platforms/deis/members/recoverSteps';
+import { recoverPlan } from '../../../src/core/members/recoverSteps';
 import { runPlan } from '../../../src/core/plan/runPlan';
 import { withRetry } from '../../../src/core/plan/retry';
 import type { Step } from '../../../src/core/ports/step';
@@ -21,6 +21,7 @@ import { RealNode } from './realNode';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { clientsOf } from '../../../src/platforms/deis/clients/clients';
 import { onHealthyMember } from '../../../src/platforms/deis/clients/onHealthyMember';
+import { createDeisPlatform } from '../../../src/platforms/deis/platform';
 
 const clock: Clock = {
   now: () => Date.now(),
@@ -158,7 +159,7 @@ describe('five real etcd members', { skip: skipWithoutPackage('etcd'), ...SUITE_
     await members.write('/deis/last', 'written');
     await Promise.all(['deis-2', 'deis-3', 'deis-4'].map((name) => members.node(name).lose()));
 
-    await members.do(recoverPlan(false));
+    await members.do(recoverPlan(createDeisPlatform(), false));
     await members.untilHealthy(['deis-1', 'deis-5']);
     await members.node('deis-1').reboot();
     await members.node('deis-5').reboot();
@@ -174,7 +175,7 @@ describe('five real etcd members', { skip: skipWithoutPackage('etcd'), ...SUITE_
   it('An etcd cluster recovers from a single member that is left', async () => {
     await Promise.all(ALL.slice(1).map((name) => members.node(name).lose()));
 
-    await members.do(recoverPlan(false));
+    await members.do(recoverPlan(createDeisPlatform(), false));
     for (const name of ['deis-2', 'deis-3']) await members.replace(name);
 
     await members.untilHealthy(ALL.slice(0, 3));

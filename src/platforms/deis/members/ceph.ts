@@ -6,7 +6,7 @@ import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { ceph, hasCeph } from './cephClient';
-import { withQuorum } from './etcdMembers';
+import { withQuorum } from '../clients/etcdMembers';
 import { deleteKey, MAX_STOPPING_MS, stopContainer, type LeavingNode } from './leavingNode';
 import { refuseToBreakMajority, releaseMonitor, removeMonitor, removeStoppedMonitor } from './removeMonitor';
 import { clientsOf } from '../clients/clients';

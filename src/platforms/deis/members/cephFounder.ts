@@ -2,9 +2,9 @@ import { ClusterError } from '../../../core/model/errors';
 import { nodeNamed, onAnyNode } from '../../../core/nodes/nodes';
 import { parseMonitors } from '../clients/ceph';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { ceph, hasCeph, isMonitorLaunched } from './cephClient';
-import { withQuorum } from './etcdMembers';
+import { withQuorum } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
 
 /**
@@ -33,7 +33,7 @@ export const keepFounderStep = (changing?: string): Step => ({
     await onAnyNode(run, (node) => clientsOf(run).etcd.setKey(node, FOUNDER_KEY, first, run.signal));
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `observe` only tells whether there is a Ceph.
 });
 
 /** The names of the monitors on the other nodes: those in the quorum, or all that have started once if Ceph does not answer. */
@@ -79,5 +79,5 @@ export const joinCephStep = (name: string): Step => ({
     });
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `observe` only tells whether there is a Ceph.
 });

@@ -4,10 +4,10 @@ import { nodeNamed, onAllNodes, onAnyNode, onEachNode, withNode } from '../../..
 import { parseMonitors } from '../clients/ceph';
 import { parseMonmap, type Monmap } from '../clients/monmap';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { hasCeph } from './cephClient';
-import { listMembers, memberAt, withQuorum } from './etcdMembers';
+import { listMembers, memberAt, withQuorum } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
 import { systemctl, isRunning } from '../../../core/nodes/systemctl';
 
@@ -73,7 +73,7 @@ export const recoverMonitorsStep: Step = {
     });
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` ends when the monitors have their quorum.
 };
 
 /** Resolves with `hasCeph`. fleet may be back only minutes after etcd, which has just been restored. */

@@ -24,8 +24,6 @@ export const fitRoutersStep: Step = {
       journal.spec = { ...journal.spec, routerMeshSize };
     });
   },
-
-  verify: () => Promise.resolve(),
 };
 
 /** The node that is being removed is still in the journal. */
@@ -66,8 +64,6 @@ export const addRouterStep: Step = {
     const unit = { ...router, name: `deis-router@${routerMeshSize}.service` };
     await onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, unit, run.signal));
   },
-
-  verify: () => Promise.resolve(),
 };
 
 const countRouters = async (run: Run): Promise<number> =>

@@ -4,14 +4,15 @@ import { runCommand } from '../../../core/nodes/command';
 import { nodeNamed, withNode } from '../../../core/nodes/nodes';
 import { startEtcd } from '../setup/staticMembersStart';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
-import { hostOf, listForJoin, memberAt, peerUrlOf, refuseToBreakQuorum } from './etcdMembers';
+import { countVotes, hostOf, listForJoin, memberAt, peerUrlOf } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
 import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 import { readLine } from '../../../core/nodes/files';
+import { ensureVotes } from '../../../core/members/forecastVotes';
 import { onHealthyMember } from '../clients/onHealthyMember';
 
 /** A new member loads all data of etcd, which is slow on a node that swaps. */
@@ -38,7 +39,7 @@ export const joinEtcdStep = (name: string): Step => ({
     });
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` ends when the node is a member.
 });
 
 /** True if the node's etcd is healthy and the others know its name, which they learn when it starts. */
@@ -73,7 +74,7 @@ async function ensureAdded(run: Run, name: string): Promise<void> {
     return;
   }
   await removeAbandoned(run, members);
-  await refuseToBreakQuorum(run, 'add', { name }, adviceOnJoin(run, name));
+  ensureVotes(run, 'add', await countVotes(run, { name }), adviceOnJoin(run, name));
   // Deletes data of a removed member, with which etcd would stop: "permanently removed".
   await withNode(run, name, async (node) => {
     const { signal } = run;

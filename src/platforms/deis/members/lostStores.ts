@@ -2,11 +2,11 @@ import { nodeNamed, onEachNode, type Outcome } from '../../../core/nodes/nodes';
 import { ensurePoweredOff } from '../../../core/machines/powerSteps';
 import { parseMonitors, parseOsds, parseStuckGroups } from '../clients/ceph';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { forgetInCeph } from './ceph';
 import { ceph, hasCeph, runInMonitor } from './cephClient';
-import { withQuorum } from './etcdMembers';
-import { findDroplet } from './quorumLoss';
+import { withQuorum } from '../clients/etcdMembers';
+import { findDroplet } from '../../../core/members/quorumLoss';
 
 const START_MS = 10 * 60_000;
 /** An OSD that has a copy reports it within seconds. Data that stays stale this long has no copy. */
@@ -29,7 +29,7 @@ export const forgetStoresStep: Step = {
       await forgetInCeph(run, { name, privateAddress });
     }
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // `observe` only tells whether there is a Ceph.
 };
 
 /** Powers off the old droplet of an unfinished change, which is deleted next: Ceph does not remove an OSD that still runs. */
@@ -86,7 +86,7 @@ export const recreateLostDataStep: Step = {
       await runInMonitor(run, ['sh', '-c', CREATE, 'sh', ...lost.slice(done, done + BATCH_SIZE)]);
     }
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // `observe` only tells whether there is a Ceph.
 };
 
 const listLost = async (run: Run): Promise<string[]> =>

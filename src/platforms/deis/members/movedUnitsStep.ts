@@ -10,7 +10,7 @@ import {
 } from '../units/platformState';
 import { DeadStarts } from '../units/deadStarts';
 import { waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 
 /** The database may need this long to restore its backup. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -49,7 +49,7 @@ export const movedUnitsStep = (name: string): Step => ({
     }
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // A unit that does not start must not keep the change from ending.
 });
 
 /** Launched units that run on none of the remaining nodes, although there is one for them. */

@@ -2,7 +2,7 @@ import { onAnyNode } from '../../../core/nodes/nodes';
 import { clusterTag } from '../../../core/model/cluster';
 import type { Run } from '../../../core/ports/step';
 import type { EtcdMember } from '../clients/etcdApi';
-import { hostOf, listForJoin, memberAt } from './etcdMembers';
+import { hostOf, listForJoin, memberAt } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
 
 /**

@@ -3,7 +3,7 @@ import { notInstalled, notLaunched, notRunning, readPlatform, type PlatformState
 import { preseedStep } from '../setup/preseedStep';
 import { describeStuck, StartWatchdog } from '../units/startWatchdog';
 import { isRouter, type PlatformUnit } from '../model/platformUnits';
-import { inScope, type Run, type Step } from '../../../core/ports/step';
+import { inScope, unverified, type Run, type Step } from '../../../core/ports/step';
 
 const POLL_MS = 2_000;
 
@@ -34,7 +34,7 @@ export const placeUnitsStep = (name: string): Step => ({
     }
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` ends when the units stay up.
 });
 
 /** The part of the platform that must run on this node: the global units, and the router if fleet has placed one there. */

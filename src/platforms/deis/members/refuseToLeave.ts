@@ -5,8 +5,9 @@ import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { quorumSize } from '../../../core/model/quorum';
 import type { Run } from '../../../core/ports/step';
 import { refuseToLeaveCeph, returnData } from './ceph';
-import { refuseToBreakQuorum } from './etcdMembers';
-import { findDroplet } from './quorumLoss';
+import { countVotes } from '../clients/etcdMembers';
+import { findDroplet } from '../../../core/members/quorumLoss';
+import { ensureVotes } from '../../../core/members/forecastVotes';
 import { systemctl } from '../../../core/nodes/systemctl';
 
 const ADVICE =
@@ -21,7 +22,7 @@ export async function refuseToLeave(run: Run, name: string): Promise<void> {
   const { verb = 'remove', leaving } = run.journal.data.nodeChange ?? {};
   const { privateAddress } = leaving ?? {};
   try {
-    await refuseToBreakQuorum(run, verb, { name, privateAddress }, ADVICE);
+    ensureVotes(run, verb, await countVotes(run, { name, privateAddress }), ADVICE);
     if (privateAddress !== undefined) await refuseToLeaveCeph(run, { name, privateAddress });
   } catch (error) {
     const others = run.journal.data.nodes.length - 1;

@@ -1,27 +1,21 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
-import { isUnavailable, nodeOfMachine } from '../units/platformState';
+import { isUnavailable, nodeOfMachine, readFleet, type Fleet } from '../units/platformState';
 import { DeadStarts, refuseDead } from '../units/deadStarts';
 import { StartWatchdog } from '../units/startWatchdog';
 import { BUILDER } from '../model/platformUnits';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import { withoutSuffix, type DesiredState, type FleetMachine, type Unit, type UnitInstance } from '../model/units';
+import { withoutSuffix, type DesiredState, type UnitInstance } from '../model/units';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { COMPONENTS, CONTROLLER, nextToMove } from './nextToMove';
-import { listMembers, memberAt } from './etcdMembers';
+import { listMembers, memberAt } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
 
 const SETTLE_MS = 5 * 60_000;
 /** A component may first have to pull its image. */
 const MOVE_MS = 10 * 60_000;
 const UNDO_MS = 30_000;
-
-interface Fleet {
-  readonly units: readonly Unit[];
-  readonly rows: readonly UnitInstance[];
-  readonly machines: readonly FleetMachine[];
-}
 
 /**
  * After a forced start of etcd, fleet puts every single component on the first node and leaves it there. This step moves them, one at a
@@ -54,7 +48,7 @@ export const spreadStep: Step = {
     });
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // The step is due again until no lost node is left.
 };
 
 async function spread(run: Run): Promise<void> {
@@ -72,17 +66,6 @@ async function spread(run: Run): Promise<void> {
     await waitForComponents(run, MOVE_MS, unit);
   }
 }
-
-const readFleet = (run: Run): Promise<Fleet> =>
-  onAnyNode(run, async (node) => {
-    const { fleet } = clientsOf(run);
-    const [units, rows, machines] = await Promise.all([
-      fleet.listUnits(node, run.signal),
-      fleet.listInstances(node, run.signal),
-      fleet.listMachines(node, run.signal),
-    ]);
-    return { units, rows, machines };
-  });
 
 const waitFor = (
   run: Run,

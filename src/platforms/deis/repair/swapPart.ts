@@ -4,7 +4,7 @@ import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
 import { waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { Part } from '../../../core/repair/part';
+import type { Part } from '../../../core/ports/repairs';
 import { verifyStep } from '../../../core/ports/step';
 import { systemctl, activeState } from '../../../core/nodes/systemctl';
 

@@ -18,11 +18,12 @@ import { highestRouter, isStateful, platformUnits } from '../model/platformUnits
 import { wantedRouters } from '../model/routerCount';
 import { conditionOf } from '../../../core/model/unitHealth';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { startStopped, type StoppedUnit } from '../units/startStopped';
 import { isStatelessPlatform } from '../watch/describePlatform';
-import type { Part } from '../../../core/repair/part';
+import type { Part, Repairs } from '../../../core/ports/repairs';
 import { clientsOf } from '../clients/clients';
+import { swapPart } from './swapPart';
 
 /** A unit may first have to pull its image. */
 const TIMEOUT_MS = 30 * 60_000;
@@ -66,7 +67,7 @@ export const unitsPart: Part = {
 };
 
 /** Accepts a scale-down that did not store its number. */
-export const keepRoutersStep: Step = {
+const keepRoutersStep: Step = {
   id: 'repair.keepRouters',
   title: 'Store the number of routers',
   observe: () => Promise.resolve(false),
@@ -74,7 +75,14 @@ export const keepRoutersStep: Step = {
     const routers = highestRouter(namesOf(await readPlatform(run)));
     if (routers > 0) await storeRouterCount(run, routers);
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // It always runs.
+};
+
+export const repairs: Repairs = {
+  parts: [swapPart, unitsPart],
+  subject: "swap and the platform's units",
+  asks: 'fleet',
+  keepRouters: keepRoutersStep,
 };
 
 /** Also expects missing routers with the highest numbers, as the tree does. */

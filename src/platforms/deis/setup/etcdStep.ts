@@ -10,7 +10,7 @@ import { startStaticMembers } from './staticMembersStart';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { clientsOf } from '../clients/clients';
 import { memberOf } from '../../../core/model/members';
-import { toMember } from '../watch/votes';
+import { toMember } from '../clients/etcdMembers';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
 import { waitForNone } from '../../../core/plan/waitForNone';
 

@@ -6,6 +6,7 @@ import { neededArchives, neededImages, neededUnitFiles } from './needs';
 import { obstacle, warning } from '../../../core/preflight/specRules';
 import type { Survey } from '../../../core/preflight/survey';
 import type { Verdict } from '../../../core/preflight/verdict';
+import { joinNames } from '../../../core/model/joinNames';
 
 const NOT_CHECKED: Finding = { state: 'unknown', reason: 'not checked' };
 
@@ -55,14 +56,6 @@ function verdictOf(item: Pick<Verdict, 'subject' | 'name'>, finding: Finding, if
     case 'unknown':
       return { ...item, state: 'unknown', detail: finding.reason, obstacles: [] };
   }
-}
-
-const MAX_NAMES = 4;
-
-/** `a, b, c, d and 10 more`. */
-export function joinNames(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  return more > 1 ? `${names.slice(0, MAX_NAMES).join(', ')} and ${more} more` : names.join(', ');
 }
 
 /** For each component whose image is not on Docker Hub: the image at another registry. */

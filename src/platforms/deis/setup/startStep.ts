@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { describeUnfinished } from '../../../core/members/describeChange';
+import { describeUnfinished } from '../../../core/model/describeChange';
 import { addressKey, BUILDER } from '../model/platformUnits';
 import { isRunning } from '../../../core/model/unitHealth';
 import type { JournalNode } from '../../../core/model/journal';

@@ -13,19 +13,22 @@ import type { Run } from '../../../core/ports/step';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { clientsOf } from '../clients/clients';
 
-/** The platform as fleet reports it. */
-export interface PlatformState {
-  readonly expected: readonly PlatformUnit[];
+export interface Fleet {
   readonly units: readonly Unit[];
   readonly rows: readonly UnitInstance[];
   readonly machines: readonly FleetMachine[];
+}
+
+/** The platform as fleet reports it. */
+export interface PlatformState extends Fleet {
+  readonly expected: readonly PlatformUnit[];
 }
 
 /** Whether this is the builder, and an earlier start found that it can't run. The platform is complete without it. */
 export const isUnavailable = (run: Run, unit: string): boolean =>
   unit === BUILDER && run.journal.data.builderProblem !== undefined;
 
-export async function readPlatform(run: Run): Promise<PlatformState> {
+export async function readFleet(run: Run): Promise<Fleet> {
   const { fleet } = clientsOf(run);
   return await onAnyNode(run, async (node) => {
     const [units, rows, machines] = await Promise.all([
@@ -33,13 +36,18 @@ export async function readPlatform(run: Run): Promise<PlatformState> {
       fleet.listInstances(node, run.signal),
       fleet.listMachines(node, run.signal),
     ]);
-    return {
-      expected: platformUnits(routersOf(run.journal.data, units)),
-      units: units.filter(({ name }) => isPlatformUnit(name)),
-      rows: rows.filter(({ name }) => isPlatformUnit(name)),
-      machines,
-    };
+    return { units, rows, machines };
   });
+}
+
+export async function readPlatform(run: Run): Promise<PlatformState> {
+  const { units, rows, machines } = await readFleet(run);
+  return {
+    expected: platformUnits(routersOf(run.journal.data, units)),
+    units: units.filter(({ name }) => isPlatformUnit(name)),
+    rows: rows.filter(({ name }) => isPlatformUnit(name)),
+    machines,
+  };
 }
 
 /** The transient unit of `deisctl install`. While it is the latest job, it may have left routers uninstalled. */

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { chooseApp, findApps } from '../../../../src/core/drill/apps';
 import { checkChosenNodes, chooseWorstNodes } from '../../../../src/core/drill/chooseNodes';
-import { findMissing, findMoved, findWaiting, type Placement } from '../../../../src/core/drill/moves';
-import { placementOf } from '../../../../src/core/drill/prepareDrill';
-import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
-import type { UnitInstance } from '../../../../src/platforms/deis/model/units';
-import { unitSeen } from '../../../samples';
+import { findMissing, findMoved, findWaiting, placementOf, type Placement } from '../../../../src/core/drill/moves';
+import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { DrillUnit } from '../../../../src/core/drill/drillUnit';
+import { drillSupport } from '../../../../src/platforms/deis/drill/drillSupport';
+import { unit } from './units';
+import { DEIS } from '../../../software';
 
 const node = (
   number: number,
@@ -19,9 +20,10 @@ const node = (
   etcd,
   machineId: String(number).repeat(32),
 });
-const unit = (name: string, node: number): ClusterSnapshot['units'][number] => unitSeen(name, 'active running', node);
 const CLUSTER = {
   name: 'deis',
+  software: DEIS,
+  drill: drillSupport,
   nodes: [node(1), node(2, 'leader'), node(3), node(4), node(5, 'down', 'off')],
   units: [
     unit('deis-logger.service', 1),
@@ -33,13 +35,13 @@ const CLUSTER = {
     unit('blog_v7.cmd.1.service', 4),
   ],
 };
-const APPS = findApps(CLUSTER.units.map(({ name }) => name));
+const APPS = findApps(CLUSTER.units);
 const [APP] = APPS;
 
 describe('Choosing the nodes of a fault drill', () => {
   it('A fault drill takes the app with the most web processes, by the names of its units', () => {
     assert.deepEqual(APP, { name: 'shop', processes: 2 });
-    assert.deepEqual(findApps(['deis-router@1.service', 'swapon.service']), []);
+    assert.deepEqual(findApps([unit('deis-router@1.service', 1), unit('swapon.service', 1)]), []);
   });
 
   it('A fault drill takes the app that the user names, if it has a web process', () => {
@@ -80,11 +82,8 @@ describe('Choosing the nodes of a fault drill', () => {
 });
 
 describe('Following the units of nodes that are off', () => {
-  const row = (name: string, machineId: string, words = 'active running'): UnitInstance => ({
-    ...unitSeen(name, words),
-    machineId,
-  });
-  const placed = (name: string, machineId: string, isGlobal = false) => ({ name, machineId, isGlobal });
+  const row = (name: string, node: string, words = 'active running'): DrillUnit => ({ ...unit(name, 1, words), node });
+  const placed = (name: string, node: string, isGlobal = false): DrillUnit => ({ ...row(name, node), isGlobal });
   const placement: Placement = {
     before: [
       ...['a', 'b', 'c'].map((id) => placed('deis-store-monitor.service', id, true)),
@@ -93,11 +92,7 @@ describe('Following the units of nodes that are off', () => {
       placed('deis-router@2.service', 'b'),
     ],
     off: ['a'],
-    names: new Map([
-      ['a', 'deis-1'],
-      ['b', 'deis-2'],
-      ['c', 'deis-3'],
-    ]),
+    on: ['b', 'c'],
   };
 
   it('A fault drill counts a unit as moved when it runs on another node, not while fleet still lists it on the old one', () => {
@@ -125,7 +120,7 @@ describe('Following the units of nodes that are off', () => {
   });
 
   it('A unit that had lost its container before the drill is not reported as missing after it', () => {
-    const units = [unit('deis-database.service', 1), unitSeen('deis-logger.service', 'active exited', 2)];
+    const units = [unit('deis-database.service', 1), unit('deis-logger.service', 2, 'active exited')];
     const { before } = placementOf({ ...CLUSTER, units }, ['deis-1']);
     assert.deepEqual(findMissing({ before }, units), []);
     assert.deepEqual(

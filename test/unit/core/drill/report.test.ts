@@ -5,7 +5,10 @@ import type { DrillMeasurement } from '../../../../src/core/drill/measurement';
 import { createReport } from '../../../../src/core/drill/report';
 import type { Sample } from '../../../../src/core/drill/samples';
 import { PRACTICE_SPEC, SPEC } from '../../../samples';
+import { drillSupport } from '../../../../src/platforms/deis/drill/drillSupport';
 import { parseStartTime } from '../../../../src/core/nodes/systemctl';
+import { unit } from './units';
+import { DEIS } from '../../../software';
 
 const [ON, OFF] = ['192.0.2.3', '192.0.2.2'];
 const OFF_AT = 100_000;
@@ -17,8 +20,9 @@ const probe = (isAnswered: (second: number) => boolean, detours = 0): Sample[] =
   }));
 
 function measure(web: Sample[], app?: string): DrillMeasurement {
-  const unit = (name: string, machineId: string) => ({ name, machineId, isGlobal: false });
   return {
+    cluster: { software: DEIS },
+    support: drillSupport,
     plan: {
       nodes: ['deis-2', 'deis-4'],
       reason: 'deis-2 (etcd leader) and deis-4 (controller)',
@@ -29,13 +33,9 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
       ...(app === undefined ? {} : { app }),
     },
     placement: {
-      before: [unit('deis-controller.service', 'd'), unit('deis-router@2.service', 'b')],
-      off: ['b', 'd'],
-      names: new Map([
-        ['b', 'deis-2'],
-        ['c', 'deis-3'],
-        ['d', 'deis-4'],
-      ]),
+      before: [unit('deis-controller.service', 4), unit('deis-router@2.service', 2)],
+      off: ['deis-2', 'deis-4'],
+      on: ['deis-3'],
     },
     target: { routers: ['192.0.2.1', '192.0.2.2'], ...(app === undefined ? {} : { host: `${app}.example.com` }) },
     visited: {
@@ -62,7 +62,7 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
       etcd: probe(() => true),
     },
     moved: [
-      { name: 'deis-controller.service', machineId: 'c', noticedAt: OFF_AT + 45_000, startedAt: OFF_AT + 41_000 },
+      { name: 'deis-controller.service', node: 'deis-3', noticedAt: OFF_AT + 45_000, startedAt: OFF_AT + 41_000 },
     ],
   };
 }
@@ -108,14 +108,14 @@ describe('The report of a fault drill', () => {
     );
     assert.match(reportOf([]), /all 200 requests failed, because shop\.example\.com does not resolve.*Run Check DNS/s);
     assert.match(reportOf(['198.51.100.1']), /198\.51\.100\.1 \(outside of this cluster\).*Run Check DNS/s);
-    const processesOn = (...machines: string[]): Partial<DrillMeasurement> => ({
+    const processesOn = (...nodes: number[]): Partial<DrillMeasurement> => ({
       placement: {
         ...measured.placement,
-        before: machines.map((machineId, i) => ({ name: `shop_v2.cmd.${i + 1}.service`, machineId, isGlobal: false })),
+        before: nodes.map((node, i) => unit(`shop_v2.cmd.${i + 1}.service`, node)),
       },
     });
-    assert.match(reportOf([ON], false, processesOn('b', 'd')), /no process on a node that stayed on/);
-    assert.doesNotMatch(reportOf([ON], false, processesOn('b', 'c')), /no process/);
+    assert.match(reportOf([ON], false, processesOn(2, 4)), /no process on a node that stayed on/);
+    assert.doesNotMatch(reportOf([ON], false, processesOn(2, 3)), /no process/);
   });
 
   it('The drill report does not call it a recovery when every other request still fails', () => {

@@ -7,6 +7,7 @@ import { unitSeen } from '../../../samples';
 import { FakeClock } from '../../fakes/fakeClock';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
+import { DEIS } from '../../../software';
 
 const nodes = [1, 2, 3, 4, 5].map((n): NodeSnapshot => ({
   name: `deis-${n}`,
@@ -32,7 +33,7 @@ describe('The routers in a fault drill', () => {
     const { signal } = new AbortController();
     return await areRoutersUp(
       { provider, signal, timeout: new AdaptiveTimeout(clock) },
-      findRouterSites({ nodes, units }, OFF),
+      findRouterSites({ nodes, units, software: DEIS }, OFF),
     );
   }
 

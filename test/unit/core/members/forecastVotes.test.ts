@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { forecastVotes } from '../../../../src/core/members/forecastVotes';
+import type { ChangeVotes, WantedChange } from '../../../../src/core/ports/membership';
 
 const lost = { isNodeMember: true, isNodeUp: false };
 const alive = { isNodeMember: true, isNodeUp: true };
 
 describe('The votes during a node change', () => {
   it('a node change is refused if etcd would lose its majority at any moment', () => {
-    const isRefused = (...args: Parameters<typeof forecastVotes>): boolean =>
-      forecastVotes(...args).refusal !== undefined;
+    const isRefused = (verb: WantedChange['verb'], votes: ChangeVotes): boolean =>
+      forecastVotes('etcd', verb, votes).refusal !== undefined;
 
     assert.equal(isRefused('replace', { members: 5, up: 3, ...lost }), false);
     assert.equal(isRefused('replace', { members: 5, up: 3, ...alive }), true);
@@ -22,7 +23,7 @@ describe('The votes during a node change', () => {
   });
 
   it('the forecast states the tolerance of an even number of members', () => {
-    const { sentence } = forecastVotes('remove', { members: 5, up: 5, ...alive });
+    const { sentence } = forecastVotes('etcd', 'remove', { members: 5, up: 5, ...alive });
     assert.equal(sentence, '4 etcd members need 3 for a majority, so 1 may fail.');
   });
 });

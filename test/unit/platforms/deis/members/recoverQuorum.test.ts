@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { recoverMonitorsStep } from '../../../../../src/platforms/deis/members/cephMonitors';
-import { recoverPlan } from '../../../../../src/platforms/deis/members/recoverSteps';
+import { recoverPlan } from '../../../../../src/core/members/recoverSteps';
 import type { Journal } from '../../../../../src/core/model/journal';
 import { waitUntil } from '../../../../../src/core/plan/poll';
 import { runPlan } from '../../../../../src/core/plan/runPlan';
@@ -35,7 +35,7 @@ describe('An interrupted Recover Quorum', () => {
     first.cutPower();
     third.cutPower();
 
-    await runPlan(recoverPlan(false), run, { ownsSteps: false, onProgress: () => undefined });
+    await runPlan(recoverPlan(run.platform, false), run, { ownsSteps: false, onProgress: () => undefined });
 
     assert.match((await second.run('etcdctl cluster-health')).stdout, /cluster is healthy/);
     assert.equal(run.journal.data.recovery, undefined);
@@ -47,7 +47,7 @@ describe('An interrupted Recover Quorum', () => {
     await interrupt(run, { newest: first.name, others: [second.name] });
     first.cutPower();
 
-    await runPlan(recoverPlan(false), run, { ownsSteps: false, onProgress: () => undefined });
+    await runPlan(recoverPlan(run.platform, false), run, { ownsSteps: false, onProgress: () => undefined });
 
     assert.equal(run.journal.data.recovery, undefined);
     assert.deepEqual(commands, []);
@@ -60,7 +60,7 @@ describe('An interrupted Recover Quorum', () => {
     first.cutPower();
     third.cutPower();
 
-    const withoutBegin = recoverPlan(false).slice(1);
+    const withoutBegin = recoverPlan(run.platform, false).slice(1);
     await assert.rejects(
       runPlan(withoutBegin, run, { ownsSteps: false, onProgress: () => undefined }),
       /was deleted during the recovery\. Run Resume Setup/,
@@ -76,7 +76,7 @@ describe('An interrupted Recover Quorum', () => {
     third.cutPower();
 
     await assert.rejects(
-      runPlan(recoverPlan(false), run, { ownsSteps: false, onProgress: () => undefined }),
+      runPlan(recoverPlan(run.platform, false), run, { ownsSteps: false, onProgress: () => undefined }),
       /Enough nodes are back, so etcd has quorum again/,
     );
 
@@ -90,7 +90,7 @@ describe('An interrupted Recover Quorum', () => {
     await interrupt(run, { newest: first.name, others: [], lost: [second.name, third.name] });
     second.cutPower();
     third.cutPower();
-    const [, backup = assert.fail('no second step')] = recoverPlan(false);
+    const [, backup = assert.fail('no second step')] = recoverPlan(run.platform, false);
 
     await runPlan([backup], run, { ownsSteps: false, onProgress: () => undefined });
     await second.boot();
@@ -105,7 +105,7 @@ describe('An interrupted Recover Quorum', () => {
       },
     );
     await assert.rejects(
-      runPlan(recoverPlan(false), run, { ownsSteps: false, onProgress: () => undefined }),
+      runPlan(recoverPlan(run.platform, false), run, { ownsSteps: false, onProgress: () => undefined }),
       /Enough nodes are back, so etcd has quorum again/,
     );
     assert.match((await second.run('etcdctl member list')).stdout, new RegExp(`(.*\n){3}`));
@@ -128,7 +128,11 @@ describe('An interrupted Recover Quorum', () => {
   it('An interrupted Recover Quorum is shown as a problem of the cluster while nothing runs, also when etcd has quorum again', async () => {
     const harness = await Harness.create();
     const { operator } = await harness.open();
-    const { id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    );
     const journal = new JournalFile(harness.fileOf(id), await harness.journal(id));
     await journal.change((data) => {
       data.recovery = { startedAt: 1, newest: 'deis-1', others: [] };

@@ -3,19 +3,20 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { DrillRecords } from '../../../../src/core/drill/drillRecord';
-import { recordDrillEnd, recordDrillStart } from '../../../../src/core/drill/recordDrill';
-import { ensureAllowed, prepareDrill } from '../../../../src/core/drill/prepareDrill';
-import { checkStoredData, waitForData } from '../../../../src/core/drill/storedData';
-import { isCancelled } from '../../../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
-import type { Run } from '../../../../src/core/ports/step';
-import { disposeClusters } from '../../../../practice/test/unit/node/fakes';
-import { ceph, storeOnFourNodes, type Store } from '../../../../practice/test/unit/node/store';
-import { installed, type NodesRun } from '../../../nodesRun';
-import { unitSeen } from '../../../samples';
-import { runOnHosts } from '../../platforms/deis/members/hostsRun';
-import { DEIS } from '../../../software';
+import { DrillRecords } from '../../../../../src/core/drill/drillRecord';
+import { recordDrillEnd, recordDrillStart } from '../../../../../src/core/drill/recordDrill';
+import { ensureAllowed, prepareDrill } from '../../../../../src/core/drill/prepareDrill';
+import { checkStoredData } from '../../../../../src/platforms/deis/drill/storedData';
+import { isCancelled } from '../../../../../src/core/model/errors';
+import type { ClusterSnapshot } from '../../../../../src/core/model/snapshot';
+import type { PlatformRun } from '../../../../../src/core/ports/platform';
+import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
+import { ceph, storeOnFourNodes, type Store } from '../../../../../practice/test/unit/node/store';
+import { installed, type NodesRun } from '../../../../nodesRun';
+import { unitSeen } from '../../../../samples';
+import { runOnHosts } from '../members/hostsRun';
+import { waitForData } from '../../../../../src/core/drill/waitForData';
+import { DEIS } from '../../../../software';
 
 const MINUTE = 60_000;
 const plan = { nodes: ['deis-4'], reason: '', quorum: '', moving: [], stopping: [], probed: '' };
@@ -162,7 +163,7 @@ describe("The platform's data in a fault drill", () => {
 });
 
 /** As over SSH, a cancel ends the wait for a command, but not the command. */
-function cancellable(run: Run, signal: AbortSignal): Run {
+function cancellable(run: PlatformRun, signal: AbortSignal): PlatformRun {
   const { nodes } = run.provider;
   const connect: typeof nodes.connect = async (...args) => {
     const node = await nodes.connect(...args);

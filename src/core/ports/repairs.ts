@@ -1,4 +1,4 @@
-import type { Run } from '../ports/step';
+import type { Run, Step } from './step';
 
 /** What Repair Cluster finds: noun phrases such as `swap on deis-2`, for a list. */
 export interface Findings {
@@ -20,4 +20,15 @@ export interface Part {
   find(run: Run): Promise<Findings>;
   /** Adds what is missing. Resolves when it works. */
   restore(run: Run): Promise<void>;
+}
+
+/** What Repair Cluster restores on the platform. */
+export interface Repairs {
+  readonly parts: readonly Part[];
+  /** The parts that need quorum, as in "Can't check …". */
+  readonly subject: string;
+  /** The program that these parts ask, as in "… does not answer". */
+  readonly asks: string;
+  /** Makes the present number of routers the wanted one. Absent: the user can't choose a number. */
+  readonly keepRouters?: Step;
 }

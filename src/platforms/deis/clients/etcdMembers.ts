@@ -3,12 +3,11 @@ import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
 import type { JournalNode } from '../../../core/model/journal';
 import { isTransient } from '../../../core/plan/retry';
 import type { Run } from '../../../core/ports/step';
-import type { EtcdMember } from '../clients/etcdApi';
-import { forecastVotes, type Votes } from '../../../core/members/forecastVotes';
-import { clientsOf } from '../clients/clients';
-import { isJoining } from '../../../core/model/members';
-import { toMember } from '../watch/votes';
-import { onHealthyMember } from '../clients/onHealthyMember';
+import type { EtcdMember } from './etcdApi';
+import { clientsOf } from './clients';
+import { isJoining, type Member } from '../../../core/model/members';
+import { onHealthyMember } from './onHealthyMember';
+import type { ChangeVotes } from '../../../core/ports/membership';
 
 /** For long waits that would not notice a lost quorum. With `maxSilenceMs` they end in time. */
 export async function withQuorum<T>(run: Run, look: () => Promise<T>): Promise<T> {
@@ -36,6 +35,13 @@ export async function listForJoin(run: Run): Promise<EtcdMember[]> {
   }
 }
 
+export const toMember = ({ id, name, peerUrls }: EtcdMember): Member => ({
+  id,
+  addresses: peerUrls.flatMap((url) => /\/\/([^/]+):/.exec(url)?.[1] ?? []),
+  ...(/^[0-9a-f]{32}$/.test(name) ? { machineId: name } : {}),
+  hasStarted: name !== '',
+});
+
 export const peerUrlOf = (privateAddress: string): string => `http://${privateAddress}:2380`;
 
 export function hostOf({ peerUrls: [url = ''] }: EtcdMember): string {
@@ -54,26 +60,10 @@ export const memberAt = (members: readonly EtcdMember[], privateAddress: string 
     ? undefined
     : members.find(({ peerUrls }) => peerUrls.some((url) => url.includes(`//${privateAddress}:`)));
 
-/**
- * `advice`: the end of the error's text. Absent: nothing has been changed yet.
- * @throws ClusterError quorumLost if etcd would lose its quorum during the change
- */
-export async function refuseToBreakQuorum(
-  run: Run,
-  verb: 'replace' | 'add' | 'remove',
-  node: Pick<JournalNode, 'name' | 'privateAddress'>,
-  advice?: string,
-): Promise<void> {
-  const { refusal } = forecastVotes(verb, await readVotes(run, node), advice);
-  if (refusal !== undefined) {
-    throw new ClusterError(refusal, { code: 'quorumLost', remedy: 'powerOnNode' });
-  }
-}
-
-async function readVotes(
+export async function countVotes(
   run: Run,
   { name, privateAddress }: Pick<JournalNode, 'name' | 'privateAddress'>,
-): Promise<Votes> {
+): Promise<ChangeVotes> {
   const members = await listMembers(run);
   const ids = new Set(members.map(({ id }) => id));
   const outcomes = await onEachNode(run, async (node) => {

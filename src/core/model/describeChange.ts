@@ -1,4 +1,4 @@
-import type { Journal, NodeChange } from '../model/journal';
+import type { Journal, NodeChange } from './journal';
 
 const VERBS: Readonly<Record<NodeChange['verb'], string>> = {
   replace: 'Replacing',

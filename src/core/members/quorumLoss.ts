@@ -1,42 +1,37 @@
-import { ClusterError } from '../../../core/model/errors';
-import { succeeds } from '../../../core/nodes/command';
-import { nodeNamed, onEachNode } from '../../../core/nodes/nodes';
-import { quorumSize } from '../../../core/model/quorum';
-import type { Run } from '../../../core/ports/step';
-import type { EtcdCopy, EtcdMember } from '../clients/etcdApi';
-import { memberAt } from './etcdMembers';
-import { clientsOf } from '../clients/clients';
-import { MEMBER_DATA } from '../bases/shared/staticMembers';
-import { isFolder } from '../../../core/nodes/files';
+import { ClusterError } from '../model/errors';
+import { nodeNamed, onEachNode } from '../nodes/nodes';
+import { quorumSize } from '../model/quorum';
+import type { Run } from '../ports/step';
+import type { Recovery, StateCopy } from '../ports/recovery';
 
-export interface Survivor extends EtcdCopy {
+export interface Survivor extends StateCopy {
   readonly node: string;
 }
 
-/** Why etcd has no quorum, and which data is left. */
+/** Why the cluster has no quorum, and which data is left. */
 export interface QuorumLoss {
   readonly hasQuorum: boolean;
   /** All configured members, including dead ones. */
   readonly members: number;
-  /** Nodes with readable etcd data, newest first. */
+  /** Nodes with readable data, newest first. */
   readonly survivors: readonly Survivor[];
   /** Nodes that answer but have no data. */
   readonly empty: readonly string[];
-  /** Nodes that do not answer but may still have data: the droplet is off, or only its etcd is down. */
+  /** Nodes that do not answer but may still have data: the droplet is off, or only its member is down. */
   readonly mayReturn: readonly string[];
   /** Deleted or rebuilt. */
   readonly gone: readonly string[];
-  /** Had left etcd before the quorum was lost, and moved their data to the others. */
+  /** Had left before the quorum was lost, and moved their data to the others. */
   readonly left: readonly string[];
-  /** Whether the platform keeps data in Ceph, on these nodes. */
+  /** Whether the platform stores data on these nodes. */
   readonly hasStore: boolean;
 }
 
-/** True if etcd would recover without data loss once these nodes are back. */
+/** True if the cluster would recover without data loss once these nodes are back. */
 export const canReturn = ({ survivors, mayReturn, members }: QuorumLoss): boolean =>
   survivors.length + mayReturn.length >= quorumSize(members);
 
-/** Ceph stores three copies of all data on any three nodes: the number of such sets. */
+/** The platform stores three copies of all data on any three nodes: the number of such sets. */
 const triples = (nodes: number): number => (nodes * (nodes - 1) * (nodes - 2)) / 6;
 
 /** The part of the platform's data without a copy, 0 to 1, with the unreachable nodes lost or back. */
@@ -50,29 +45,9 @@ export function lostData(loss: QuorumLoss, areUnreachableLost: boolean): number 
 /** True if unreachable nodes may have the last copy of some of the platform's data. */
 export const wouldSaveData = (loss: QuorumLoss): boolean => lostData(loss, true) > lostData(loss, false);
 
-type Finding =
-  | { readonly is: 'healthy' | 'empty' | 'mayReturn' | 'gone' }
-  | { readonly is: 'survivor'; readonly copy: EtcdCopy; readonly members: readonly EtcdMember[] };
-
-export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
-  const { etcd } = clientsOf(run);
-  const outcomes = await onEachNode(run, async (node): Promise<Finding> => {
-    try {
-      if (await etcd.isHealthy(node, run.signal)) {
-        return { is: 'healthy' };
-      }
-      const members = await etcd.listMembers(node, run.signal);
-      return { is: 'survivor', copy: await etcd.getCopy(node, run.signal), members };
-    } catch (error) {
-      if (!ClusterError.is(error, 'etcdUnavailable')) {
-        throw error;
-      }
-      return { is: (await isFolder(node, MEMBER_DATA, run.signal)) ? 'mayReturn' : 'empty' };
-    }
-  });
-  const stores = await onEachNode(run, (node) =>
-    succeeds(node, ['docker', 'inspect', 'deis-store-daemon-data'], run.signal),
-  );
+export async function findQuorumLoss(run: Run, recovery: Recovery): Promise<QuorumLoss> {
+  const outcomes = await onEachNode(run, (node) => recovery.inspect(run, node));
+  const stores = await onEachNode(run, async (node) => (await recovery.hasStore?.(run, node)) === true);
   const findings = await Promise.all(
     outcomes.map(async (outcome) => ({
       node: outcome.name,
@@ -84,8 +59,8 @@ export async function findQuorumLoss(run: Run): Promise<QuorumLoss> {
     .sort((a, b) => b.copy.raftIndex - a.copy.raftIndex);
   const [newest] = survivors;
   const hasLeft = (name: string): boolean =>
-    newest !== undefined && memberAt(newest.members, nodeNamed(run, name).privateAddress) === undefined;
-  const namesOf = (kind: Finding['is']): string[] => findings.filter(({ is }) => is === kind).map(({ node }) => node);
+    newest !== undefined && !newest.members.includes(nodeNamed(run, name).privateAddress ?? '');
+  const namesOf = (kind: (typeof findings)[number]['is']): string[] => findings.filter(({ is }) => is === kind).map(({ node }) => node);
   const lost = [...namesOf('gone'), ...namesOf('mayReturn')];
   return {
     hasQuorum: namesOf('healthy').length > 0,

@@ -26,6 +26,7 @@ const choices = (...sizes: Size[]): Choices => ({
   })),
   sizes,
   image: 'coreos-stable',
+  minDiskGb: 20,
 });
 const spec = { regionSlug: 'nyc3', sizeSlug: '512mb' };
 const labels = (items: readonly { label: string }[]): string[] => items.map(({ label }) => label);

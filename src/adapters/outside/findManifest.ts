@@ -1,8 +1,28 @@
 import * as v from 'valibot';
-import { DOCKER_HUB, QUAY, type Registry } from '../../platforms/deis/model/sources';
 import type { Finding } from '../../core/ports/outside';
 import { describeStatus, findingOf, type Ask } from './ask';
 import { readText } from '../net/readText';
+
+/** A registry of container images. Reading needs a token, which is available without an account. */
+interface Registry {
+  /** The prefix of image names in `docker pull`. */
+  readonly prefix: string;
+  readonly origin: string;
+  readonly tokenUrl: string;
+}
+
+const DOCKER_HUB: Registry = {
+  prefix: '',
+  origin: 'https://registry-1.docker.io',
+  tokenUrl: 'https://auth.docker.io/token?service=registry.docker.io',
+};
+
+/** Deis also published its images there. */
+const QUAY: Registry = {
+  prefix: 'quay.io/',
+  origin: 'https://quay.io',
+  tokenUrl: 'https://quay.io/v2/auth?service=quay.io',
+};
 
 /** Docker on the nodes can't read these. Docker Hub sends them also to a client that has not asked for them. */
 const OCI = /^application\/vnd\.oci\./i;

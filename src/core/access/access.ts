@@ -140,7 +140,7 @@ export function createAccess(
     return (await cloud.getDroplet(id, signal)) !== undefined;
   }
 
-  /** Whether etcd answers, and the records here name all its members. */
+  /** Whether the cluster has a quorum, and the records here name all its members. */
   async function hasAllMembers(clusterId: string, signal = new AbortController().signal): Promise<boolean> {
     const { inQuorum, isJournalOutdated } = await readMemberStatus(await parts.jobs.open(clusterId, signal));
     return inQuorum.length > 0 && isJournalOutdated !== true;

@@ -6,7 +6,7 @@ import type { Journal, JournalNode } from '../model/journal';
 /** What the account and the nodes show. */
 export interface Evidence {
   readonly exists: (dropletId: number) => Promise<boolean>;
-  /** Whether etcd answers, and has no member that is missing in the records here. */
+  /** Whether the cluster has a quorum, and no member that is missing in the records here. */
   readonly isHereComplete: () => Promise<boolean>;
 }
 
@@ -50,7 +50,7 @@ async function mergeNodes(here: Journal, file: Journal, evidence: Evidence): Pro
   return { ...file, nodes, spec: { ...file.spec, instances: nodes.length } };
 }
 
-/** The file must not bring back nodes that were removed here. A node that was added elsewhere and then lost is still in etcd. */
+/** The file must not bring back nodes that were removed here. A node that was added elsewhere and then lost is still a member. */
 async function refuseRemoved(here: Journal, file: Journal, evidence: Evidence): Promise<void> {
   const unknown = unknownDroplets(file, here);
   if (unknown.length === 0 || !(await evidence.isHereComplete())) return;

@@ -1,15 +1,13 @@
 import type { ClusterStore } from './clusterStore';
 import { ClusterError } from '../model/errors';
 import { generateHostKey } from '../keys/hostKey';
-import { newClusterId } from '../model/names';
+import { LOCAL_DOMAIN, newClusterId } from '../model/names';
 import { ownerOf } from '../machines/owner';
-import { imagesElsewhere } from '../../platforms/deis/setup/outsideRules';
-import { runPreflight, type Preflight } from '../preflight/preflight';
+import { runPreflight, type Known, type Preflight } from '../preflight/preflight';
 import { withCleanDomain } from '../preflight/specRules';
 import { lacksToken } from '../preflight/verdict';
 import { convertPrivateKey, generatePrivateKey, type OpenSshReader } from '../keys/privateKey';
 import { isBilled, type ClusterSpec } from '../model/cluster';
-import type { Account } from '../model/cloud';
 import type { OperationContext, OwnKey } from '../model/requests';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
@@ -20,12 +18,12 @@ interface ClusterStart {
   readonly deps: { readonly secrets: SecretStore; readonly readOpenSshKey?: OpenSshReader };
   readonly clusterStore: ClusterStore;
   readonly provider: Provider;
-  readonly existingNames: readonly string[];
+  readonly known: Known;
 }
 
 /** Runs the preflight, generates the keys and writes the journal. Resolves with the id of the new cluster. */
 export async function prepareCluster(
-  { deps, clusterStore, provider, existingNames }: ClusterStart,
+  { deps, clusterStore, provider, known }: ClusterStart,
   wanted: ClusterSpec,
   context: OperationContext,
   ownKey?: OwnKey,
@@ -33,19 +31,19 @@ export async function prepareCluster(
   const spec = withCleanDomain(wanted);
   // Keys are generated while the account is checked.
   const [preflight, privateKey, hostKey] = await Promise.all([
-    runPreflight(provider, spec, { existingNames }, context),
+    runPreflight(provider, spec, known, context),
     ownKey === undefined ? generatePrivateKey() : convertPrivateKey(ownKey, deps.readOpenSshKey),
     generateHostKey(),
   ]);
-  const account = accountFor(preflight, spec);
+  const owner = ownerFor(preflight, spec);
   context.signal.throwIfAborted();
   const id = newClusterId(spec.prefix);
   await deps.secrets.store(privateKeySecret(id), privateKey);
   await deps.secrets.store(bootstrapHostKeySecret(id), hostKey.privateFile);
-  const facts = { ...ownerOf(account), createdAt: provider.clock.now() };
-  const images = imagesElsewhere(preflight.survey, spec);
+  const facts = { ...owner, createdAt: provider.clock.now() };
+  const images = (preflight.survey && known.platform.planning.downloads?.elsewhere(preflight.survey, spec)) ?? {};
   await clusterStore.create({
-    ...newJournal(id, spec, facts),
+    ...newJournal(id, provider.computer === undefined ? spec : { ...spec, domain: LOCAL_DOMAIN }, facts),
     ...(Object.keys(images).length === 0 ? {} : { images }),
     bootstrapHostKey: hostKey.publicLine,
   });
@@ -53,8 +51,9 @@ export async function prepareCluster(
 }
 
 /** The account that will own the droplets. Throws if the preflight found a problem or the account can't be read. */
-function accountFor({ survey: { account }, obstacles }: Preflight, spec: ClusterSpec): Account {
-  if ('failure' in account && lacksToken(account)) {
+function ownerFor({ survey, obstacles }: Preflight, spec: ClusterSpec): ReturnType<typeof ownerOf> {
+  const account = survey?.account;
+  if (account !== undefined && 'failure' in account && lacksToken(account)) {
     throw account.failure;
   }
   const serious = obstacles.filter(({ isWarning }) => !isWarning);
@@ -65,11 +64,12 @@ function accountFor({ survey: { account }, obstacles }: Preflight, spec: Cluster
       remedy: remedy ?? (isBilled(spec) ? 'tryPractice' : 'showLog'),
     });
   }
+  if (account === undefined) return { accountUuid: spec.provider };
   if ('failure' in account) {
     throw new ClusterError("Can't read the account. Nothing was created. Try again.", {
       code: 'cloudUnavailable',
       cause: account.failure,
     });
   }
-  return account.value;
+  return ownerOf(account.value);
 }

@@ -1,38 +1,42 @@
-import { baseOf, COREOS_IMAGE, DEBIAN_IMAGE } from '../../platforms/deis/bases/base';
+import type { ProviderName } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import { cheapestFitting } from '../preflight/placeRules';
-import type { Region } from '../model/cloud';
-import { isSimulated, type ProviderName } from '../model/cluster';
 import type { Choices, Suggestion, Preferences } from '../model/requests';
-import type { Cloud, CloudApi } from '../ports/cloud';
+import { offers, type Cloud } from '../ports/cloud';
+import type { Planning } from '../ports/planning';
+import { cheapestFitting, hasUserData } from '../preflight/placeRules';
+import { findOffered } from '../preflight/survey';
 
-/** The guide's values, used where DigitalOcean still offers them. */
-const GUIDE = { image: COREOS_IMAGE, regionSlug: 'nyc3', sizeSlug: '512mb' } as const;
+/** The guide's region, used where DigitalOcean still offers it. */
+const GUIDE_REGION = 'nyc3';
+/** The region and the size at a provider without a catalogue. */
+const ONLY = 'local';
 
-/** The feature `metadata` means user data. Private networking is not checked: every region has it. */
-const hasUserData = ({ features }: Region): boolean => features.includes('metadata');
-
-export async function readChoices(given: Cloud, signal?: AbortSignal): Promise<Choices> {
-  const cloud = given as CloudApi;
-  const [account, dropletNames, regions, sizes, coreos] = await Promise.all([
+export async function readChoices(cloud: Cloud, planning: Planning, signal?: AbortSignal): Promise<Choices> {
+  const { images, minDiskGb } = planning;
+  const image = images.at(-1) ?? '';
+  if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) {
+    return { dropletNames: [], regions: [], sizes: [], image, minDiskGb };
+  }
+  const [account, dropletNames, regions, sizes, better] = await Promise.all([
     cloud.getAccount(signal),
     listNames(cloud, signal),
     cloud.listRegions(signal),
     cloud.listSizes(signal),
-    cloud.getImage(GUIDE.image, signal),
+    findOffered({ cloud }, images.slice(0, -1), signal),
   ]);
   return {
     account,
     dropletNames,
     regions: regions.filter((region) => region.isAvailable && hasUserData(region)),
     sizes: sizes.filter(({ isAvailable }) => isAvailable).sort((a, b) => a.priceMonthly - b.priceMonthly),
-    image: coreos === undefined ? DEBIAN_IMAGE : GUIDE.image,
+    image: better[0] ?? image,
+    minDiskGb,
   };
 }
 
-async function listNames(cloud: CloudApi, signal?: AbortSignal): Promise<readonly string[]> {
+async function listNames(cloud: Cloud, signal?: AbortSignal): Promise<readonly string[]> {
   try {
-    return await cloud.listDropletNames(signal);
+    return (await cloud.listDropletNames?.(signal)) ?? [];
   } catch (error) {
     // The preflight warns about missing permissions.
     if (ClusterError.is(error, 'tokenForbidden')) return [];
@@ -44,29 +48,33 @@ async function listNames(cloud: CloudApi, signal?: AbortSignal): Promise<readonl
  * Keeps the given values even if they are not available: the preflight reports that. Other values come from the
  * catalogue.
  */
-export function suggest(provider: ProviderName, choices: Choices, preferences: Preferences): Suggestion {
-  const image = preferences.image ?? choices.image;
-  const base = baseOf(image);
-  const regionSlug = preferences.regionSlug ?? suggestRegion(choices, preferences.sizeSlug);
-  const sizeSlug = preferences.sizeSlug ?? suggestSize(choices, regionSlug) ?? GUIDE.sizeSlug;
-  // The public discovery service is unreliable, so only practice clusters with CoreOS use one by default.
-  const defaultBootstrap = !isSimulated({ provider }) || base.name === 'debian' ? 'static' : 'discovery';
-  const bootstrap = preferences.bootstrap ?? defaultBootstrap;
-  return { chosen: { image, regionSlug, sizeSlug, bootstrap }, baseTitle: base.title };
-}
-
-function suggestRegion(choices: Choices, sizeSlug: string | undefined): string {
+export function suggest(
+  provider: ProviderName,
+  planning: Planning,
+  choices: Choices,
+  preferences: Preferences,
+): Suggestion {
+  const sizeIn = (region: string): string | undefined =>
+    isAvailable(choices, planning.sizeSlug, region)
+      ? planning.sizeSlug
+      : cheapestFitting(choices.sizes, region, planning)?.slug;
+  const fits = (region: string): boolean =>
+    preferences.sizeSlug === undefined
+      ? sizeIn(region) !== undefined
+      : isAvailable(choices, preferences.sizeSlug, region);
   const slugs = choices.regions.map(({ slug }) => slug);
-  const fits = (slug: string): boolean =>
-    sizeSlug === undefined ? suggestSize(choices, slug) !== undefined : isAvailable(choices, sizeSlug, slug);
-  const guideFirst = [...slugs.filter((slug) => slug === GUIDE.regionSlug), ...slugs];
-  return guideFirst.find(fits) ?? guideFirst[0] ?? GUIDE.regionSlug;
-}
+  const guideFirst = [...slugs.filter((slug) => slug === GUIDE_REGION), ...slugs];
+  const only = choices.account === undefined ? ONLY : undefined;
 
-function suggestSize(choices: Choices, regionSlug: string): string | undefined {
-  return isAvailable(choices, GUIDE.sizeSlug, regionSlug)
-    ? GUIDE.sizeSlug
-    : cheapestFitting(choices.sizes, regionSlug)?.slug;
+  const image = preferences.image ?? choices.image;
+  const regionSlug = only ?? preferences.regionSlug ?? guideFirst.find(fits) ?? guideFirst[0] ?? GUIDE_REGION;
+  const sizeSlug = only ?? preferences.sizeSlug ?? sizeIn(regionSlug) ?? planning.sizeSlug;
+  const size = choices.sizes.find(({ slug }) => slug === sizeSlug);
+  const { baseTitle, bootstrap, ...others } = planning.suggest(provider, image, size);
+  return {
+    chosen: { image, regionSlug, sizeSlug, bootstrap: preferences.bootstrap ?? bootstrap, ...others },
+    baseTitle,
+  };
 }
 
 /** A size has no regions if the token's scopes hide them. */

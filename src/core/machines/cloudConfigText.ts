@@ -5,7 +5,7 @@ import { ClusterError } from '../model/errors';
 const MAX_BYTES = 64 * 1024;
 
 /**
- * Writes YAML 1.1 for coreos-cloudinit and cloud-init. In that version an unquoted `off` means false, so it is quoted.
+ * Writes YAML 1.1 for cloud-init and its relatives. In that version an unquoted `off` means false, so it is quoted.
  */
 export function cloudConfigText(content: object): string {
   const text = `#cloud-config\n${new Document(content, { version: '1.1' }).toString({ lineWidth: 0 })}`;

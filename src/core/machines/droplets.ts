@@ -39,7 +39,7 @@ export async function findDroplets(run: Run): Promise<Map<string, Droplet>> {
 }
 
 /**
- * A droplet that was made by hand under the name of a node. It is no member of etcd, so the node's records must not follow it:
+ * A droplet that was made by hand under the name of a node. It is no member of the cluster, so the node's records must not follow it:
  * Replace Node needs the old address to remove the member.
  */
 function isNamesake({ journal }: Run, { id, name }: Droplet): boolean {

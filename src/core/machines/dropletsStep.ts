@@ -119,7 +119,7 @@ const forgetRequest = (run: Run): Promise<void> =>
     delete journal.dropletsRequestedAt;
   });
 
-/** In a formed cluster, the dead member must leave etcd before a new droplet can join. Replace Node does both. */
+/** In a formed cluster, the dead member must leave before a new droplet can join. Replace Node does both. */
 function refuseInFormedCluster(run: Run, names: readonly string[]): void {
   const { isFormed, nodeChange, spec } = run.journal.data;
   if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {

@@ -144,7 +144,7 @@ async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, nam
   const problems = [
     ...checkAccount(account),
     ...evaluateLimit({ account: { value: account }, dropletCount }, { instances: 1 }).obstacles,
-    ...checkSize(sizes, spec),
+    ...checkSize(sizes, spec, run.platform.planning),
     ...checkRegion(regions, spec, size),
   ]
     .filter(({ isWarning }) => !isWarning)

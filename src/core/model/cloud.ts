@@ -53,7 +53,7 @@ export interface Image {
   readonly minDiskGb: number;
 }
 
-/** A slug (`coreos-stable`) or the numeric id of a custom image. */
+/** A slug (`debian-13-x64`) or the numeric id of a custom image. */
 export type ImageRef = string | number;
 
 export type DropletStatus = 'new' | 'active' | 'off' | 'archive';

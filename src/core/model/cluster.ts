@@ -75,7 +75,7 @@ export interface ClusterSpec {
   readonly bootstrap: Bootstrap;
   readonly routerMeshSize: number;
   readonly swapSizeMb: number;
-  /** The release of the Deis platform and of `deisctl`, such as 1.13.4. */
+  /** The release of the Deis platform, such as 1.13.4. */
   readonly release: string;
   readonly installPlatform: boolean;
   /** Open the ports 80, 443 and 2222 to the Internet once the platform runs and has an administrator. */

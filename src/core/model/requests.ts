@@ -1,7 +1,7 @@
 import type { Account, Region, Size } from './cloud';
 import type { ClusterSpec, ProviderName } from './cluster';
 import type { ActiveFault } from '../../../practice/src/protocol';
-import type { Remedy } from './errors';
+import type { Obstacle } from './obstacles';
 
 /** Cancellation and progress of a long operation. */
 export interface OperationContext {
@@ -12,32 +12,27 @@ export interface OperationContext {
   readonly onCreated?: (clusterId: string) => void;
 }
 
-export interface Obstacle {
-  readonly message: string;
-  readonly remedy?: Remedy;
-  /** The user may accept a warning. Any other obstacle stops the plan. */
-  readonly isWarning: boolean;
-}
-
-/** What the account offers for a new cluster, without what the guide can't use. */
+/** What the provider offers for a new cluster, without what the platform can't use. */
 export interface Choices {
-  readonly account: Account;
+  readonly account?: Account;
   /** Names of all droplets in the account; empty if the token may not list them. */
   readonly dropletNames: readonly string[];
   /** Available regions that support user data (`metadata`). */
   readonly regions: readonly Region[];
   /** Available sizes, cheapest first. */
   readonly sizes: readonly Size[];
-  /** The default image: `coreos-stable` where it is sold, else `debian-13-x64`. */
+  /** The platform's first choice among the images that are offered. */
   readonly image: string;
+  readonly minDiskGb: number;
 }
 
 /** Values for a new cluster that come from an argument, a changed setting or an answer. */
 export type Preferences = Partial<Pick<ClusterSpec, 'image' | 'regionSlug' | 'sizeSlug' | 'bootstrap'>>;
 
 export interface Suggestion {
-  readonly chosen: Required<Preferences>;
-  /** Display name: "CoreOS", "Debian 13". */
+  /** With the values that the platform or the provider sets itself. */
+  readonly chosen: Required<Preferences> & Partial<Pick<ClusterSpec, 'swapSizeMb'>>;
+  /** Of the system on the nodes: "Debian 13". */
   readonly baseTitle: string;
 }
 
@@ -69,6 +64,10 @@ export interface PlanPreview {
   readonly markdown: string;
   readonly hourly: number;
   readonly monthly: number;
+  /** What the user may leave closed in the firewall: "80 and 443", and what for. Absent: there is no such choice. */
+  readonly ports?: { readonly list: string; readonly purpose: string };
+  /** An obstacle is the platform's own: another platform may work. */
+  readonly isPlatformRuledOut: boolean;
 }
 
 /** A simulated failure and its provider: two practice clouds may use the same droplet ids. */

@@ -3,7 +3,7 @@ import type { ProviderName } from './cluster';
 /** Names of all entries in SecretStorage. Only this file builds them. */
 export const tokenSecret = (provider: ProviderName): string => `${provider}/token`;
 
-/** An unencrypted RSA key in PKCS#1 PEM: what deisctl and the Deis controller can read. */
+/** An unencrypted RSA key in PKCS#1 PEM: the oldest programs of a platform read no other. */
 export const privateKeySecret = (clusterId: string): string => `cluster/${clusterId}/private-key`;
 
 /** A secret: the URL lets any machine join the cluster while it forms. */

@@ -6,7 +6,7 @@ export type Finding =
   | { readonly state: 'unknown'; readonly reason: string };
 
 /**
- * Checks from this computer, without login, what the nodes will download. The addresses are in `bases/sources.ts`. Only
+ * Checks from this computer, without login, what the nodes will download. Only
  * `sha256` downloads a file and can fail; the others reject only if aborted.
  */
 export interface OutsideApi {

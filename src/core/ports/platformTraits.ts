@@ -3,6 +3,7 @@ import type { PlatformPorts } from '../model/exposure';
 import type { UnitNames } from '../model/snapshot';
 import type { Votes } from './votes';
 import type { Routing } from './routing';
+import type { Planning } from './planning';
 
 /** What every step may ask of the cluster's platform. `Platform` adds the steps themselves. */
 export interface PlatformTraits {
@@ -15,6 +16,8 @@ export interface PlatformTraits {
   readonly routing: Routing;
   readonly votes: Votes;
   readonly unitNames: UnitNames;
+  /** What it suggests, checks and tells before machines are created. */
+  readonly planning: Planning;
   /** What may be open in the firewall. */
   readonly ports: PlatformPorts;
 }

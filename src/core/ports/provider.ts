@@ -9,6 +9,7 @@ import type { OutsideApi } from './outside';
 import type { SpeedApi } from './speed';
 import type { EtcdApi } from '../../platforms/deis/clients/etcdApi';
 import type { FleetApi } from '../../platforms/deis/clients/fleetApi';
+import type { Computer } from './computer';
 
 /** The services of one provider account, opened once and shared. */
 export interface Provider {
@@ -22,6 +23,8 @@ export interface Provider {
   readonly fleet: FleetApi;
   readonly etcd: EtcdApi;
   readonly names: NameApi;
+  /** Only if the nodes are containers on this computer. */
+  readonly computer?: Computer;
   readonly faults?: FaultApi;
   readonly speed?: SpeedApi;
 }

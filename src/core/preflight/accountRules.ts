@@ -1,10 +1,9 @@
 import type { Account } from '../model/cloud';
 import { MIN_NODES, type ClusterSpec } from '../model/cluster';
-import type { Obstacle } from '../model/requests';
 import { freePrefix, nodeNames } from '../model/names';
-import { obstacle } from './specRules';
 import type { Survey } from './survey';
-import { evaluate, type Verdict } from './verdict';
+import { evaluate } from './verdict';
+import { obstacle, type Obstacle, type Verdict } from '../model/obstacles';
 
 /** `Blue (ann@example.com)`, or only the address when the API names no team. */
 export const describeTeam = ({ team, email }: Account): string =>

@@ -1,6 +1,4 @@
-import { obstacle } from './specRules';
 import type { ClusterSpec } from '../model/cluster';
-import type { Obstacle } from '../model/requests';
 import {
   describeMissingZone,
   describeTaken,
@@ -9,6 +7,7 @@ import {
   isWithin,
   type DomainRecord,
 } from '../model/dnsRecords';
+import { obstacle, type Obstacle } from '../model/obstacles';
 
 /** Checks the DNS records of a new cluster. `records`: all of its domain in the account; undefined if there is no such domain. */
 export function checkDnsRecords(

@@ -1,41 +1,44 @@
-import { baseOf } from '../../platforms/deis/bases/base';
-import { hasSwapUnit, SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import type { Account, Size } from '../model/cloud';
 import { isBilled, reachedFrom, type ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import { UNCHECKED_SCOPE } from '../model/scopes';
-import type { Obstacle } from '../model/requests';
+import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
 import { describeTeam } from './accountRules';
-import type { Verdict } from './verdict';
+import type { PlanTexts } from '../ports/planning';
 
-export interface PlanFacts {
+interface PlanFacts {
   readonly spec: ClusterSpec;
   readonly obstacles: readonly Obstacle[];
   readonly verdicts: readonly Verdict[];
-  /** Absent when the API did not return the account. */
-  readonly account?: Account;
-  /** Absent when the size is unknown. */
-  readonly size?: Size;
+  readonly texts: PlanTexts;
+  /** The public ports: "80 and 443". */
+  readonly ports: string;
+  /** Undefined when the API did not return the account. */
+  readonly account: Account | undefined;
+  /** Undefined when the size is unknown. */
+  readonly size: Size | undefined;
+  /** What nodes on this computer mean for it. Undefined: the nodes are droplets. */
+  readonly onComputer: readonly string[] | undefined;
   /** Titles of the plan's steps, in order. */
-  readonly steps?: readonly string[];
+  readonly steps: readonly string[];
 }
 
 /** The markdown document that the user sees before confirming a create. */
 export function renderPlanDocument(facts: PlanFacts): string {
   return [
     `# Create a cluster of ${facts.spec.instances} nodes`,
-    renderPrice(facts),
-    '> For demonstration. Fault tolerant does not mean highly available: when nodes fail, the cluster keeps working, but services are interrupted while they move to other nodes.',
+    facts.onComputer === undefined ? renderPrice(facts) : bullets(facts.onComputer),
+    `> ${facts.texts.caveat}`,
     renderObstacles(facts.obstacles),
     renderResources(facts),
     renderBilling(facts),
     renderChecks(facts),
-    renderFaultTolerance(facts.spec),
-    renderCalls(facts.spec),
-    renderSteps(facts.steps ?? []),
-    renderNextSteps(facts.spec),
+    renderFaultTolerance(facts),
+    facts.onComputer === undefined ? renderCalls(facts) : '',
+    renderSteps(facts.steps),
+    renderNextSteps(facts),
   ]
     .filter((part) => part !== '')
     .join('\n\n')
@@ -43,7 +46,7 @@ export function renderPlanDocument(facts: PlanFacts): string {
 }
 
 /** Both keep text from the user or the API from being rendered as markdown. */
-const plain = (text: string | number): string => `\`${String(text).replaceAll(/[`\r\n|]/g, ' ')}\``;
+export const plain = (text: string | number): string => `\`${String(text).replaceAll(/[`\r\n|]/g, ' ')}\``;
 const sentence = (text: string): string => text.replaceAll(/[\r\n]+/g, ' ').replaceAll(/[\\`*_[\]<>|]/g, '\\$&');
 const bullets = (items: readonly string[]): string => items.map((item) => `- ${item}`).join('\n');
 
@@ -57,31 +60,27 @@ function renderObstacles(obstacles: readonly Obstacle[]): string {
     .join('\n\n');
 }
 
-/** The release of the unit files, whichever release of the images is chosen. */
-const UNITS_RELEASE = '1.13.4';
-
-function renderResources({ spec, account, size }: PlanFacts): string {
+function renderResources({ spec, account, size, texts, onComputer }: PlanFacts): string {
+  const names = `${plain(nodeName(spec.prefix, 1))} to ${plain(nodeName(spec.prefix, spec.instances))}`;
   const dimensions =
     size === undefined ? '' : ` (${size.memoryMb} MB memory, ${size.vcpus} vCPU, ${size.diskGb} GB disk)`;
-  const rows = [
-    ['Droplets', `${plain(nodeName(spec.prefix, 1))} to ${plain(nodeName(spec.prefix, spec.instances))}`],
-    ['Size', plain(spec.sizeSlug) + dimensions],
-    ['Region', plain(spec.regionSlug)],
-    ['Image', `${plain(spec.image)}, set up as ${baseOf(spec.image).title}`],
-    ['Team', account === undefined ? 'unknown' : plain(describeTeam(account))],
-    [
-      'Swap',
-      hasSwapUnit(spec) ? `${spec.swapSizeMb} MB on every node, set up by the fleet unit ${plain(SWAP_UNIT)}` : 'none',
-    ],
-    ['etcd bootstrap', spec.bootstrap === 'discovery' ? 'discovery URL' : 'static member list, written over SSH'],
-    [
-      'Deis platform',
-      spec.installPlatform
-        ? `${plain(spec.release)}, installed and started, with ${spec.routerMeshSize} routers. The unit files are always those of ${UNITS_RELEASE}`
-        : 'not installed',
-    ],
-    ...(spec.installPlatform ? [['Domain', describeDomain(spec)]] : []),
-  ];
+  const rows =
+    onComputer === undefined
+      ? [
+          ['Droplets', names],
+          ['Size', plain(spec.sizeSlug) + dimensions],
+          ['Region', plain(spec.regionSlug)],
+          ['Image', `${plain(spec.image)}, set up as ${texts.baseTitle}`],
+          ['Team', account === undefined ? 'unknown' : plain(describeTeam(account))],
+          ...texts.resources,
+          ...(spec.installPlatform ? [['Domain', describeDomain(spec)]] : []),
+        ]
+      : [
+          ['Nodes', `${names}, and a small container that passes requests to a living node`],
+          ['Image', `${texts.baseTitle} with the packages of a node. It is built once, which needs the Internet`],
+          ...texts.resources,
+          ['Apps', `at ${plain('http://APP.localhost:PORT')}, with a port that never changes`],
+        ];
   return `## Resources\n\n| | |\n| --- | --- |\n${rows.map((row) => `| ${row.join(' | ')} |`).join('\n')}`;
 }
 
@@ -128,28 +127,23 @@ function renderChecks({ spec, verdicts }: PlanFacts): string {
   ].join('\n\n');
 }
 
-function renderFaultTolerance(spec: ClusterSpec): string {
+function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): string {
   const { instances, installPlatform } = spec;
   const tolerance = failureTolerance(instances);
   const failures = tolerance === 1 ? 'any one node fails' : `any ${tolerance} nodes fail at the same time`;
+  const name =
+    spec.dnsZone === undefined
+      ? 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.'
+      : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.';
+  const reach = onComputer === undefined ? name : 'All nodes stop when this computer or its Docker stops.';
   return [
     '## Fault tolerance',
-    `${instances} etcd members need ${quorumSize(instances)} for a majority: the cluster keeps working when ${failures}. If one more fails, the cluster can't be changed until a node is back.`,
-    bullets([
-      'fleet detects a dead node after 15 to 30 seconds and starts its units on other nodes. They do not move back.',
-      ...(installPlatform
-        ? [
-            'The database, controller, registry, builder and logger have one instance each. When its node fails, a service is down for a few minutes, and the database may lose the last minute of data.',
-            spec.dnsZone === undefined
-              ? 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.'
-              : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.',
-          ]
-        : []),
-    ]),
+    `${instances} ${texts.voters} need ${quorumSize(instances)} for a majority: the cluster keeps working when ${failures}. If one more fails, the cluster can't be changed until a node is back.`,
+    bullets([...texts.failures, ...(installPlatform ? [reach] : [])]),
   ].join('\n\n');
 }
 
-function renderCalls(spec: ClusterSpec): string {
+function renderCalls({ spec, texts, ports }: PlanFacts): string {
   const calls = [
     'POST /v2/account/keys: upload the public SSH key, unless the account has it',
     'POST /v2/tags: create the tag that marks the resources of this cluster',
@@ -158,10 +152,9 @@ function renderCalls(spec: ClusterSpec): string {
       ? [`GET /new?size=${spec.instances}: get a URL from the discovery service`]
       : []),
     `POST /v2/droplets: create ${spec.instances} droplets with user data`,
-    `SSH: wait for ${hasSwapUnit(spec) ? 'etcd, fleet and swap' : 'etcd and fleet'} on every node`,
-    ...(spec.installPlatform ? ['SSH: run deisctl config, install and start, and wait until every unit runs'] : []),
+    ...texts.calls,
     ...(spec.openPorts && spec.installPlatform
-      ? ['POST /v2/firewalls/…/rules: allow ports 80, 443 and 2222 from anywhere']
+      ? [`POST /v2/firewalls/…/rules: allow ports ${ports} from anywhere`]
       : []),
     ...(spec.dnsZone !== undefined && spec.installPlatform
       ? [`POST /v2/domains/${spec.dnsZone}/records: create an A record for each node with a router, and a wildcard`]
@@ -174,21 +167,19 @@ function renderSteps(steps: readonly string[]): string {
   return steps.length === 0 ? '' : `## Steps\n\n${steps.map((step, i) => `${i + 1}. ${sentence(step)}`).join('\n')}`;
 }
 
-function renderNextSteps(spec: ClusterSpec): string {
-  const { openPorts, installPlatform } = spec;
-  const ports = openPorts
-    ? `Ports 80, 443 and 2222 are open to ${reachedFrom(spec)}, for apps and \`git push\`.`
-    : 'Ports 80, 443 and 2222 stay closed until you run **Open Router Ports**.';
-  const platform = [
-    'You are the administrator of the platform. Others can register only if you add them: run **Add User**.',
-    ports,
-  ];
+function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string {
+  const firewall = spec.openPorts
+    ? `Ports ${ports} are open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
+    : `Ports ${ports} stay closed until you run **Open Router Ports**.`;
   return [
     '## After the setup',
     bullets([
-      ...(installPlatform ? platform : []),
+      ...texts.afterwards,
+      ...(spec.installPlatform && onComputer === undefined ? [firewall] : []),
       'You can cancel the setup at any time. Run Resume Setup to continue.',
-      `**Destroy Cluster** deletes the droplets, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? 'no droplet is still billed' : 'nothing is left'}.`,
+      onComputer === undefined
+        ? `**Destroy Cluster** deletes the droplets, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? 'no droplet is still billed' : 'nothing is left'}.`
+        : '**Destroy Cluster** removes the containers, volumes and network of this cluster and nothing else. It offers to remove the image.',
     ]),
   ].join('\n\n');
 }

@@ -1,25 +1,30 @@
 import { checkDnsRecords } from './checkDnsRecords';
 import type { ClusterSpec } from '../model/cluster';
-import type { Obstacle, OperationContext } from '../model/requests';
-import type { Provider } from '../ports/provider';
-import { nodeName } from '../model/names';
-import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';
-import { checkImage } from '../../platforms/deis/setup/imageRules';
-import { evaluateFiles, evaluateImages } from '../../platforms/deis/setup/outsideRules';
-import { checkRegion, checkSize } from './placeRules';
-import { checkSpec, warning } from './specRules';
-import { takeSurvey, type Survey } from './survey';
-import { evaluate, lacksToken, type Verdict } from './verdict';
+import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/joinNames';
+import { nodeName } from '../model/names';
+import { obstacle, warning, type Obstacle, type Verdict } from '../model/obstacles';
+import type { OperationContext } from '../model/requests';
+import type { Computer } from '../ports/computer';
+import type { Platform } from '../ports/platform';
+import type { Provider } from '../ports/provider';
+import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';
+import { checkImage } from './imageRules';
+import { checkRegion, checkSize } from './placeRules';
+import { checkSpec } from './specRules';
+import { takeSurvey, type Survey } from './survey';
+import { evaluate, lacksToken } from './verdict';
 
 /** Local facts for the preflight. */
 export interface Known {
+  readonly platform: Pick<Platform, 'planning' | 'consensus' | 'ports'>;
   /** Names of the nodes in this computer's journals. The token may not show their droplets. */
   readonly existingNames?: readonly string[];
 }
 
 export interface Preflight {
-  readonly survey: Survey;
+  /** Absent for nodes on this computer, which has no account and no catalogue. */
+  readonly survey?: Survey;
   readonly verdicts: readonly Verdict[];
   /** Problems first, then warnings, without duplicates. */
   readonly obstacles: readonly Obstacle[];
@@ -32,22 +37,48 @@ export async function runPreflight(
   known: Known,
   context: OperationContext,
 ): Promise<Preflight> {
-  return evaluateSurvey(await takeSurvey(provider, spec, context), spec, known);
+  if (provider.computer === undefined) {
+    return evaluateSurvey(await takeSurvey(provider, known.platform.planning, spec, context), spec, known);
+  }
+  const engine = await evaluateEngine(provider.computer, spec, context.signal);
+  return conclude([engine, evaluateNames({ value: [] }, spec, known)], spec, known);
 }
 
-export function evaluateSurvey(survey: Survey, spec: ClusterSpec, known: Known = {}): Preflight {
-  const verdicts = [
-    ...evaluateCloud(survey, spec, known),
-    ...evaluateImages(survey, spec),
-    ...evaluateFiles(survey, spec),
+export function evaluateSurvey(survey: Survey, spec: ClusterSpec, known: Known): Preflight {
+  const downloads = known.platform.planning.downloads?.evaluate(survey, spec) ?? [];
+  return { survey, ...conclude([...evaluateCloud(survey, spec, known), ...downloads], spec, known) };
+}
+
+function conclude(verdicts: readonly Verdict[], spec: ClusterSpec, { platform }: Known): Preflight {
+  const found = [
+    ...verdicts.flatMap(({ obstacles }) => obstacles),
+    ...checkSpec(spec, platform),
+    ...warnUnchecked(verdicts),
   ];
-  const found = [...verdicts.flatMap(({ obstacles }) => obstacles), ...checkSpec(spec), ...warnUnchecked(verdicts)];
   const unique = found.filter(({ message }, i) => found.findIndex((other) => other.message === message) === i);
   const obstacles = [...unique.filter(({ isWarning }) => !isWarning), ...unique.filter(({ isWarning }) => isWarning)];
-  return { survey, verdicts, obstacles };
+  return { verdicts, obstacles };
 }
 
-function evaluateCloud(survey: Survey, spec: ClusterSpec, { existingNames = [] }: Known): Verdict[] {
+async function evaluateEngine(computer: Computer, { instances }: ClusterSpec, signal: AbortSignal): Promise<Verdict> {
+  const found = await computer.check(instances, signal).catch((error: unknown) => {
+    if (signal.aborted || !ClusterError.is(error)) throw error;
+    return { title: 'Docker', problem: error.message };
+  });
+  return evaluate({ subject: 'Container engine', name: found.title }, { value: found.problem }, (problem) =>
+    problem === undefined ? [] : [obstacle(problem)],
+  );
+}
+
+const evaluateNames = (inAccount: Survey['dropletNames'], spec: ClusterSpec, { existingNames = [] }: Known): Verdict =>
+  evaluate(
+    { subject: 'Names', name: `${nodeName(spec.prefix, 1)} to ${nodeName(spec.prefix, spec.instances)}` },
+    inAccount,
+    (names) => checkNames([...names, ...existingNames], spec),
+  );
+
+function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict[] {
+  const { planning, consensus } = known.platform;
   const { account, dropletNames, regions, sizes, image } = survey;
   const owner = evaluate(
     { subject: 'Team', name: 'value' in account ? describeTeam(account.value) : 'of the token' },
@@ -62,21 +93,17 @@ function evaluateCloud(survey: Survey, spec: ClusterSpec, { existingNames = [] }
   return [
     owner,
     evaluateLimit(survey, spec),
-    evaluate(
-      { subject: 'Names', name: `${nodeName(spec.prefix, 1)} to ${nodeName(spec.prefix, spec.instances)}` },
-      dropletNames,
-      (names) => checkNames([...names, ...existingNames], spec),
-    ),
+    evaluateNames(dropletNames, spec, known),
     evaluate({ subject: 'Region', name: spec.regionSlug }, regions, (all) => checkRegion(all, spec, size)),
-    evaluate({ subject: 'Size', name: spec.sizeSlug }, sizes, (all) => checkSize(all, spec)),
+    evaluate({ subject: 'Size', name: spec.sizeSlug }, sizes, (all) => checkSize(all, spec, planning)),
     evaluate({ subject: 'Image', name: String(spec.image) }, image, (found) =>
-      checkImage(found === undefined || isRegion ? found : { ...found, regionSlugs: [] }, spec, {
+      checkImage(found === undefined || isRegion ? found : { ...found, regionSlugs: [] }, spec, planning, {
         size,
         availableBases,
       }),
     ),
     ...(spec.bootstrap === 'discovery'
-      ? [evaluate({ subject: 'Discovery service', name: 'of etcd' }, survey.discovery, () => [])]
+      ? [evaluate({ subject: 'Discovery service', name: `of ${consensus}` }, survey.discovery, () => [])]
       : []),
     ...(survey.dnsRecords !== undefined && spec.dnsZone !== undefined && spec.installPlatform
       ? [

@@ -1,6 +1,8 @@
 import type { ClusterSpec } from '../model/cluster';
 import { priceOf } from '../model/cost';
+import { listPorts } from '../model/portNumbers';
 import type { OperationContext, PlanPreview } from '../model/requests';
+import { offers } from '../ports/cloud';
 import type { Provider } from '../ports/provider';
 import { renderPlanDocument } from './planDocument';
 import { runPreflight, type Known } from './preflight';
@@ -13,15 +15,27 @@ export async function previewPlan(
   context: OperationContext,
 ): Promise<PlanPreview> {
   const { survey, verdicts, obstacles } = await runPreflight(provider, spec, known, context);
-  const size = 'value' in survey.sizes ? survey.sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;
-  const { hourly, monthly } = size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances);
+  const { account, sizes } = survey ?? {};
+  const size = sizes && 'value' in sizes ? sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;
+  const texts = known.platform.planning.describe(spec);
+  const ports = listPorts(known.platform.ports.public);
   const markdown = renderPlanDocument({
     spec,
     obstacles,
     verdicts,
-    ...('value' in survey.account ? { account: survey.account.value } : {}),
-    ...(size === undefined ? {} : { size }),
-    ...(known.steps === undefined ? {} : { steps: known.steps }),
+    texts,
+    ports,
+    size,
+    account: account && 'value' in account ? account.value : undefined,
+    onComputer: provider.computer?.describe(spec.instances),
+    steps: known.steps ?? [],
   });
-  return { obstacles, markdown, hourly, monthly };
+  const canClosePorts = spec.installPlatform && offers(provider.cloud, 'firewalls');
+  return {
+    obstacles,
+    markdown,
+    ...(size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances)),
+    ...(canClosePorts && { ports: { list: ports, purpose: texts.portUse.inQuestion } }),
+    isPlatformRuledOut: verdicts.some(({ rulesOutPlatform }) => rulesOutPlatform === true),
+  };
 }

@@ -1,25 +1,18 @@
 import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../model/cluster';
 import { describeMajority } from '../model/quorum';
-import type { Obstacle } from '../model/requests';
 import { domainProblem, parseDomain } from '../model/domain';
-
-export const obstacle = (message: string, remedy?: Obstacle['remedy']): Obstacle => ({
-  message,
-  isWarning: false,
-  ...(remedy === undefined ? {} : { remedy }),
-});
-export const warning = (message: string, remedy?: Obstacle['remedy']): Obstacle => ({
-  ...obstacle(message, remedy),
-  isWarning: true,
-});
+import { obstacle, warning, type Obstacle } from '../model/obstacles';
+import type { Platform } from '../ports/platform';
 
 /** Checks the values without any request. */
-export const checkSpec = (spec: ClusterSpec): Obstacle[] => [
+export const checkSpec = (
+  spec: ClusterSpec,
+  { planning, consensus }: Pick<Platform, 'planning' | 'consensus'>,
+): Obstacle[] => [
   ...checkPrefix(spec),
-  ...checkInstances(spec.instances),
-  ...checkRouters(spec),
+  ...checkInstances(spec.instances, consensus),
+  ...planning.checkValues(spec),
   ...checkSwap(spec),
-  ...checkRelease(spec),
   ...checkDomain(spec),
 ];
 
@@ -38,11 +31,11 @@ export function checkPrefix({ prefix }: Pick<ClusterSpec, 'prefix'>): Obstacle[]
       ];
 }
 
-function checkInstances(instances: number): Obstacle[] {
+function checkInstances(instances: number, consensus: string): Obstacle[] {
   if (!Number.isInteger(instances) || instances < MIN_NODES || instances > MAX_NODES) {
     return [obstacle(`A cluster has ${MIN_NODES} to ${MAX_NODES} nodes, not ${instances}.`)];
   }
-  const explanation = describeMajority(instances);
+  const explanation = describeMajority(instances, consensus);
   if (instances % 2 === 0) {
     return [
       warning(`${explanation}: no more than with ${instances - 1}. The last node adds cost but no fault tolerance.`),
@@ -56,22 +49,6 @@ function checkInstances(instances: number): Obstacle[] {
     ];
   }
   return [];
-}
-
-function checkRouters({ routerMeshSize, instances, installPlatform }: ClusterSpec): Obstacle[] {
-  if (!installPlatform) {
-    return [];
-  }
-  if (!Number.isInteger(routerMeshSize) || routerMeshSize < 1) {
-    return [obstacle(`The router mesh needs at least one router, not ${routerMeshSize}.`)];
-  }
-  return routerMeshSize > instances
-    ? [
-        obstacle(
-          `${routerMeshSize} routers don't fit on ${instances} nodes, since a node runs at most one. Use at most ${instances} routers.`,
-        ),
-      ]
-    : [];
 }
 
 /** Smaller swap files have no effect. */
@@ -88,14 +65,6 @@ function checkSwap({ swapSizeMb }: ClusterSpec): Obstacle[] {
           `Invalid swap size: ${swapSizeMb} MB. Use a whole number of at least ${MIN_SWAP_MB}, or 0 for no swap.`,
         ),
       ];
-}
-
-export const isRelease = (release: string): boolean => /^1\.13\.\d+$/.test(release);
-
-function checkRelease({ release }: ClusterSpec): Obstacle[] {
-  return isRelease(release)
-    ? []
-    : [obstacle(`"${release}" is not a release of Deis 1.13. Use 1.13.4, the latest release.`)];
 }
 
 /** The spec with its domain normalized. */

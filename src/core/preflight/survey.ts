@@ -1,4 +1,3 @@
-import { COREOS_IMAGE, DEBIAN_IMAGE } from '../../platforms/deis/bases/base';
 import type { DomainRecord } from '../model/dnsRecords';
 import { ClusterError } from '../model/errors';
 import type { Account, Image, Region, Size } from '../model/cloud';
@@ -6,15 +5,15 @@ import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
 import type { Finding } from '../ports/outside';
 import type { Provider } from '../ports/provider';
-import { neededArchives, neededImages, neededUnitFiles } from '../../platforms/deis/setup/needs';
 import { startTimeLimit, type TimeLimit } from './timeLimit';
-import { partOf, type CloudApi } from '../ports/cloud';
+import { partOf } from '../ports/cloud';
+import type { Findings, Planning } from '../ports/planning';
 
 /** The answer to one question, or why there is none. */
 export type Answer<T> = { readonly value: T } | { readonly failure: ClusterError };
 
 /** The answers that the preflight evaluates. */
-export interface Survey {
+export interface Survey extends Findings {
   readonly account: Answer<Account>;
   readonly dropletCount: Answer<number>;
   /** Names of all droplets in the account. */
@@ -28,10 +27,6 @@ export interface Survey {
   readonly discovery: Answer<unknown>;
   /** The DNS records of the domain in `dnsZone`. Undefined: the account has no such domain. Not asked without `dnsZone`. */
   readonly dnsRecords?: Answer<readonly DomainRecord[] | undefined>;
-  /** By the image's name. */
-  readonly images: ReadonlyMap<string, Finding>;
-  /** By the file's name. */
-  readonly files: ReadonlyMap<string, Finding>;
 }
 
 /**
@@ -42,6 +37,7 @@ export const SURVEY_MS = 7_000;
 /** Asks everything in parallel. What has not answered within the time limit is unknown. */
 export async function takeSurvey(
   provider: Provider,
+  planning: Planning,
   spec: ClusterSpec,
   context: OperationContext,
   limitMs = SURVEY_MS,
@@ -49,7 +45,7 @@ export async function takeSurvey(
   context.report('Checking the account, the images and the downloads');
   const limit = startTimeLimit(limitMs, context.signal);
   try {
-    return await askAll(provider, spec, limit);
+    return await askAll(provider, planning, spec, limit);
   } catch (error) {
     context.signal.throwIfAborted();
     throw error;
@@ -58,55 +54,45 @@ export async function takeSurvey(
   }
 }
 
-async function askAll(provider: Provider, spec: ClusterSpec, limit: TimeLimit): Promise<Survey> {
-  const { discovery, outside } = provider;
-  const cloud = { ...partOf(provider, 'account'), ...partOf(provider, 'catalogue') } as CloudApi;
+async function askAll(
+  provider: Provider,
+  { images: bases, downloads }: Planning,
+  spec: ClusterSpec,
+  limit: TimeLimit,
+): Promise<Survey> {
+  const { cloud, discovery, outside } = provider;
+  const [accounts, catalogue] = [partOf(provider, 'account'), partOf(provider, 'catalogue')];
   const { signal } = limit;
-  const findBases = async (): Promise<string[]> => {
-    const bases = [COREOS_IMAGE, DEBIAN_IMAGE];
-    const found = await Promise.all(bases.map((slug) => cloud.getImage(slug, signal)));
-    return bases.filter((_, i) => found[i] !== undefined);
-  };
-  const files = [...neededArchives(spec), ...neededUnitFiles()];
   const { dnsZone } = spec;
-  const [
-    account,
-    dropletCount,
-    dropletNames,
-    regions,
-    sizes,
-    image,
-    availableBases,
-    service,
-    dnsRecords,
-    foundImages,
-    foundFiles,
-  ] = await Promise.all([
-    answer(limit, () => cloud.getAccount(signal)),
-    answer(limit, () => cloud.countDroplets(signal)),
-    answer(limit, () => cloud.listDropletNames(signal)),
-    answer(limit, () => cloud.listRegions(signal)),
-    answer(limit, () => cloud.listSizes(signal)),
-    answer(limit, () => cloud.getImage(spec.image, signal)),
-    answer(limit, findBases),
-    answer(limit, () => (spec.bootstrap === 'discovery' ? discovery.check?.(signal) : undefined)),
-    answer(limit, () => (dnsZone === undefined ? undefined : cloud.listDomainRecords(dnsZone, signal))),
-    findEach(limit, neededImages(spec), ({ name }) => outside.findImage(name, signal)),
-    findEach(limit, files, ({ url }) => outside.findFile(url, signal)),
-  ]);
-  return {
-    account,
-    dropletCount,
-    dropletNames,
-    regions,
-    sizes,
-    image,
-    availableBases,
-    discovery: service,
-    dnsRecords,
-    images: foundImages,
-    files: foundFiles,
-  };
+  return await allOf({
+    account: answer(limit, () => accounts.getAccount(signal)),
+    dropletCount: answer(limit, () => accounts.countDroplets(signal)),
+    dropletNames: answer(limit, () => accounts.listDropletNames(signal)),
+    regions: answer(limit, () => catalogue.listRegions(signal)),
+    sizes: answer(limit, () => catalogue.listSizes(signal)),
+    image: answer(limit, () => catalogue.getImage(spec.image, signal)),
+    availableBases: answer(limit, () => findOffered(provider, bases, signal)),
+    discovery: answer(limit, () => (spec.bootstrap === 'discovery' ? discovery.check?.(signal) : undefined)),
+    dnsRecords: answer(limit, () => (dnsZone === undefined ? undefined : cloud.listDomainRecords?.(dnsZone, signal))),
+    images: findEach(limit, downloads?.images(spec) ?? [], ({ name }) => outside.findImage(name, signal)),
+    files: findEach(limit, downloads?.files(spec) ?? [], ({ url }) => outside.findFile(url, signal)),
+  });
+}
+
+/** Those of the images that the provider has. */
+export async function findOffered(
+  provider: Pick<Provider, 'cloud'>,
+  slugs: readonly string[],
+  signal?: AbortSignal,
+): Promise<string[]> {
+  const found = await Promise.all(slugs.map((slug) => partOf(provider, 'catalogue').getImage(slug, signal)));
+  return slugs.filter((_, i) => found[i] !== undefined);
+}
+
+/** `Promise.all` for an object. */
+async function allOf<T extends Record<string, Promise<unknown>>>(asked: T): Promise<{ [K in keyof T]: Awaited<T[K]> }> {
+  const entries = await Promise.all(Object.entries(asked).map(async ([key, value]) => [key, await value]));
+  return Object.fromEntries(entries) as { [K in keyof T]: Awaited<T[K]> };
 }
 
 const TIMEOUT_REASON = 'no answer in time';

@@ -1,21 +1,6 @@
 import type { ClusterError, ErrorCode } from '../model/errors';
-import type { Obstacle } from '../model/requests';
-import type { Finding } from '../ports/outside';
-import { obstacle } from './specRules';
+import { obstacle, type Obstacle, type Verdict } from '../model/obstacles';
 import type { Answer } from './survey';
-
-/** The result of one check: a row in the plan document. */
-export interface Verdict {
-  /** "Region". */
-  readonly subject: string;
-  /** "nyc3". */
-  readonly name: string;
-  readonly state: Finding['state'];
-  /** The source that is used, or why the state is unknown. */
-  readonly detail?: string;
-  /** Empty when the state is unknown: one warning covers all unknown checks. */
-  readonly obstacles: readonly Obstacle[];
-}
 
 type Item = Pick<Verdict, 'subject' | 'name'>;
 

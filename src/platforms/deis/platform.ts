@@ -12,6 +12,7 @@ import { drillSupport } from './drill/drillSupport';
 import { membership } from './members/membership';
 import { recovery } from './members/recoverSteps';
 import { repairs } from './repair/unitsPart';
+import { deisPlanning } from './preflight/planning';
 
 declare module '../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -32,6 +33,7 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   consensus: 'etcd',
   clients,
   // Create
+  planning: deisPlanning,
   ports: DEIS_PORTS,
   setup: deisSetup,
 

@@ -1,4 +1,3 @@
-import { MIN_DISK_GB } from '../../platforms/deis/setup/diskSize';
 import * as vscode from 'vscode';
 import type { EngineSettings } from '../../core/ports/engine';
 import { formatMoney } from '../../core/model/cost';
@@ -55,8 +54,8 @@ export function sizeItems(
   const available = (choices?.sizes ?? []).filter(
     (size) => size.regionSlugs.length === 0 || wanted === undefined || size.regionSlugs.includes(wanted.regionSlug),
   );
-  const largeEnough = available.filter((size) => size.diskGb >= MIN_DISK_GB);
-  const tooSmall = available.filter((size) => size.diskGb < MIN_DISK_GB);
+  const largeEnough = available.filter((size) => size.diskGb >= (choices?.minDiskGb ?? 0));
+  const tooSmall = available.filter((size) => !largeEnough.includes(size));
   const preferred = (largeEnough.find(({ slug }) => slug === wanted?.sizeSlug) ?? largeEnough[0])?.slug;
   const item = (size: Size): Choice<string> => ({
     label: size.slug,

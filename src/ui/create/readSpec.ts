@@ -1,7 +1,7 @@
 import { ClusterError } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
 import { freePrefix } from '../../core/model/names';
-import { checkSpec, MAX_SWAP_MB } from '../../core/preflight/specRules';
+import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Preferences } from '../../core/model/requests';
@@ -52,7 +52,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
     ...preferences,
   };
   // Report invalid arguments before calling the provider's API.
-  const errors = checkSpec(draft).filter((obstacle) => !obstacle.isWarning);
+  const errors = operator.clusters.checkSpec(draft).filter((obstacle) => !obstacle.isWarning);
   if (errors.length > 0) {
     throw new ClusterError(errors.map(({ message }) => message).join(' '), { code: 'invalidInput' });
   }

@@ -4,11 +4,12 @@ import type { Remedy } from '../../core/model/errors';
 import { formatPrice } from '../../core/model/cost';
 import { isBilled, isPublic, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { Obstacle, PlanPreview } from '../../core/model/requests';
+import type { PlanPreview } from '../../core/model/requests';
 import { REMEDIES, runRemedy } from '../reportError';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { count } from '../words';
+import type { Obstacle } from '../../core/model/obstacles';
 
 /** Runs the preflight, shows the plan and asks for confirmation. Undefined: there are problems, or the user cancelled. */
 export async function review(

@@ -31,7 +31,7 @@ describe('the bundles that are shipped', () => {
     const { account, regions, sizes } = await engine.clusters.choices('practice');
     await assert.rejects(engine.clusters.choices('digitalocean'), { code: 'tokenMissing', remedy: 'setToken' });
 
-    assert.equal(account.status, 'active');
+    assert.equal(account?.status, 'active');
     assert.ok(regions.some(({ slug }) => slug === 'nyc3') && sizes.some(({ slug }) => slug === '512mb'));
     engine.dispose();
     await removeFolder(folder);

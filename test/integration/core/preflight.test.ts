@@ -14,6 +14,7 @@ import { SPEC } from '../../samples';
 import { removeFolder } from '../removeFolder';
 import { startPractice, temporaryFolder, type Practice } from '../../../practice/test/integration/support';
 import { preflightAgainst, UNUSABLE_ANSWERS } from './unusableAnswers';
+import { createDeisPlatform } from '../../../src/platforms/deis/platform';
 
 const ACCOUNTS = [
   { name: 'Small', email: 'small@example.com', dropletLimit: 3, tokens: [{ token: 'small', scopes: ['*'] }] },
@@ -42,7 +43,12 @@ describe('preflight over HTTP', () => {
       }),
     } as Provider; // Preflight asks nothing else.
     const context = { signal: new AbortController().signal, report: () => undefined };
-    const { obstacles } = await runPreflight(provider, { ...SPEC, ...change }, {}, context);
+    const { obstacles } = await runPreflight(
+      provider,
+      { ...SPEC, ...change },
+      { platform: createDeisPlatform() },
+      context,
+    );
     return obstacles.map(({ isWarning, message }) => `${isWarning ? 'warning: ' : ''}${message}`);
   }
 

@@ -6,6 +6,7 @@ import { runPreflight } from '../../../src/core/preflight/preflight';
 import type { Provider } from '../../../src/core/ports/provider';
 import { SPEC } from '../../samples';
 import { startLab, type Answer } from '../../unit/adapters/labServer';
+import { createDeisPlatform } from '../../../src/platforms/deis/platform';
 
 const refuse =
   (status: number, headers = {}): Answer =>
@@ -33,7 +34,7 @@ export async function preflightAgainst(answer: Answer): ReturnType<typeof runPre
   const context = { signal: new AbortController().signal, report: () => undefined };
   const spec = { ...SPEC, image: 'debian-13-x64', bootstrap: 'static' } as const;
   try {
-    return await runPreflight(provider, spec, {}, context);
+    return await runPreflight(provider, spec, { platform: createDeisPlatform() }, context);
   } finally {
     await lab.close();
   }

@@ -56,24 +56,3 @@ export const UNIT_FILES: readonly SourceFile[] = Object.entries(UNIT_CHECKSUMS).
   url: `${UNITS_URL}/deis-${component}.service`,
   sha256,
 }));
-
-/** A registry of container images. Reading needs a token, which is available without an account. */
-export interface Registry {
-  /** The prefix of image names in `docker pull`. */
-  readonly prefix: string;
-  readonly origin: string;
-  readonly tokenUrl: string;
-}
-
-export const DOCKER_HUB: Registry = {
-  prefix: '',
-  origin: 'https://registry-1.docker.io',
-  tokenUrl: 'https://auth.docker.io/token?service=registry.docker.io',
-};
-
-/** Deis also published its images there. */
-export const QUAY: Registry = {
-  prefix: 'quay.io/',
-  origin: 'https://quay.io',
-  tokenUrl: 'https://quay.io/v2/auth?service=quay.io',
-};

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { Image, Region, Size } from '../../../../src/core/model/cloud';
 import { readChoices, suggest } from '../../../../src/core/cluster/suggest';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
+import { deisPlanning } from '../../../../src/platforms/deis/preflight/planning';
 
 /** As `GET /v2/regions` and `GET /v2/sizes` answer in October 2026: no region names private networking as a feature. */
 const FEATURES = ['backups', 'ipv6', 'metadata', 'install_agent', 'storage', 'image_transfer'];
@@ -49,51 +50,56 @@ const api = ({ regions, sizes, images }: typeof TODAY): CloudApi =>
     getImage: (ref) => Promise.resolve(images.includes(String(ref)) ? ({ slug: ref } as Image) : undefined),
   }) as Partial<CloudApi> as CloudApi;
 
+const choicesOf = (cloud: CloudApi): ReturnType<typeof readChoices> => readChoices(cloud, deisPlanning);
+
 describe('Default values of a new cluster', () => {
   it('the default at DigitalOcean is Debian on the cheapest size with 20 GB of disk and static members', async () => {
-    const choices = await readChoices(api(TODAY));
+    const choices = await choicesOf(api(TODAY));
 
     assert.deepEqual(
       choices.regions.map(({ slug }) => slug),
       ['fra1', 'nyc3'],
     );
-    assert.deepEqual(suggest('digitalocean', choices, {}), {
+    assert.deepEqual(suggest('digitalocean', deisPlanning, choices, {}), {
       chosen: { image: 'debian-13-x64', regionSlug: 'nyc3', sizeSlug: 's-1vcpu-1gb', bootstrap: 'static' },
       baseTitle: 'Debian 13',
     });
-    assert.equal(suggest('practice-today', choices, {}).chosen.bootstrap, 'static');
+    assert.equal(suggest('practice-today', deisPlanning, choices, {}).chosen.bootstrap, 'static');
   });
 
   it('the default in the practice cloud of 2016 is the guide', async () => {
-    assert.deepEqual(suggest('practice', await readChoices(api(IN_2016)), {}), {
+    assert.deepEqual(suggest('practice', deisPlanning, await choicesOf(api(IN_2016)), {}), {
       chosen: { image: 'coreos-stable', regionSlug: 'nyc3', sizeSlug: '512mb', bootstrap: 'discovery' },
       baseTitle: 'CoreOS',
     });
   });
 
   it('another region is chosen if New York 3 is full or lacks the size', async () => {
-    const closed = await readChoices(
+    const closed = await choicesOf(
       api({ ...TODAY, regions: [region('nyc3', { isAvailable: false }), region('fra1')] }),
     );
-    assert.equal(suggest('digitalocean', closed, {}).chosen.regionSlug, 'fra1');
+    assert.equal(suggest('digitalocean', deisPlanning, closed, {}).chosen.regionSlug, 'fra1');
 
-    const large = await readChoices(api({ ...TODAY, sizes: [...TODAY.sizes, size('large', 80, 48, ['fra1'])] }));
-    assert.equal(suggest('digitalocean', large, { sizeSlug: 'large' }).chosen.regionSlug, 'fra1');
+    const large = await choicesOf(api({ ...TODAY, sizes: [...TODAY.sizes, size('large', 80, 48, ['fra1'])] }));
+    assert.equal(suggest('digitalocean', deisPlanning, large, { sizeSlug: 'large' }).chosen.regionSlug, 'fra1');
   });
 
   it('the cheapest size in the chosen region is used', async () => {
     const sizes = [size('cheap', 25, 6, ['nyc3']), size('dear', 25, 9, ['fra1']), size('dearer', 25, 10, ['fra1'])];
-    const choices = await readChoices(api({ ...TODAY, sizes }));
+    const choices = await choicesOf(api({ ...TODAY, sizes }));
 
-    assert.equal(suggest('digitalocean', choices, { regionSlug: 'fra1' }).chosen.sizeSlug, 'dear');
+    assert.equal(suggest('digitalocean', deisPlanning, choices, { regionSlug: 'fra1' }).chosen.sizeSlug, 'dear');
   });
 });
 
 describe('Given values of a new cluster', () => {
   it('given values are kept even if they are not available', async () => {
     const preferences = { image: 4711, regionSlug: 'nyc1', sizeSlug: '512mb', bootstrap: 'discovery' } as const;
-    const choices = await readChoices(api(TODAY));
+    const choices = await choicesOf(api(TODAY));
 
-    assert.deepEqual(suggest('digitalocean', choices, preferences), { chosen: preferences, baseTitle: 'CoreOS' });
+    assert.deepEqual(suggest('digitalocean', deisPlanning, choices, preferences), {
+      chosen: preferences,
+      baseTitle: 'CoreOS',
+    });
   });
 });

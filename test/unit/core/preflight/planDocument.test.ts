@@ -5,17 +5,20 @@ import { previewPlan } from '../../../../src/core/preflight/preview';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { askable, context, SPEC } from './accountSample';
+import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
+
+const platform = createDeisPlatform();
 
 describe('Plan document', () => {
   const render = async (spec: Partial<ClusterSpec> = {}, change: Partial<CloudApi> = {}): Promise<string> => {
     const { provider } = askable(change);
-    const known = { steps: ['Create the tag', 'Wait for etcd'] };
+    const known = { platform, steps: ['Create the tag', 'Wait for etcd'] };
     return (await previewPlan(provider, { ...SPEC, ...spec }, known, context())).markdown;
   };
 
   it('The plan contains the price and explains when droplets are billed', async () => {
     const { provider } = askable();
-    const preview = await previewPlan(provider, SPEC, {}, context());
+    const preview = await previewPlan(provider, SPEC, { platform }, context());
     assert.equal(preview.monthly, 30);
     assert.equal(preview.hourly.toFixed(4), '0.0446');
     assert.match(preview.markdown, /\*\*\$0\.045 an hour \(\$30 a month\)\*\* for 5 droplets at \$6 a month each/);
@@ -64,7 +67,7 @@ describe('Plan document', () => {
         },
       },
     );
-    const { markdown } = await previewPlan(provider, SPEC, {}, context());
+    const { markdown } = await previewPlan(provider, SPEC, { platform }, context());
 
     assert.match(markdown, /\| Region \| `nyc3` \| available \|/);
     assert.match(markdown, /`deis\/router:v1\.13\.4` \| available: used from quay\.io\/deis\/router:v1\.13\.4 \|/);

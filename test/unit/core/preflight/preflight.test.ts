@@ -2,13 +2,16 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { evaluateSurvey, runPreflight, type Known } from '../../../../src/core/preflight/preflight';
-import { neededArchives, neededImages, neededUnitFiles } from '../../../../src/platforms/deis/setup/needs';
+import { neededArchives, neededImages, neededUnitFiles } from '../../../../src/platforms/deis/preflight/needs';
 import { takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
 import type { Account } from '../../../../src/core/model/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
-import type { Obstacle } from '../../../../src/core/model/requests';
+import type { Obstacle } from '../../../../src/core/model/obstacles';
 import type { Finding } from '../../../../src/core/ports/outside';
 import { ACCOUNT, askable, context, IMAGE, REGIONS, SIZES, SPEC } from './accountSample';
+import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
+
+const platform = createDeisPlatform();
 
 const GOOD: Survey = {
   account: { value: ACCOUNT },
@@ -27,8 +30,8 @@ function all(things: readonly { readonly name: string }[], finding: Finding = { 
   return new Map(things.map(({ name }) => [name, finding]));
 }
 
-const find = (survey: Partial<Survey>, spec: Partial<ClusterSpec> = {}, known?: Known): Obstacle[] => [
-  ...evaluateSurvey({ ...GOOD, ...survey }, { ...SPEC, ...spec }, known).obstacles,
+const find = (survey: Partial<Survey>, spec: Partial<ClusterSpec> = {}, known?: Partial<Known>): Obstacle[] => [
+  ...evaluateSurvey({ ...GOOD, ...survey }, { ...SPEC, ...spec }, { platform, ...known }).obstacles,
 ];
 
 /** Asserts that there is exactly one obstacle, and its message. */
@@ -293,7 +296,7 @@ describe('Preflight of downloads', () => {
 describe('Requests of the preflight', () => {
   it('The preflight only reads, and sends all requests in parallel', async () => {
     const { provider, calls } = askable();
-    const survey = runPreflight(provider, { ...SPEC, instances: 3, routerMeshSize: 3 }, {}, context());
+    const survey = runPreflight(provider, { ...SPEC, instances: 3, routerMeshSize: 3 }, { platform }, context());
 
     const asked = [...calls];
     assert.ok(asked.length > 0);
@@ -322,7 +325,7 @@ describe('Requests of the preflight', () => {
       listSizes: fail,
       getImage: fail,
     });
-    const { obstacles } = await runPreflight(provider, { ...SPEC, routerMeshSize: 9 }, {}, context());
+    const { obstacles } = await runPreflight(provider, { ...SPEC, routerMeshSize: 9 }, { platform }, context());
     assert.deepEqual(
       obstacles.map(({ message }) => message.slice(0, 19)),
       ['No token is stored.', "9 routers don't fit"],
@@ -342,7 +345,7 @@ describe('Requests of the preflight', () => {
           ),
       },
     );
-    const { obstacles } = await runPreflight(provider, SPEC, {}, context());
+    const { obstacles } = await runPreflight(provider, SPEC, { platform }, context());
     assert.match(
       obstacles.map(({ message }) => message).join(),
       /9 of 10 in use, 5 more needed.*Use static.*\(the API does not answer\): size s-1vcpu-1gb/,
@@ -356,8 +359,8 @@ describe('Requests of the preflight', () => {
       { ...cloud, getImage: silence, listDropletNames: silence },
       { check: silence, outside: { findImage: silence, findFile: silence } },
     );
-    const survey = await takeSurvey(provider, SPEC, context(), 20);
-    const { verdicts, obstacles } = evaluateSurvey(survey, SPEC);
+    const survey = await takeSurvey(provider, platform.planning, SPEC, context(), 20);
+    const { verdicts, obstacles } = evaluateSurvey(survey, SPEC, { platform });
 
     assert.deepEqual([...new Set(verdicts.map(({ state }) => state))], ['unknown']);
     assert.equal(obstacles.length, 1);
@@ -366,13 +369,13 @@ describe('Requests of the preflight', () => {
 
   it('The discovery service is checked only when it is needed', async () => {
     const { provider, calls } = askable();
-    await runPreflight(provider, { ...SPEC, bootstrap: 'static' }, {}, context());
+    await runPreflight(provider, { ...SPEC, bootstrap: 'static' }, { platform }, context());
     assert.ok(!calls.includes('check'));
   });
 
   it('A cancelled preflight rejects with the reason of the cancel', async () => {
     const reason = new DOMException('enough', 'AbortError');
     const { provider } = askable({ getAccount: () => Promise.reject(new Error('aborted')) });
-    await assert.rejects(runPreflight(provider, SPEC, {}, context(AbortSignal.abort(reason))), reason);
+    await assert.rejects(runPreflight(provider, SPEC, { platform }, context(AbortSignal.abort(reason))), reason);
   });
 });

@@ -2,7 +2,7 @@ import { baseOf } from '../bases/base';
 import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';
 import type { ClusterSpec } from '../../../core/model/cluster';
 import { platformImages, type NeededImage } from '../model/platformImages';
-import { isRelease } from '../../../core/preflight/specRules';
+import { isRelease } from './rules';
 
 /** What the nodes download while a cluster is set up. */
 

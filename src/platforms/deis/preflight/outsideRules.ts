@@ -1,26 +1,32 @@
 import { isBilled, type ClusterSpec } from '../../../core/model/cluster';
-import type { Obstacle } from '../../../core/model/requests';
 import type { Finding } from '../../../core/ports/outside';
 import { BUILDER_BASE_IMAGE } from '../model/platformImages';
 import { neededArchives, neededImages, neededUnitFiles } from './needs';
-import { obstacle, warning } from '../../../core/preflight/specRules';
-import type { Survey } from '../../../core/preflight/survey';
-import type { Verdict } from '../../../core/preflight/verdict';
+import { obstacle, warning, type Obstacle, type Verdict } from '../../../core/model/obstacles';
+import type { Downloads, Findings } from '../../../core/ports/planning';
 import { joinNames } from '../../../core/model/joinNames';
 
 const NOT_CHECKED: Finding = { state: 'unknown', reason: 'not checked' };
 
+export const downloads: Downloads = {
+  images: neededImages,
+  files: (spec) => [...neededArchives(spec), ...neededUnitFiles()],
+  evaluate: (found, spec) => [...evaluateImages(found, spec), ...evaluateFiles(found, spec)],
+  elsewhere: imagesElsewhere,
+};
+
 /** One verdict for each image of the platform. */
-export function evaluateImages({ images }: Survey, spec: ClusterSpec): Verdict[] {
+function evaluateImages({ images }: Findings, spec: ClusterSpec): Verdict[] {
   const wanted = neededImages(spec).map(({ name }) => ({ name, finding: images.get(name) ?? NOT_CHECKED }));
   const missing = wanted.filter(({ finding, name }) => finding.state === 'missing' && name !== BUILDER_BASE_IMAGE);
   const stop = obstacle(
-    `Not found on Docker Hub or quay.io: ${joinNames(missing.map(({ name }) => name))}. The platform can't run without these images.`,
+    `Not found on Docker Hub or quay.io: ${joinNames(missing.map(({ name }) => name))}. The platform can't run without these images.${isBilled(spec) ? ' The platform Docker Swarm needs none of them.' : ''}`,
     isBilled(spec) ? 'tryPractice' : undefined,
   );
-  return wanted.map(({ name, finding }) =>
-    verdictOf({ subject: 'Container image', name }, finding, name === BUILDER_BASE_IMAGE ? BUILDER_WARNING : stop),
-  );
+  return wanted.map(({ name, finding }) => ({
+    ...verdictOf({ subject: 'Container image', name }, finding, name === BUILDER_BASE_IMAGE ? BUILDER_WARNING : stop),
+    ...(missing.some((image) => image.name === name) && { rulesOutPlatform: true }),
+  }));
 }
 
 const BUILDER_WARNING = warning(
@@ -28,7 +34,7 @@ const BUILDER_WARNING = warning(
 );
 
 /** One verdict for each archive that the nodes download, and one for all unit files. */
-export function evaluateFiles({ files }: Survey, spec: ClusterSpec): Verdict[] {
+function evaluateFiles({ files }: Findings, spec: ClusterSpec): Verdict[] {
   const findingOf = ({ name }: { readonly name: string }): Finding => files.get(name) ?? NOT_CHECKED;
   const units = neededUnitFiles();
   const worst =
@@ -59,7 +65,7 @@ function verdictOf(item: Pick<Verdict, 'subject' | 'name'>, finding: Finding, if
 }
 
 /** For each component whose image is not on Docker Hub: the image at another registry. */
-export function imagesElsewhere({ images }: Survey, spec: ClusterSpec): Record<string, string> {
+function imagesElsewhere({ images }: Findings, spec: ClusterSpec): Record<string, string> {
   const elsewhere = neededImages(spec).flatMap(({ name, component }) => {
     const finding = images.get(name);
     return component !== undefined && finding?.state === 'available' && finding.where !== undefined

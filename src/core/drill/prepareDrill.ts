@@ -2,7 +2,6 @@ import { dnsChoiceOf } from '../dns/dnsChoice';
 import { ClusterError } from '../model/errors';
 import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
-import { domainOf } from '../../platforms/deis/setup/configureStep';
 import { failureTolerance } from '../model/quorum';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -15,10 +14,10 @@ import { findRouterSites, type RouterSites } from './routerProbe';
 import { describeAddresses, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
-import { readPlatformConfig } from '../../platforms/deis/clients/storedConfig';
 import type { StoredDataState } from '../ports/drillSupport';
 import type { PlatformRun } from '../ports/platform';
 import { toDrillUnit } from './drillUnit';
+import { domainOf, readDomain } from '../nodes/readDomain';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {
@@ -175,7 +174,7 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
 
 /** Without an app, the name `deis` leads to the routers. */
 async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
-  const domain = (await readPlatformConfig(run)).domain ?? domainOf(run);
+  const domain = (await readDomain(run)) ?? domainOf(run);
   const name = `${app}.${domain}`;
   return {
     name,

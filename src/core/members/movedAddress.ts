@@ -1,7 +1,7 @@
 import { dnsChoiceOf } from '../dns/dnsChoice';
-import { nodeNamed, onAnyNode } from '../nodes/nodes';
+import { nodeNamed } from '../nodes/nodes';
 import type { Run } from '../ports/step';
-import { clientsOf } from '../../platforms/deis/clients/clients';
+import { readDomain } from '../nodes/readDomain';
 
 /** A node that has a new public address, or that was removed. */
 export interface MovedNode {
@@ -17,7 +17,7 @@ export interface MovedNode {
 export async function adviseOnAddress(run: Run, name: string, oldAddress: string): Promise<MovedNode | undefined> {
   const exists = run.journal.data.nodes.some((node) => node.name === name);
   const newAddress = exists ? nodeNamed(run, name).publicAddress : undefined;
-  const domain = await readDomain(run);
+  const domain = (await readDomain(run).catch(() => undefined)) ?? run.journal.data.domain;
   if (domain === undefined || newAddress === oldAddress) {
     return undefined;
   }
@@ -35,9 +35,3 @@ export async function adviseOnAddress(run: Run, name: string, oldAddress: string
   const change = newAddress === undefined ? `remove ${oldAddress}` : `replace ${oldAddress} with ${newAddress}`;
   return { ...moved, sentence: `If ${domain} has DNS records for ${name}, ${change} there.` };
 }
-
-/** The value in etcd takes precedence. */
-const readDomain = async (run: Run): Promise<string | undefined> =>
-  (await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, '/deis/platform/domain', run.signal)).catch(
-    () => undefined,
-  )) ?? run.journal.data.domain;

@@ -1,6 +1,22 @@
+import { ClusterError } from '../model/errors';
+import { wildcardDomain } from '../model/names';
 import type { Run } from '../ports/step';
 import { onAnyNode } from './nodes';
 
 /** The domain as the cluster has it, where the owner may have changed it. Undefined: it has none yet. */
 export const readDomain = (run: Run): Promise<string | undefined> =>
   onAnyNode(run, (node) => run.platform.routing.readDomain(node, run.signal));
+
+/** The domain for a platform without one: its last domain, the one in the spec, or one that needs no DNS setup. */
+export function domainOf(run: Run): string {
+  const { spec, nodes, domain } = run.journal.data;
+  const address = nodes[0]?.publicAddress;
+  const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
+  if (chosen === undefined) {
+    throw new ClusterError(
+      'The platform has no domain, and the first node has no address to derive one from. Set a domain with Configure Platform.',
+      { code: 'invalidInput', remedy: 'configurePlatform' },
+    );
+  }
+  return chosen;
+}

@@ -6,9 +6,9 @@ import { runCommand } from '../../../core/nodes/command';
 import { DEISCTL } from '../bases/deisctl/installDeisctl';
 import { onNodeWithDeisctl } from './deisctlStep';
 import { areImagesSet, setImages } from './imageSettings';
-import { wildcardDomain } from '../../../core/model/names';
 import { readPrivateKey } from '../../../core/keys/privateKey';
 import { readPlatformConfig, type PlatformConfig } from '../clients/storedConfig';
+import { domainOf } from '../../../core/nodes/readDomain';
 
 /**
  * Sets the domain and the SSH key with `deisctl config platform set` when they are missing. Existing values are kept.
@@ -60,20 +60,6 @@ export function createConfigureStep(changes: PlatformConfig): Step {
       }
     },
   };
-}
-
-/** The domain for a platform without one: its last domain, the one in the spec, or one that needs no DNS setup. */
-export function domainOf(run: Run): string {
-  const { spec, nodes, domain } = run.journal.data;
-  const address = nodes[0]?.publicAddress;
-  const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
-  if (chosen === undefined) {
-    throw new ClusterError(
-      'The platform has no domain, and the first node has no address to derive one from. Set a domain with Configure Platform.',
-      { code: 'invalidInput', remedy: 'configurePlatform' },
-    );
-  }
-  return chosen;
 }
 
 /**

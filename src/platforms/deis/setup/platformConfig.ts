@@ -5,7 +5,7 @@ import { dnsRecordsStep } from '../../../core/dns/records/dnsSteps';
 import { refuseTaken } from '../../../core/dns/records/syncRecords';
 import { ClusterError } from '../../../core/model/errors';
 import { explained } from '../../../core/machines/explain';
-import { createConfigureStep, domainOf } from './configureStep';
+import { createConfigureStep } from './configureStep';
 import { deisctlStep } from './deisctlStep';
 import { parseDomain } from '../../../core/model/domain';
 import { wildcardDomain } from '../../../core/model/names';
@@ -13,6 +13,7 @@ import { convertPrivateKey, readPrivateKey } from '../../../core/keys/privateKey
 import { PLATFORM_COMMANDS } from '../../../core/plan/tryAgain';
 import type { OperationContext, OwnKey } from '../../../core/model/requests';
 import { readPlatformConfig } from '../clients/storedConfig';
+import { domainOf } from '../../../core/nodes/readDomain';
 
 export interface PlatformSettings {
   /** The domain in etcd. If none is set, the one that Configure Platform would set. */

@@ -124,7 +124,7 @@ const ConfigChanges = v.pipe(
 
 /** A running container of an app, as its own node sees it. */
 export const Container = v.object({
-  id: v.string(),
+  id: v.pipe(v.string(), v.hexadecimal()),
   app: AppName,
   type: v.string(),
   /** Swarm's slot. Numbers may have gaps. */

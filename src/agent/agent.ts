@@ -1,0 +1,25 @@
+import type { ClusterView } from './cluster/clusterView';
+import type { Peers } from './cluster/peers';
+import type { Builder } from './images/builder';
+import type { ImageStore } from './images/imageStore';
+import type { OwnContainers } from './routing/ownContainers';
+import type { Router } from './routing/router';
+import type { Changes } from './system/timing';
+
+/** The parts of the agent's service. `serve.ts` makes them and keeps them going. */
+export interface Agent {
+  /** Private. */
+  readonly address: string;
+  /** Of the running program. */
+  readonly sha256: string;
+  readonly view: ClusterView;
+  readonly peers: Peers;
+  readonly containers: OwnContainers;
+  readonly router: Router;
+  readonly images: ImageStore;
+  readonly builder: Builder;
+  /** The ids of the changes of apps that this node is working on. */
+  readonly changes: Set<string>;
+  /** Announce here when the report for other nodes has changed. */
+  readonly news: Changes;
+}

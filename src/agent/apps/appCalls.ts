@@ -1,0 +1,56 @@
+import type { Agent } from '../agent';
+import { claimDomain, createAppRecord, noSuchApp, readState, releaseDomain, removeAppRecord, removeUnusedReleases, storeClusterDomain } from '../cluster/records';
+import { AgentError, hasCode } from '../errors';
+import type { Input } from '../protocol';
+import { defaultHost } from '../routing/routes';
+import { waitForRouters } from '../routing/waitForRouters';
+import { LIMITS } from '../rules';
+import { withLock } from './change';
+import { removeServices } from './services';
+
+const domainTaken = (domain: string, owner: string): AgentError =>
+  new AgentError('taken', `${domain} belongs to the app ${owner}. Remove it there first.`);
+
+export async function createApp({ peers }: Agent, app: string): Promise<void> {
+  const state = await readState();
+  const host = defaultHost(state, app);
+  const owner = state.domains.find(({ domain }) => domain === host);
+  if (owner !== undefined) throw domainTaken(owner.domain, owner.app);
+  if (!(await createAppRecord(app))) throw new AgentError('taken', `An app named ${app} exists. Choose another name.`);
+  if (host !== undefined) await waitForRouters(peers, app, ({ hosts }) => hosts.includes(host));
+}
+
+export async function destroyApp(agent: Agent, app: string, signal: AbortSignal): Promise<void> {
+  await withLock(agent, { app, what: 'destroy', signal }, async () => {
+    // If this is cut off, the leader starts the processes again, and the app can be destroyed once more.
+    await removeServices(app);
+    for (const { domain, app: owner } of (await readState()).domains) if (owner === app) await releaseDomain(domain, app);
+    await removeAppRecord(app);
+  }).catch((error: unknown) => {
+    if (!hasCode(error, 'notFound')) throw error;
+  });
+  await removeUnusedReleases(app);
+  await waitForRouters(agent.peers, app, ({ hosts }) => hosts.length === 0);
+}
+
+export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDomain'>): Promise<void> {
+  const state = await readState();
+  if (!state.apps.some(({ name }) => name === app)) throw noSuchApp(app);
+  const named = state.apps.find(({ name }) => defaultHost(state, name) === domain);
+  if (named !== undefined) throw new AgentError('taken', `${domain} is the address of the app ${named.name}. Choose another domain.`);
+  if (state.domains.filter((entry) => entry.app === app && entry.domain !== domain).length >= LIMITS.domainsOfApp)
+    throw new AgentError('invalidInput', `${app} has ${LIMITS.domainsOfApp} domains, the most allowed. Remove one first.`);
+  const owner = await claimDomain(domain, app);
+  if (owner !== app) throw domainTaken(domain, owner);
+  await waitForRouters(peers, app, ({ hosts }) => hosts.includes(domain));
+}
+
+export async function removeDomain({ peers }: Agent, { app, domain }: Input<'removeDomain'>): Promise<void> {
+  await releaseDomain(domain, app);
+  await waitForRouters(peers, app, (routed) => !routed.hosts.includes(domain) || domain === `${app}.${routed.domain ?? ''}`);
+}
+
+export async function setClusterDomain({ peers }: Agent, domain: string): Promise<void> {
+  await storeClusterDomain(domain);
+  await waitForRouters(peers, '', (routed) => routed.domain === domain);
+}

@@ -1,0 +1,91 @@
+import type { Agent } from '../agent';
+import { readRelease, type AppRecord } from '../cluster/records';
+import { inspectImage, untagImage } from '../docker/images';
+import { AgentError } from '../errors';
+import { stagedName, type Source } from '../images/builder';
+import { checkRoom, waitForCopies } from '../images/distribute';
+import type { Job } from '../job';
+import type { Input, Result } from '../protocol';
+import { changeApp } from './change';
+import { changeConfig, describeBuild, withRelease } from './releases';
+
+type Released = Promise<Result<'deployArchive'>>;
+
+/** `make` leaves the image under `stagedName(id)`. */
+function deploy(agent: Agent, job: Job, input: Input<'deployArchive'>, make: (id: string) => Promise<Source>): Released {
+  return changeApp(agent, job, { ...input, what: 'deploy' }, async ({ id, old, data: { config }, edit }) => {
+    const warn = (text: string): void => job.send({ event: 'warning', text });
+    try {
+      await agent.builder.makeRoom();
+      checkRoom(agent, 0);
+      const source = await make(id);
+      const image = await inspectImage(stagedName(id));
+      const { build, warnings } = describeBuild(image, source);
+      const { tag } = build;
+      warnings.forEach(warn);
+      if (!agent.images.stored.has(tag)) checkRoom(agent, image.Size);
+
+      job.send({ event: 'step', step: 'copy', text: 'Storing the image' });
+      const claim = () => edit((app) => ({ ...app, change: app.change && { ...app.change, tag } }));
+      await agent.images.add(stagedName(id), tag, claim, job.signal);
+      await waitForCopies(agent, job, old.name, tag);
+
+      const data = { config, build };
+      const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data);
+      for (const [type, count] of Object.entries(app.scale))
+        if (count === 0 && !Object.hasOwn(old.scale, type)) warn(`The new type ${type} has no process. Scale it to start one.`);
+      return { app, data };
+    } finally {
+      // The builder removes it later if this fails.
+      await untagImage(stagedName(id)).catch(() => undefined);
+    }
+  });
+}
+
+export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>): Released =>
+  deploy(agent, job, input, (id) => agent.builder.build(job, id));
+
+export const deployImage = (agent: Agent, job: Job, input: Input<'deployImage'>): Released =>
+  deploy(agent, job, { ...input, source: input.source ?? input.image }, (id) => agent.builder.pull(job, id, input));
+
+export const setConfig = (agent: Agent, job: Job, input: Input<'setConfig'>): Released =>
+  changeApp(agent, job, { ...input, what: 'config' }, ({ id, old, data: { config, build } }) => {
+    const changed = changeConfig(config, input.values);
+    if (changed === undefined) return undefined;
+    const data = { config: changed.config, build };
+    return { app: withRelease(old, id, changed.summary, data), data };
+  });
+
+export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Released =>
+  changeApp(agent, job, { ...input, what: 'rollback' }, async ({ id, old }) => {
+    const release = old.releases.find(({ version }) => version === input.version);
+    if (release?.tag === undefined) {
+      const usable = old.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));
+      const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${usable.join(', ')}.`;
+      throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
+    }
+    const data = await readRelease(release);
+    return { app: withRelease(old, id, `Roll back to v${input.version}`, data), data };
+  });
+
+function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void {
+  const known = Object.keys(scale);
+  if (known.length === 0) throw new AgentError('notFound', `${name} has no image yet. Deploy it first.`);
+  const unknown = types.find((type) => !known.includes(type));
+  if (unknown !== undefined)
+    throw new AgentError('notFound', `${name} has no process type ${unknown}. It has: ${known.join(', ')}.`);
+}
+
+export const scale = (agent: Agent, job: Job, input: Input<'scale'>): Released =>
+  changeApp(agent, job, { ...input, what: 'scale' }, ({ old, data }) => {
+    checkTypes(old, Object.keys(input.counts));
+    return { app: { ...old, scale: { ...old.scale, ...input.counts } }, data };
+  });
+
+export const restart = (agent: Agent, job: Job, input: Input<'restart'>): Released =>
+  changeApp(agent, job, { ...input, what: 'restart' }, ({ old, data }) => {
+    const types = input.type === undefined ? Object.keys(old.scale) : [input.type];
+    checkTypes(old, types);
+    const mark = Math.max(0, ...Object.values(old.restarts)) + 1;
+    return { app: { ...old, restarts: { ...old.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } }, data };
+  });

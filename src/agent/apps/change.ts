@@ -1,0 +1,137 @@
+/**
+ * The one path of every change to what an app runs: lock, prepare, start the processes, and only then write the record.
+ * So the record always names a release that has run, and after any failure it is enough to return to it.
+ */
+import type { Agent } from '../agent';
+import { newId, readApp, readRelease, removeUnusedReleases, storeRelease, updateApp, type AppRecord, type ReleaseData } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError, hasCode, messageOf } from '../errors';
+import type { Job } from '../job';
+import { waitForRouters } from '../routing/waitForRouters';
+import { LIMITS } from '../rules';
+import { log, now, SECOND, sleep } from '../system/timing';
+import { runReleaseCommand } from './oneOff';
+import { rollOut, tasksOf } from './rollOut';
+import { applyServices, removeServices, serviceTargets } from './services';
+
+/** Long enough for a cancelled change to give up its lock. */
+const LOCK_WAIT_MS = 3 * SECOND;
+
+export interface Change {
+  /** Also the id of the release that it makes. */
+  readonly id: string;
+  readonly old: AppRecord;
+  readonly data: ReleaseData;
+  /** Changes the record, unless the lock is lost. */
+  readonly edit: (edit: (app: AppRecord) => AppRecord) => Promise<AppRecord>;
+}
+
+export interface Wanted {
+  readonly app: AppRecord;
+  readonly data: ReleaseData;
+}
+
+const lockLost = (app: string): AgentError =>
+  new AgentError('interrupted', `This node lost touch with the cluster, which has undone the change of ${app}. Try again.`);
+
+async function lock(name: string, change: NonNullable<AppRecord['change']>, signal: AbortSignal): Promise<AppRecord> {
+  for (const end = now() + LOCK_WAIT_MS; ; await sleep(250, signal)) {
+    const app = await updateApp(name, (record) => (record.change === undefined ? { ...record, change } : record));
+    if (app.change?.id === change.id) return app;
+    if (now() > end)
+      throw new AgentError('busy', `Another change of ${name} is under way (${app.change?.job ?? ''}). Try again when it has ended.`);
+  }
+}
+
+/** Runs `work` while no other change of the app can. If this node dies, the leader takes the lock away. */
+export async function withLock<T>(
+  agent: Agent,
+  { app, what, signal }: { readonly app: string; readonly what: string; readonly signal: AbortSignal },
+  work: (id: string, old: AppRecord) => Promise<T>,
+): Promise<T> {
+  const id = newId();
+  agent.changes.add(id);
+  agent.news.announce();
+  try {
+    const old = await lock(app, { id, node: agent.address, job: what }, signal);
+    try {
+      return await work(id, old);
+    } finally {
+      await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch((error: unknown) => {
+        if (!hasCode(error, 'notFound')) log(`The leader will unlock ${app}: ${messageOf(error)}`);
+      });
+    }
+  } finally {
+    agent.changes.delete(id);
+    agent.news.announce();
+  }
+}
+
+/** `prepare` says what the app should become, or returns undefined if it is that already. Resolves with the current version. */
+export async function changeApp(
+  agent: Agent,
+  job: Job,
+  request: { readonly app: string; readonly what: string; readonly startSeconds?: number | undefined },
+  prepare: (change: Change) => Promise<Wanted | undefined> | Wanted | undefined,
+): Promise<{ version: number }> {
+  const { app: name, what, startSeconds = LIMITS.startSeconds.default } = request;
+  const result = await withLock(agent, { app: name, what, signal: job.signal }, async (id, old) => {
+    const editOnce: Change['edit'] = (edit) =>
+      updateApp(name, (record) => {
+        if (record.change?.id !== id) throw lockLost(name);
+        return edit(record);
+      });
+    const edit: Change['edit'] = (how) => patiently(() => editOnce(how));
+    const wanted = await prepare({ id, old, data: await patiently(() => readRelease(old.releases[0])), edit });
+    if (wanted === undefined) return old;
+
+    const { app, data } = wanted;
+    const checkLock = () => editOnce((record) => record);
+    if (app.releases[0]?.id === id) {
+      await runReleaseCommand(job, data);
+      await patiently(() => storeRelease(name, id, data), job.signal);
+    }
+    try {
+      await rollOut(agent, job, { old, app, data, startSeconds, checkLock });
+      job.signal.throwIfAborted();
+      // The lock stays in the record, so this write can be repeated if its reply is lost.
+      await edit(({ change }) => ({ ...app, change }));
+    } catch (error) {
+      await undo(job, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
+      throw error;
+    }
+    await tidy(app).catch((error: unknown) => log(`The leader will tidy ${name}: ${messageOf(error)}`));
+    await waitUntilRouted(agent, job, app);
+    return app;
+  });
+  return { version: result.releases[0]?.version ?? 0 };
+}
+
+async function tidy(app: AppRecord): Promise<void> {
+  await removeServices(app.name, serviceTargets(app));
+  await removeUnusedReleases(app.name);
+}
+
+async function undo(job: Job, name: string, id: string): Promise<void> {
+  job.send({ event: 'step', step: 'undo', text: 'Returning to the last release' });
+  await patiently(async () => {
+    const app = await readApp(name);
+    if (app.change?.id !== id) return;
+    await applyServices(app, await readRelease(app.releases[0]));
+    await tidy(app);
+  });
+}
+
+async function waitUntilRouted(agent: Agent, job: Job, app: AppRecord): Promise<void> {
+  const count = app.scale['web'] ?? 0;
+  job.send({ event: 'step', step: 'route', text: 'Waiting for the routers' });
+  const web = (await tasksOf(app).catch(() => undefined))?.filter(({ type }) => type === 'web');
+  if (web === undefined) return;
+  const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
+  const late = await waitForRouters(
+    agent.peers,
+    app.name,
+    ({ ids }) => ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
+  );
+  if (late.length > 0) job.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });
+}

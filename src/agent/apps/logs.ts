@@ -1,0 +1,64 @@
+import { setMaxListeners } from 'node:events';
+import * as v from 'valibot';
+import type { Agent } from '../agent';
+import { askPeer } from '../cluster/peers';
+import { noSuchApp } from '../cluster/records';
+import type { Job } from '../job';
+import { LogLine, type Input } from '../protocol';
+import { jsonLines } from '../system/lines';
+import { SECOND, sleep } from '../system/timing';
+import type { LogQuery } from './ownLogs';
+
+async function* nodeLines({ view }: Agent, address: string, query: LogQuery, signal?: AbortSignal): AsyncGenerator<LogLine> {
+  const headers = { authorization: view.known.state.cluster?.secret ?? '' };
+  const search = Object.fromEntries(Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));
+  const stream = await askPeer(address, '/logs', search, { headers, ...(signal && { signal }) });
+  for await (const value of jsonLines(stream)) yield v.parse(LogLine, value);
+}
+
+/** The last `count` lines by time. Lines of the same time keep their order. */
+export const lastByTime = (lines: LogLine[], count: number): LogLine[] =>
+  lines.sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time)).slice(Math.max(0, lines.length - count));
+
+/** From all living nodes. */
+export async function readLastLines(agent: Agent, query: LogQuery, count: number, onSilent?: (address: string) => void): Promise<LogLine[]> {
+  let lines: LogLine[] = [];
+  const read = async (address: string): Promise<void> => {
+    for await (const line of nodeLines(agent, address, { ...query, lines: `${count}` }))
+      if (lines.push(line) > 2 * count) lines = lastByTime(lines, count);
+  };
+  await Promise.all(agent.peers.living.map((address) => read(address).catch(() => onSilent?.(address))));
+  return lastByTime(lines, count);
+}
+
+export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: Input<'logs'>): Promise<void> {
+  const isKnown = (): boolean => agent.view.known.state.apps.some(({ name }) => name === app);
+  if (!isKnown()) await agent.view.refresh();
+  if (!isKnown()) throw noSuchApp(app);
+  const send = (line: LogLine): Promise<void> => {
+    job.send({ event: 'log', ...line });
+    return job.drained();
+  };
+
+  const start = new Date().toISOString().replace('Z', '000000Z');
+  const warn = (address: string): void => job.send({ event: 'warning', text: `The logs of the node ${address} are missing: it did not answer.` });
+  // Following begins at `start`, so later lines would come twice.
+  for (const line of await readLastLines(agent, { app }, lines, warn)) if (!follow || line.time <= start) await send(line);
+  if (!follow) return;
+
+  setMaxListeners(0, job.signal);
+  const newest = new Map<string, string>();
+  const followed = new Set<string>();
+  const followNode = async (address: string): Promise<void> => {
+    for await (const line of nodeLines(agent, address, { app, after: newest.get(address) ?? start }, job.signal)) {
+      if (line.time > (newest.get(address) ?? '')) newest.set(address, line.time);
+      await send(line);
+    }
+  };
+  // A node that returns or joins is taken up where it was left.
+  for (; isKnown(); await sleep(SECOND, job.signal))
+    for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
+      followed.add(address);
+      void followNode(address).catch(() => undefined).finally(() => followed.delete(address));
+    }
+}

@@ -1,0 +1,48 @@
+import { setMaxListeners } from 'node:events';
+import * as v from 'valibot';
+import { openDocker } from '../docker/api';
+import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
+import { AppName, type LogLine } from '../protocol';
+import { SECOND, sleep } from '../system/timing';
+
+const Time = v.pipe(v.string(), v.regex(/^[\d-]{10}T[\d:]{8}\.\d{9}Z$/));
+
+/** With `after`, new lines are followed. Else each container gives its last `lines`. */
+export const LogQuery = v.object({
+  app: AppName,
+  /** Of one container. */
+  id: v.optional(v.string()),
+  lines: v.optional(v.pipe(v.string(), v.digits())),
+  after: v.optional(Time),
+});
+export type LogQuery = v.InferOutput<typeof LogQuery>;
+
+/** Without a line, it only shows that this node lives. */
+type Send = (line?: LogLine) => Promise<void>;
+
+async function sendContainer(container: ListedContainer, { lines = 'all', after }: LogQuery, signal: AbortSignal, send: Send): Promise<void> {
+  const { type, number, version } = describeProcess(container);
+  const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
+  const query = { stdout: true, stderr: true, timestamps: true, ...range };
+  const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, signal });
+  for await (const message of logMessages(stream)) {
+    const space = message.indexOf(' ');
+    const [time, text] = [message.slice(0, space), message.slice(space + 1).replace(/\r?\n$/, '')];
+    if (v.is(Time, time) && time > (after ?? '')) await send({ time, process: `${type}.${number}`, version, text });
+  }
+}
+
+/** Sends the logs of an app's containers on this node, ended ones among them. Swarm's own logs would wait for dead nodes. */
+export async function sendOwnLogs(query: LogQuery, signal: AbortSignal, send: Send): Promise<void> {
+  setMaxListeners(0, signal);
+  const seen = new Set<string>();
+  for (; ; await sleep(SECOND, signal)) {
+    const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
+    const added = all.filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''));
+    for (const { Id } of added) seen.add(Id);
+    // Swarm may remove a container at any moment.
+    const sent = Promise.allSettled(added.map((container) => sendContainer(container, query, signal, send)));
+    if (query.after === undefined) return void (await sent);
+    await send();
+  }
+}

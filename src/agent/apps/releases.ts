@@ -1,0 +1,78 @@
+/** How an image and a config become a release, and what a release does to its app's record. */
+import type { AppRecord, Build, ReleaseData, ReleaseEntry } from '../cluster/records';
+import type { Image } from '../docker/images';
+import { AgentError } from '../errors';
+import type { Source } from '../images/builder';
+import { tagOf } from '../images/registry';
+import { configValueProblem, DEFAULT_PORT, FIRST_WEB_PROCESSES, LIMITS } from '../rules';
+
+function findPort({ Config }: Image, exposedPort: number | undefined): number | undefined {
+  const named = Config.Env.find((entry) => entry.startsWith('PORT='))?.slice('PORT='.length);
+  if (named !== undefined && configValueProblem(named, 'PORT') === undefined) return Number(named);
+  const ports = Config.ExposedPorts.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
+  return ports.find((port) => port === exposedPort) ?? ports.sort((a, b) => a - b).find((port) => port !== 22);
+}
+
+export function describeBuild(image: Image, { procfile, exposedPort }: Source): { build: Build; warnings: string[] } {
+  const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
+  const port = findPort(image, exposedPort);
+  const { release: releaseCommand, ...listed } = Object.fromEntries(procfile ?? []);
+  const hasCommand = Cmd.length + Entrypoint.length > 0;
+  // Most base images have a command. Beside a Procfile's workers it counts only if the image names a port.
+  const isWeb = hasCommand && (Object.keys(listed).length === 0 || port !== undefined);
+  const commands: Build['commands'] = { ...(isWeb && { web: null }), ...listed };
+  if (Object.keys(commands).length === 0)
+    throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
+  const warnings = [];
+  if (Volumes.length > 0)
+    warnings.push(`The image has a VOLUME (${Volumes.join(', ')}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`);
+  if (port === undefined && 'web' in commands)
+    warnings.push(`The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`);
+  const build = { tag: tagOf(image.Id), port: port ?? DEFAULT_PORT, stopSignal: StopSignal, commands, releaseCommand };
+  return { build, warnings };
+}
+
+/** Types keep their number. A new one starts only if it is `web`, or the app would run nothing without it. */
+function scaleFor(old: AppRecord['scale'], types: readonly string[]): AppRecord['scale'] {
+  const known = new Map(Object.entries(old));
+  const isAllNew = !types.includes('web') && !types.some((type) => known.has(type));
+  const first = (type: string): number => (type === 'web' ? FIRST_WEB_PROCESSES : Number(isAllNew));
+  return Object.fromEntries(types.map((type) => [type, known.get(type) ?? first(type)]));
+}
+
+/** The record of `app` once `data` is its current release. */
+export function withRelease(app: AppRecord, id: string, summary: string, { config, build }: ReleaseData): AppRecord {
+  const version = (app.releases[0]?.version ?? 0) + 1;
+  const added: ReleaseEntry = { id, version, summary, createdAt: Date.now(), tag: build?.tag };
+  const releases = [added, ...app.releases].slice(0, LIMITS.keptReleases);
+  const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
+  return {
+    ...app,
+    releases: releases.map((release) => ({ ...release, tag: kept.find((tag) => tag === release.tag) })),
+    configNames: Object.keys(config).sort(),
+    scale: scaleFor(app.scale, Object.keys(build?.commands ?? {})),
+    restarts: {},
+  };
+}
+
+/** Undefined if nothing changes. The summary names no value. */
+export function changeConfig(
+  old: ReleaseData['config'],
+  values: Readonly<Record<string, string | null>>,
+): { config: ReleaseData['config']; summary: string } | undefined {
+  const config = new Map(Object.entries(old));
+  const [set, removed]: [string[], string[]] = [[], []];
+  for (const [key, value] of Object.entries(values)) {
+    if (value === (config.get(key) ?? null)) continue;
+    (value === null ? removed : set).push(key);
+    if (value === null) config.delete(key);
+    else config.set(key, value);
+  }
+  if (set.length + removed.length === 0) return undefined;
+  const bytes = Buffer.byteLength([...config].flat().join('='));
+  if (bytes > LIMITS.configBytes)
+    throw new AgentError('invalidInput', `The config would have ${bytes} bytes, at most ${LIMITS.configBytes} allowed. Remove a value.`);
+  const part = (verb: string, keys: string[]): string[] =>
+    keys.length === 0 ? [] : [`${verb} ${keys.length > 5 ? `${keys.length} values` : keys.join(', ')}`];
+  return { config: Object.fromEntries(config), summary: [...part('Set', set), ...part('Remove', removed)].join('; ') };
+}

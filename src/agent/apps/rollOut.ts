@@ -1,0 +1,100 @@
+import type { Agent } from '../agent';
+import type { AppRecord, ReleaseData } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError } from '../errors';
+import type { Job } from '../job';
+import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
+import { readLastLines } from './logs';
+import { portOf, type ServiceTarget } from './serviceSpec';
+import { applyServices, listTasks, serviceTargets, type Task } from './services';
+
+const LAST_LINES = 30;
+
+export const tasksOf = (app: AppRecord): Promise<Task[]> => {
+  const service = serviceTargets(app).map(({ name }) => name);
+  return service.length === 0 ? Promise.resolve([]) : listTasks({ service });
+};
+
+const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
+  task.type === type && task.generation === generation;
+
+/** A node that has just returned rejects tasks until it has copied the image. That is no fault of the release. */
+const hasFailed = ({ state, error }: Task): boolean =>
+  state === 'failed' || state === 'complete' || (state === 'rejected' && !error.includes('No such image'));
+
+/** How many of the wanted processes run, and whether nothing else does. */
+export function countReady(targets: readonly ServiceTarget[], tasks: readonly Task[]) {
+  const wanted = tasks.filter((task) => task.isWanted && targets.some(({ type }) => type === task.type));
+  const ready = wanted.filter((task) => task.state === 'running' && targets.some((target) => belongsTo(task, target)));
+  const total = targets.reduce((sum, { count }) => sum + count, 0);
+  const isDone =
+    wanted.length === total &&
+    targets.every(({ type, count }) => ready.filter((task) => task.type === type).length === count);
+  return { ready: Math.min(ready.length, total), total, isDone };
+}
+
+function explainEnd({ type = '', state, error, exitCode }: Task): string {
+  if (state === 'complete' || exitCode !== 0) return `A new ${type} process ended with exit code ${exitCode}.`;
+  return `A new ${type} process could not start: ${error}.`;
+}
+
+export interface RollOut {
+  readonly old: AppRecord;
+  readonly app: AppRecord;
+  readonly data: ReleaseData;
+  readonly startSeconds: number;
+  /** Throws if the app's lock is lost. */
+  readonly checkLock: () => Promise<unknown>;
+}
+
+/**
+ * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is.
+ * @throws AgentError unhealthy
+ */
+export async function rollOut(agent: Agent, job: Job, { old, app, data, startSeconds, checkLock }: RollOut): Promise<void> {
+  const { signal } = job;
+  const before = serviceTargets(old);
+  // A type that only shrinks is not waited for: it may be the one that keeps failing.
+  const targets = serviceTargets(app).filter(
+    ({ name, generation, count }) => !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
+  );
+  const apply = () => patiently(() => checkLock().then(() => applyServices(app, data)), signal);
+  const failedBefore = new Set((await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id));
+  const unhealthy = async (reason: string, task?: Task): Promise<AgentError> => {
+    const lines = task === undefined || task.containerId === '' ? [] : await readLastLines(agent, { app: app.name, id: task.containerId }, LAST_LINES);
+    const outcome = old.releases[0]?.tag === undefined ? 'Nothing was released.' : `v${old.releases[0].version} stays as it was.`;
+    return new AgentError('unhealthy', `${reason} ${outcome}`, lines.map(({ text }) => text));
+  };
+
+  await apply();
+  const starting = new Durations();
+  for (let [shown, changedAt, appliedAt] = [-1, now(), now()]; targets.length > 0; await sleep(250, signal)) {
+    const tasks = await patiently(() => tasksOf(app), signal);
+    const fresh = tasks.filter((task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)));
+    const failed = fresh.find(hasFailed);
+    if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
+
+    const ids = fresh.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
+    const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
+    const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
+    if (slow !== undefined && data.build !== undefined) {
+      const port = portOf(data.config, data.build);
+      const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port.`;
+      throw await unhealthy(`A new web process did not listen on port ${port} within ${startSeconds} s. ${advice}`, slow);
+    }
+
+    const { ready, total, isDone } = countReady(targets, tasks);
+    if (ready !== shown) {
+      job.send({ event: 'step', step: 'start', text: `Starting processes: ${ready} of ${total}` });
+      [shown, changedAt] = [ready, now()];
+    }
+    if (isDone) return;
+    if (now() - changedAt > startSeconds * SECOND + 5 * MINUTE)
+      throw await unhealthy(`Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim());
+    // Writing the same again makes Swarm take up an update that an election or a rejected task has broken off.
+    if (now() - appliedAt > 10 * SECOND) {
+      await apply();
+      appliedAt = now();
+    }
+  }
+}

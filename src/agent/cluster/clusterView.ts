@@ -1,0 +1,95 @@
+import * as v from 'valibot';
+import { hasCode } from '../errors';
+import { Member } from '../protocol';
+import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
+import { Changes, now, Queue, SECOND } from '../system/timing';
+import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
+import { readState, State } from './records';
+
+const FILE = `${STATE_FOLDER}/known.json`;
+const READ_MS = 3 * SECOND;
+/** A pause of the loop, and a slow read. */
+const CURRENT_MS = 6 * SECOND;
+
+const Known = v.object({
+  nodeId: v.optional(v.string()),
+  members: v.array(v.omit(Member, ['answers'])),
+  state: State,
+});
+type Known = v.InferOutput<typeof Known>;
+
+const NOTHING: Known = { members: [], state: { apps: [], domains: [] } };
+
+export async function readKnown(): Promise<Known> {
+  try {
+    return v.parse(Known, JSON.parse((await readIfPresent(FILE)) ?? ''));
+  } catch {
+    // It is only a copy of what Swarm knows.
+    return NOTHING;
+  }
+}
+
+/** A node that is joining has no address yet. */
+export const addressesOf = (members: readonly SwarmMember[]): string[] => [
+  ...new Set(members.map(({ address }) => address).filter((address) => address !== '')),
+];
+
+/** What Swarm last said. It is kept on disk, so that a node that starts without quorum still routes. */
+export class ClusterView {
+  /** Announce here to have Swarm read soon. */
+  readonly hints = new Changes();
+  readonly #reads = new Queue();
+  readonly #onChange: () => void;
+  #known: Known;
+  #saved: string;
+  #majorityAt = -Infinity;
+
+  constructor(known: Known, onChange: () => void) {
+    this.#known = known;
+    this.#saved = JSON.stringify(known);
+    this.#onChange = onChange;
+  }
+
+  get known(): Known {
+    return this.#known;
+  }
+
+  get hasQuorum(): boolean {
+    return now() - this.#majorityAt < CURRENT_MS;
+  }
+
+  get isLeader(): boolean {
+    return this.hasQuorum && this.#known.members.some(({ id, isLeader }) => isLeader && id === this.#known.nodeId);
+  }
+
+  refresh(): Promise<void> {
+    return this.#reads.run(async () => {
+      try {
+        const [members, state] = await Promise.all([readMembers(READ_MS), readState(READ_MS)]);
+        const isListed = members.some(({ id }) => id === this.#known.nodeId);
+        const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
+        this.#majorityAt = hasMajority(members) ? now() : -Infinity;
+        await this.#keep({ nodeId, members, state });
+      } catch (error) {
+        this.#majorityAt = -Infinity;
+        if (hasCode(error, 'notMember') && (await readOwnSwarm()).LocalNodeState === 'inactive')
+          await this.#keep(NOTHING);
+        else throw error;
+      }
+    });
+  }
+
+  async #keep(known: Known): Promise<void> {
+    const text = JSON.stringify(known);
+    if (text !== JSON.stringify(this.#known)) {
+      this.#known = known;
+      this.#onChange();
+    }
+    if (text === this.#saved) return;
+    // With a full disk the node goes on with what is in its memory.
+    await replaceFile(FILE, text, 0o600).then(
+      () => (this.#saved = text),
+      () => undefined,
+    );
+  }
+}

@@ -1,0 +1,53 @@
+import * as v from 'valibot';
+import { readDocker, Version } from '../docker/api';
+import type { Member } from '../protocol';
+
+export const SwarmNode = v.object({
+  ID: v.string(),
+  Version,
+  Spec: v.looseObject({ Role: v.string() }),
+  Description: v.optional(v.object({ Hostname: v.optional(v.string(), '') }), {}),
+  Status: v.object({ State: v.string(), Addr: v.optional(v.string(), '') }),
+  ManagerStatus: v.optional(
+    v.object({ Leader: v.optional(v.boolean(), false), Reachability: v.string(), Addr: v.string() }),
+  ),
+});
+
+export type SwarmMember = Omit<Member, 'answers'>;
+
+export async function readMembers(idleMs = 10_000): Promise<SwarmMember[]> {
+  const nodes = await readDocker(v.array(SwarmNode), '/nodes', { idleMs });
+  return nodes
+    .map(({ ID, Description, Status, ManagerStatus }) => ({
+      id: ID,
+      hostname: Description.Hostname,
+      address: (ManagerStatus ?? Status).Addr.replace(/:\d+$/, '').replace(/^0\.0\.0\.0$/, ''),
+      isManager: ManagerStatus !== undefined,
+      isLeader: ManagerStatus?.Leader === true,
+      isReachable: ManagerStatus?.Reachability === 'reachable',
+      state: Status.State,
+    }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** A leader that has lost its majority goes on answering for a while, so an answer alone proves nothing. */
+export function hasMajority(members: readonly SwarmMember[]): boolean {
+  const managers = members.filter((member) => member.isManager);
+  return (
+    managers.some((member) => member.isLeader) &&
+    managers.filter((member) => member.isReachable).length > managers.length / 2
+  );
+}
+
+const Info = v.object({
+  Swarm: v.object({
+    NodeID: v.string(),
+    LocalNodeState: v.string(),
+    ControlAvailable: v.boolean(),
+    Cluster: v.nullish(v.object({ ID: v.string() })),
+  }),
+});
+
+/** This node's own part in a swarm. Answers without quorum too, but slowly. */
+export const readOwnSwarm = async (): Promise<v.InferOutput<typeof Info>['Swarm']> =>
+  (await readDocker(Info, '/info', { idleMs: 20_000 })).Swarm;

@@ -1,0 +1,94 @@
+import * as v from 'valibot';
+import { ignoreMissing, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
+import { AgentError } from '../errors';
+import { PORTS, type Input, type Result } from '../protocol';
+import { MINUTE, now, SECOND, sleep } from '../system/timing';
+import { readMembers, readOwnSwarm, SwarmNode } from './members';
+import { createClusterRecord } from './records';
+
+const SLOW = { idleMs: 100 * SECOND };
+
+const addresses = (address: string) => ({
+  ListenAddr: `${address}:${PORTS.swarm}`,
+  AdvertiseAddr: `${address}:${PORTS.swarm}`,
+  DataPathAddr: address,
+});
+
+async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
+  for (const end = now() + MINUTE; !(await holds().catch(() => false)); await sleep(200))
+    if (now() > end) throw new Error(`${what} within a minute. Try again.`);
+}
+
+const waitUntilManager = (): Promise<void> =>
+  waitUntil('The node did not become a manager', async () => {
+    const { NodeID } = await readOwnSwarm();
+    return (await readMembers()).some(({ id, isReachable, state }) => id === NodeID && isReachable && state === 'ready');
+  });
+
+export async function initSwarm(address: string): Promise<void> {
+  if ((await readOwnSwarm()).LocalNodeState === 'inactive') {
+    const json = {
+      ...addresses(address),
+      // The default, 10.0.0.0/8, is where clouds have their private networks.
+      DefaultAddrPool: ['198.18.0.0/16'],
+      Spec: {
+        // An old task, its failed successor with its log, and the next try.
+        Orchestration: { TaskHistoryRetentionLimit: 3 },
+        // With the default of 5 s, the processes of a dead node return about 18 s later.
+        Dispatcher: { HeartbeatPeriod: 2e9 },
+      },
+    };
+    await tellDocker('/swarm/init', { json, ...SLOW });
+  }
+  await waitUntilManager();
+  await patiently(createClusterRecord);
+  // It needs IPVS, and nothing here uses it.
+  await removeFromDocker('/networks/ingress');
+}
+
+export async function invite(address: string): Promise<Result<'invite'>> {
+  const swarm = await readDocker(v.object({ ID: v.string(), JoinTokens: v.object({ Manager: v.string() }) }), '/swarm');
+  return { swarmId: swarm.ID, token: swarm.JoinTokens.Manager, address };
+}
+
+export async function joinSwarm(address: string, invitation: Input<'join'>): Promise<void> {
+  const own = await readOwnSwarm();
+  if (own.LocalNodeState === 'inactive') {
+    const json = {
+      ...addresses(address),
+      RemoteAddrs: [`${invitation.address}:${PORTS.swarm}`],
+      JoinToken: invitation.token,
+    };
+    await tellDocker('/swarm/join', { json, ...SLOW });
+  } else if (own.Cluster?.ID !== invitation.swarmId) {
+    throw new AgentError('taken', 'The node is in another swarm, or has lost its own. Make it leave first.');
+  }
+  await waitUntilManager();
+}
+
+export async function removeMember(nodeId: string): Promise<void> {
+  if ((await readOwnSwarm()).NodeID === nodeId)
+    throw new AgentError('invalidInput', "A node can't remove itself. Ask another node.");
+  const read = () => readDocker(SwarmNode, `/nodes/${nodeId}`).catch(ignoreMissing);
+  await patiently(async () => {
+    const node = await read();
+    if (node?.Spec.Role !== 'manager') return;
+    const json = { ...node.Spec, Role: 'worker' };
+    await tellDocker(`/nodes/${nodeId}/update`, { query: { version: node.Version.Index }, json });
+  });
+  // Swarm refuses to remove a node that still has a vote.
+  await waitUntil('The node did not give up its vote', async () => (await read())?.ManagerStatus === undefined);
+  await patiently(() => removeFromDocker(`/nodes/${nodeId}`, { force: true }));
+}
+
+export async function leaveSwarm(): Promise<void> {
+  if ((await readOwnSwarm()).LocalNodeState !== 'inactive')
+    await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
+}
+
+export async function recoverQuorum(address: string): Promise<void> {
+  await tellDocker('/swarm/init', { json: { ...addresses(address), ForceNewCluster: true }, ...SLOW });
+  await waitUntilManager();
+  const { NodeID } = await readOwnSwarm();
+  for (const { id } of await patiently(readMembers)) if (id !== NodeID) await removeMember(id);
+}

@@ -1,0 +1,55 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import * as v from 'valibot';
+import type { Agent } from '../agent';
+import { LogQuery, sendOwnLogs } from '../apps/ownLogs';
+import { readDisk } from '../system/files';
+import { drained, signalOf } from '../system/http';
+import { HOLD_MS, type Progress, type Report } from './peers';
+
+const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+
+async function readReport(agent: Agent, after: number): Promise<Report> {
+  await agent.news.after(after, HOLD_MS);
+  const { freeBytes } = await readDisk();
+  return {
+    count: agent.news.count,
+    containers: agent.containers.list,
+    changes: [...agent.changes],
+    freeBytes,
+    missingImages: agent.images.missing,
+  };
+}
+
+function readProgress({ images, router }: Agent, app: string): Progress {
+  const { served } = router;
+  const route = served?.routes.find((candidate) => candidate.app === app);
+  return {
+    tags: [...images.stored],
+    imageProblem: images.problem,
+    routed: served && {
+      domain: served.domain,
+      hosts: route?.hosts ?? [],
+      ids: route?.servers.map(({ id }) => id) ?? [],
+    },
+  };
+}
+
+async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
+  const { pathname, searchParams } = new URL(request.url ?? '', 'http://peer');
+  const secret = agent.view.known.state.cluster?.secret;
+  const isTrusted = secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
+  if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
+  else if (pathname === '/progress') reply.write(JSON.stringify(readProgress(agent, searchParams.get('app') ?? '')));
+  else if (pathname === '/logs' && isTrusted)
+    await sendOwnLogs(v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
+      reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);
+      return drained(reply);
+    });
+  else reply.statusCode = 403;
+  reply.end();
+}
+
+/** Answers other agents. Nothing here changes anything. */
+export const createPeerServer = (agent: Agent): Server =>
+  createServer((request, reply) => void answer(agent, request, reply).catch(() => reply.destroy()));

@@ -1,0 +1,103 @@
+/** What agents ask each other on the private network. None of it needs a quorum. `peerServer.ts` answers. */
+import type { IncomingMessage } from 'node:http';
+import * as v from 'valibot';
+import { Container, PORTS } from '../protocol';
+import { open, readJson, type Ask } from '../system/http';
+import { now, SECOND, sleep } from '../system/timing';
+
+/** A request for a report is held this long, unless the report changes. */
+export const HOLD_MS = 1.5 * SECOND;
+const SILENT_MS = 5 * SECOND;
+
+const Report = v.object({
+  count: v.number(),
+  containers: v.array(Container),
+  /** The ids of the changes of apps that the node is working on. */
+  changes: v.array(v.string()),
+  freeBytes: v.number(),
+  missingImages: v.number(),
+});
+export type Report = v.InferOutput<typeof Report>;
+
+/** How far a node has followed the changes of one app. */
+const Progress = v.object({
+  tags: v.array(v.string()),
+  imageProblem: v.optional(v.string()),
+  /** What the router serves. Absent while it does not run. */
+  routed: v.optional(v.object({ domain: v.optional(v.string()), hosts: v.array(v.string()), ids: v.array(v.string()) })),
+});
+export type Progress = v.InferOutput<typeof Progress>;
+
+export async function askPeer(
+  host: string,
+  path: string,
+  query: Record<string, string>,
+  ask: Ask = {},
+): Promise<IncomingMessage> {
+  const search = new URLSearchParams(query).toString();
+  const reply = await open({ host, port: PORTS.peers }, `${path}?${search}`, { idleMs: SILENT_MS, ...ask });
+  if (reply.statusCode !== 200) throw new Error(`${host} answered ${reply.resume().statusCode ?? 0}.`);
+  return reply;
+}
+
+/** Undefined if the node does not answer. */
+export const readProgress = (address: string, app: string): Promise<Progress | undefined> =>
+  askPeer(address, '/progress', { app })
+    .then(async (reply) => v.parse(Progress, await readJson(reply)))
+    .catch(() => undefined);
+
+interface Peer {
+  report?: Report;
+  heardAt: number;
+  hasTried: boolean;
+}
+
+/** The reports of all members, this node among them. A silent member's last report stays. */
+export class Peers {
+  readonly #peers = new Map<string, Peer>();
+  readonly #onChange: () => void;
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  follow(addresses: readonly string[]): void {
+    for (const address of this.#peers.keys()) if (!addresses.includes(address)) this.#peers.delete(address);
+    for (const address of addresses) if (!this.#peers.has(address)) void this.#listen(address);
+  }
+
+  /** False right after a start: routes made then would lack the processes of other nodes. */
+  get hasAskedAll(): boolean {
+    return [...this.#peers.values()].every((peer) => peer.hasTried);
+  }
+
+  /** The addresses of the members that answer. */
+  get living(): string[] {
+    return [...this.#peers.keys()].filter((address) => this.answers(address));
+  }
+
+  answers(address: string): boolean {
+    return now() - (this.#peers.get(address)?.heardAt ?? -Infinity) < SILENT_MS;
+  }
+
+  lastReport(address: string): Report | undefined {
+    return this.#peers.get(address)?.report;
+  }
+
+  async #listen(address: string): Promise<void> {
+    const peer: Peer = { heardAt: -Infinity, hasTried: false };
+    this.#peers.set(address, peer);
+    while (this.#peers.get(address) === peer) {
+      const seen = peer.report?.count;
+      try {
+        peer.report = v.parse(Report, await readJson(await askPeer(address, '/report', { after: `${seen ?? ''}` })));
+        peer.heardAt = now();
+      } catch {
+        await sleep(500);
+      }
+      const isNews = !peer.hasTried || peer.report?.count !== seen;
+      peer.hasTried = true;
+      if (isNews) this.#onChange();
+    }
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * All state of the cluster, kept in Swarm configs. A config's name is unique and its labels change only from a known version, which
+ * makes every write here atomic. Secrets would not do: the API never gives them back.
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import * as v from 'valibot';
+import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
+import { AgentError } from '../errors';
+import { AppName, Domain } from '../protocol';
+
+/** The label of small records, which every node reads every few seconds. Its value is the record. */
+const RECORD = 'deis.record';
+/** The label of releases, whose data is large and never changes. */
+const RELEASE = 'deis.release';
+
+// The objects are loose, so that an agent keeps what a newer one has written.
+const ReleaseEntry = v.looseObject({
+  id: v.string(),
+  version: v.number(),
+  summary: v.string(),
+  createdAt: v.number(),
+  /** Of its image, while that is kept. */
+  tag: v.optional(v.string()),
+});
+export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
+
+const AppRecord = v.looseObject({
+  kind: v.literal('app'),
+  name: AppName,
+  /** Newest first. Only releases that have run are here. */
+  releases: v.array(ReleaseEntry),
+  configNames: v.array(v.string()),
+  scale: v.record(v.string(), v.number()),
+  restarts: v.record(v.string(), v.number()),
+  /** The lock. `id` is also that of the release being made, `tag` its new image. */
+  change: v.optional(v.looseObject({ id: v.string(), node: v.string(), job: v.string(), tag: v.optional(v.string()) })),
+});
+export type AppRecord = v.InferOutput<typeof AppRecord>;
+
+const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
+export type DomainRecord = v.InferOutput<typeof DomainRecord>;
+
+/** `secret` lets agents read each other's logs. */
+const ClusterRecord = v.looseObject({ kind: v.literal('cluster'), secret: v.string(), domain: v.optional(Domain) });
+
+export const State = v.object({
+  cluster: v.optional(ClusterRecord),
+  apps: v.array(AppRecord),
+  domains: v.array(DomainRecord),
+});
+export type State = v.InferOutput<typeof State>;
+type AnyRecord = AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+
+const Build = v.object({
+  tag: v.string(),
+  /** Unless the config sets PORT. */
+  port: v.number(),
+  stopSignal: v.string(),
+  /** By process type. Null stands for the image's own command. */
+  commands: v.record(v.string(), v.nullable(v.string())),
+  releaseCommand: v.optional(v.string()),
+});
+export type Build = v.InferOutput<typeof Build>;
+
+const ReleaseData = v.object({ config: v.record(v.string(), v.string()), build: v.optional(Build) });
+export type ReleaseData = v.InferOutput<typeof ReleaseData>;
+
+const Config = v.object({
+  ID: v.string(),
+  Version,
+  Spec: v.object({ Name: v.string(), Labels, Data: v.string() }),
+});
+
+export const newId = (): string => randomBytes(12).toString('hex');
+
+const CLUSTER_NAME = 'deis.cluster';
+const appName = (app: string): string => `deis.app.${app}`;
+const releaseName = (id: string): string => `deis.release.${id}`;
+/** A name has 64 characters at most. */
+const domainName = (domain: string): string =>
+  `deis.domain.${createHash('sha256').update(domain).digest('hex').slice(0, 40)}`;
+
+const recordOf = (config: v.InferOutput<typeof Config>): unknown => JSON.parse(config.Spec.Labels[RECORD] ?? 'null');
+const readConfig = (name: string) => readDocker(Config, `/configs/${name}`);
+
+/** False if the name is in use. */
+async function create(Name: string, labels: Record<string, string>, data: unknown = {}): Promise<boolean> {
+  const Data = Buffer.from(JSON.stringify(data)).toString('base64');
+  try {
+    await tellDocker('/configs/create', { json: { Name, Labels: labels, Data } });
+    return true;
+  } catch (error) {
+    if (isConflict(error)) return false;
+    throw error;
+  }
+}
+
+const createRecord = (name: string, record: AnyRecord): Promise<boolean> =>
+  create(name, { [RECORD]: JSON.stringify(record) });
+
+/** Calls `edit` again if another node has written in between. */
+async function update<T>(name: string, schema: v.GenericSchema<unknown, T>, edit: (record: T) => T): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    const config = await readConfig(name);
+    const old = v.parse(schema, recordOf(config));
+    const record = edit(old);
+    if (record === old) return old;
+    try {
+      const json = { ...config.Spec, Labels: { [RECORD]: JSON.stringify(record) } };
+      await tellDocker(`/configs/${config.ID}/update`, { query: { version: config.Version.Index }, json });
+      return record;
+    } catch (error) {
+      if (!isConflict(error) || tries === 10) throw error;
+    }
+  }
+}
+
+export async function readState(idleMs = 10_000): Promise<State> {
+  const configs = await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
+  const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
+  return {
+    cluster: records.find((record) => v.is(ClusterRecord, record)),
+    apps: records.filter((record) => v.is(AppRecord, record)),
+    domains: records.filter((record) => v.is(DomainRecord, record)),
+  };
+}
+
+export const createClusterRecord = (): Promise<boolean> =>
+  createRecord(CLUSTER_NAME, { kind: 'cluster', secret: newId() });
+
+export const storeClusterDomain = (domain: string): Promise<unknown> =>
+  update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, domain }));
+
+export const noSuchApp = (app: string): AgentError =>
+  new AgentError('notFound', `There is no app named ${app}. Create it first.`);
+
+const explainMissing =
+  (app: string) =>
+  (error: unknown): never => {
+    ignoreMissing(error);
+    throw noSuchApp(app);
+  };
+
+export const createAppRecord = (name: string): Promise<boolean> =>
+  createRecord(appName(name), { kind: 'app', name, releases: [], configNames: [], scale: {}, restarts: {} });
+
+export const readApp = async (app: string): Promise<AppRecord> =>
+  v.parse(AppRecord, recordOf(await readConfig(appName(app)).catch(explainMissing(app))));
+
+export const updateApp = (app: string, edit: (record: AppRecord) => AppRecord): Promise<AppRecord> =>
+  update(appName(app), AppRecord, edit).catch(explainMissing(app));
+
+export const removeAppRecord = (app: string): Promise<void> => removeFromDocker(`/configs/${appName(app)}`);
+
+/** Returns the app that has the domain afterwards. */
+export async function claimDomain(domain: string, app: string): Promise<string> {
+  if (await createRecord(domainName(domain), { kind: 'domain', domain, app })) return app;
+  return v.parse(DomainRecord, recordOf(await readConfig(domainName(domain)))).app;
+}
+
+/** Leaves a domain that is another app's. */
+export async function releaseDomain(domain: string, app: string): Promise<void> {
+  const config = await readConfig(domainName(domain)).catch(ignoreMissing);
+  if (config !== undefined && v.parse(DomainRecord, recordOf(config)).app === app)
+    await removeFromDocker(`/configs/${config.ID}`);
+}
+
+export const storeRelease = (app: string, id: string, data: ReleaseData): Promise<boolean> =>
+  create(releaseName(id), { [RELEASE]: app }, data);
+
+/** An app without a release has an empty config. */
+export async function readRelease(release: ReleaseEntry | undefined): Promise<ReleaseData> {
+  if (release === undefined) return { config: {} };
+  const { Spec } = await readConfig(releaseName(release.id));
+  return v.parse(ReleaseData, JSON.parse(Buffer.from(Spec.Data, 'base64').toString()));
+}
+
+/** Removes the data of releases that no app can use any more: those of one app, or of all. */
+export async function removeUnusedReleases(app?: string): Promise<void> {
+  // In this order: a release is stored only after its id is in its app's record.
+  const label = [app === undefined ? RELEASE : `${RELEASE}=${app}`];
+  const stored = await readDocker(v.array(Config), '/configs', { filters: { label } });
+  const used = (await readState()).apps.flatMap(({ releases, change }) => [
+    ...releases.filter(({ tag }, index) => index === 0 || tag !== undefined),
+    ...(change === undefined ? [] : [change]),
+  ]);
+  const names = new Set(used.map(({ id }) => releaseName(id)));
+  for (const { ID, Spec } of stored) if (!names.has(Spec.Name)) await removeFromDocker(`/configs/${ID}`);
+}

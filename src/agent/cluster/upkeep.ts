@@ -1,0 +1,113 @@
+import { applyService, listServices, listTasks, removeService, serviceTargets, type Service, type Task } from '../apps/services';
+import type { Agent } from '../agent';
+import { isConflict } from '../docker/api';
+import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
+import { readRelease, readState, releaseDomain, removeUnusedReleases, updateApp, type AppRecord } from './records';
+
+/** How long a fault must last before the leader acts on it. */
+const SETTLE_MS = 10 * SECOND;
+const MOVE_MS = 3 * MINUTE;
+
+/** Whether a process should move: one of the `nodes` has two fewer than another. */
+export function isUneven(tasks: readonly Pick<Task, 'nodeId'>[], nodes: readonly string[]): boolean {
+  const counts = nodes.map((node) => tasks.filter(({ nodeId }) => nodeId === node).length);
+  return Math.max(...counts) - Math.min(...counts) >= 2;
+}
+
+/**
+ * The leader's work: it makes the services match the records, whatever became of the node that was changing them, and spreads
+ * processes. It takes no lock. It reads the services before the records, and Swarm refuses a write to a service that changed since.
+ */
+export class Upkeep {
+  readonly #agent: Agent;
+  readonly #abandoned = new Durations();
+  readonly #uneven = new Durations();
+  readonly #mixed = new Durations();
+  /** The service that has one process more for a move, and since when. */
+  #moving: { readonly name: string; readonly since: number } | undefined;
+  #sweptAt = -Infinity;
+
+  constructor(agent: Agent) {
+    this.#agent = agent;
+  }
+
+  async run(): Promise<void> {
+    if (!this.#agent.view.isLeader) return;
+    const services = await listServices();
+    const tasks = await listTasks({ 'desired-state': ['running'] });
+    const { apps, domains } = await readState();
+    const exists = (app: string): boolean => apps.some(({ name }) => name === app);
+
+    await this.#unlockAbandoned(apps);
+    for (const service of services) if (!exists(service.app)) await removeService(service);
+    for (const { domain, app } of domains) if (!exists(app)) await releaseDomain(domain, app);
+    await this.#matchRecords(
+      apps.filter(({ change }) => change === undefined),
+      services,
+      tasks,
+    );
+    if (now() - this.#sweptAt > 10 * MINUTE) {
+      await removeUnusedReleases();
+      this.#sweptAt = now();
+    }
+  }
+
+  async #unlockAbandoned(apps: readonly AppRecord[]): Promise<void> {
+    const { peers } = this.#agent;
+    const alive = peers.living.flatMap((address) => peers.lastReport(address)?.changes ?? []);
+    const unclaimed = apps.flatMap(({ change }) => (change === undefined || alive.includes(change.id) ? [] : change.id));
+    for (const id of this.#abandoned.longerThan(SETTLE_MS, unclaimed)) {
+      const name = apps.find(({ change }) => change?.id === id)?.name ?? '';
+      log(`The node that was changing ${name} is gone. Returning to the last release.`);
+      await updateApp(name, (app) => (app.change?.id === id ? { ...app, change: undefined } : app));
+    }
+  }
+
+  /** The ids of the nodes that can take a process now. None while a node is still copying images: Swarm might choose it. */
+  #usableNodes(): string[] {
+    const { view, peers } = this.#agent;
+    const ready = view.known.members.filter(({ state }) => state === 'ready');
+    const areFit = ready.every(({ address }) => peers.answers(address) && peers.lastReport(address)?.missingImages === 0);
+    return areFit ? ready.map(({ id }) => id) : [];
+  }
+
+  async #matchRecords(apps: readonly AppRecord[], services: readonly Service[], tasks: readonly Task[]): Promise<void> {
+    const nodes = this.#usableNodes();
+    const all = apps.flatMap((app) =>
+      serviceTargets(app).map((target) => {
+        const service = services.find(({ name }) => name === target.name);
+        const own = tasks.filter(({ serviceId }) => serviceId === service?.id);
+        const isMixed = own.length > target.count || own.some(({ generation }) => generation !== target.generation);
+        const running = own.filter(({ state }) => state === 'running').length;
+        return { app, target, service, own, isMixed, running, name: target.name };
+      }),
+    );
+    const names = (test: (entry: (typeof all)[number]) => boolean) => all.filter(test).map(({ name }) => name);
+    const mixed = this.#mixed.longerThan(SETTLE_MS, names(({ isMixed }) => isMixed));
+    const uneven = this.#uneven.longerThan(
+      SETTLE_MS,
+      names(({ own, isMixed, running, target }) => !isMixed && running === target.count && isUneven(own, nodes)),
+    );
+
+    // Swarm never moves a process. But it adds one on the emptiest node, and removes one from the fullest.
+    const moved = all.find(({ name }) => name === this.#moving?.name);
+    if (moved === undefined || moved.running > moved.target.count || now() - (this.#moving?.since ?? 0) > MOVE_MS)
+      this.#moving = undefined;
+    // Chosen by chance, so that an app that can't move does not hold up the others.
+    const next = uneven[Math.floor(Math.random() * uneven.length)];
+    if (next !== undefined) this.#moving ??= { name: next, since: now() };
+
+    for (const { app, target, service, name } of all) {
+      const count = target.count + (name === this.#moving?.name ? 1 : 0);
+      const isRight = service?.generation === target.generation && service.count === count;
+      // Writing the same again makes Swarm look at slots that a failed update has left with two tasks.
+      if (isRight && !mixed.includes(name)) continue;
+      await applyService({ ...target, count }, await readRelease(app.releases[0]), service).catch((error: unknown) => {
+        if (!isConflict(error)) throw error;
+      });
+    }
+    for (const service of services)
+      if (apps.some(({ name }) => name === service.app) && !all.some(({ name }) => name === service.name))
+        await removeService(service);
+  }
+}

@@ -1,0 +1,52 @@
+import * as v from 'valibot';
+import { Labels, readDocker } from './api';
+
+/** Our labels on services and containers. */
+export const LABEL = {
+  app: 'deis.app',
+  type: 'deis.type',
+  version: 'deis.version',
+  /** Differs whenever the processes of a type must be replaced. */
+  generation: 'deis.generation',
+  /** The signal that really stops a web process. */
+  stopSignal: 'deis.stop-signal',
+  /** On a one-off container: the id of the process that waits for it. */
+  owner: 'deis.owner',
+} as const;
+
+const Listed = v.object({
+  Id: v.string(),
+  Created: v.number(),
+  State: v.string(),
+  Status: v.string(),
+  Labels,
+  Ports: v.nullish(v.array(v.object({ PublicPort: v.optional(v.number()) })), []),
+});
+export type ListedContainer = v.InferOutput<typeof Listed>;
+
+/** This node's containers that have all `labels`. Needs no quorum. */
+export const listContainers = (labels: readonly string[], { all = false } = {}): Promise<ListedContainer[]> =>
+  readDocker(v.array(Listed), '/containers/json', { query: { all }, filters: { label: labels }, idleMs: 4_000 });
+
+export function describeProcess({ Labels: labels }: ListedContainer) {
+  return {
+    app: labels[LABEL.app] ?? '',
+    type: labels[LABEL.type] ?? '',
+    // A task is named SERVICE.SLOT.ID.
+    number: Number(labels['com.docker.swarm.task.name']?.split('.')[1] ?? 0),
+    version: Number(labels[LABEL.version] ?? 0),
+  };
+}
+
+/** The messages of a log stream. Each has a head of eight bytes that ends with its length. */
+export async function* logMessages(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  let rest = Buffer.alloc(0);
+  for await (const chunk of stream) {
+    rest = Buffer.concat([rest, chunk]);
+    while (rest.length >= 8 && rest.length >= 8 + rest.readUInt32BE(4)) {
+      const end = 8 + rest.readUInt32BE(4);
+      yield rest.toString('utf8', 8, end);
+      rest = rest.subarray(end);
+    }
+  }
+}

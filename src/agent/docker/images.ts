@@ -1,0 +1,76 @@
+import * as v from 'valibot';
+import { jsonLines } from '../system/lines';
+import { MINUTE } from '../system/timing';
+import { ignoreMissing, openDocker, readDocker, removeFromDocker, tellDocker } from './api';
+
+const Keys = v.pipe(
+  v.nullish(v.record(v.string(), v.unknown()), {}),
+  v.transform((record) => Object.keys(record)),
+);
+
+const Image = v.object({
+  Id: v.string(),
+  Size: v.number(),
+  Config: v.object({
+    Env: v.nullish(v.array(v.string()), []),
+    Cmd: v.nullish(v.array(v.string()), []),
+    Entrypoint: v.nullish(v.array(v.string()), []),
+    ExposedPorts: Keys,
+    Volumes: Keys,
+    StopSignal: v.optional(v.string(), 'SIGTERM'),
+  }),
+});
+export type Image = v.InferOutput<typeof Image>;
+
+export const inspectImage = (name: string): Promise<Image> => readDocker(Image, `/images/${name}/json`);
+
+export const hasImage = async (name: string): Promise<boolean> =>
+  (await inspectImage(name).catch(ignoreMissing)) !== undefined;
+
+export async function listTags(repository: string): Promise<string[]> {
+  const schema = v.array(v.object({ RepoTags: v.nullish(v.array(v.string()), []) }));
+  const images = await readDocker(schema, '/images/json', { filters: { reference: [repository] } });
+  return images
+    .flatMap((image) => image.RepoTags)
+    .flatMap((name) => (name.startsWith(`${repository}:`) ? [name.slice(repository.length + 1)] : []));
+}
+
+export const tagImage = (name: string, repo: string, tag: string): Promise<void> =>
+  tellDocker(`/images/${name}/tag`, { query: { repo, tag } });
+
+/** The layers stay while another name or a container uses them. */
+export const untagImage = (name: string): Promise<void> => removeFromDocker(`/images/${name}`, { force: true });
+
+interface Transfer {
+  readonly login?: { readonly username: string; readonly password: string } | undefined;
+  readonly signal?: AbortSignal;
+  readonly onLine?: (text: string) => void;
+}
+
+const Progress = v.object({
+  id: v.optional(v.string()),
+  status: v.optional(v.string()),
+  progress: v.optional(v.string()),
+  error: v.optional(v.string()),
+});
+
+async function transfer(path: string, query: Record<string, string>, options: Transfer): Promise<void> {
+  const { login = {}, signal, onLine } = options;
+  // Docker expects the alphabet for URLs, but with padding.
+  const auth = Buffer.from(JSON.stringify(login)).toString('base64').replaceAll('+', '-').replaceAll('/', '_');
+  const ask = { query, headers: { 'x-registry-auth': auth }, idleMs: 5 * MINUTE, ...(signal && { signal }) };
+  for await (const message of jsonLines(await openDocker(path, { method: 'POST', ...ask }))) {
+    const { id, status, progress, error } = v.parse(Progress, message);
+    if (error !== undefined) throw new Error(error);
+    if (status !== undefined && progress === undefined) onLine?.(id === undefined ? status : `${id}: ${status}`);
+  }
+}
+
+/** Without a tag Docker would pull every tag. */
+export const withTag = (name: string): string => (/[:@][^/]*$/.test(name) ? name : `${name}:latest`);
+
+export const pullImage = (name: string, options: Transfer = {}): Promise<void> =>
+  transfer('/images/create', { fromImage: withTag(name) }, options);
+
+export const pushImage = (repository: string, tag: string, signal: AbortSignal): Promise<void> =>
+  transfer(`/images/${repository}/push`, { tag }, { signal });

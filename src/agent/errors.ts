@@ -1,0 +1,28 @@
+import type { ErrorCode, JobEvent } from './protocol';
+
+/** A failure whose message is written for the user. */
+export class AgentError extends Error {
+  constructor(
+    readonly code: ErrorCode,
+    message: string,
+    readonly lines?: readonly string[],
+  ) {
+    super(message);
+  }
+}
+
+export const hasCode = (error: unknown, code: ErrorCode): boolean => error instanceof AgentError && error.code === code;
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+export function errorEvent(error: unknown): JobEvent {
+  const message = messageOf(error);
+  const { code, lines } = error instanceof AgentError ? error : new AgentError('failed', message);
+  const isDiskFull = /no space left on device/i.test([message, ...(lines ?? [])].join('\n'));
+  return {
+    event: 'error',
+    code: isDiskFull ? 'diskFull' : code,
+    message: isDiskFull ? "The node's disk is full. Make the image smaller, or destroy an app." : message,
+    ...(lines && { lines: [...lines] }),
+  };
+}

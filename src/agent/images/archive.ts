@@ -1,0 +1,52 @@
+import { readFile, realpath, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { AgentError } from '../errors';
+import type { Job } from '../job';
+import { LIMITS } from '../rules';
+import { megabytes } from '../system/files';
+import { runProgram } from '../system/program';
+import { MINUTE, within } from '../system/timing';
+
+const END = Buffer.alloc(1_024);
+
+const cutOff = (): AgentError => new AgentError('interrupted', 'The upload was cut off. Deploy again.');
+
+/** Passes an archive on. tar itself accepts one that ends between two files, which would deploy a part of the app. */
+async function* checked(body: Job['body'], freeBytes: number, onChunk: () => void): AsyncGenerator<Buffer> {
+  let [bytes, tail] = [0, Buffer.alloc(0)];
+  for await (const chunk of body) {
+    onChunk();
+    bytes += chunk.length;
+    if (bytes > LIMITS.archiveBytes)
+      throw new AgentError('invalidInput', `The folder has more than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`);
+    // Once here, and once in the builder's cache.
+    if (2 * bytes + LIMITS.diskReserveBytes > freeBytes)
+      throw new AgentError('diskFull', `Not enough disk for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`);
+    tail = Buffer.concat([tail, chunk.subarray(-END.length)]).subarray(-END.length);
+    yield chunk;
+  }
+  if (bytes % 512 !== 0 || !tail.equals(END)) throw cutOff();
+}
+
+export async function unpackArchive(job: Job, folder: string, freeBytes: number): Promise<void> {
+  // --touch: BuildKit takes a file with the size and time of the last build's for unchanged.
+  const tar = ['tar', '--extract', '--touch', '--no-same-owner', '--same-permissions', '--file=-', '--directory', folder];
+  const said: string[] = [];
+  const onLine = (text: string): void => void (said.length < 10 && said.push(text));
+  const code = await within({ ms: MINUTE, late: cutOff(), signal: job.signal }, (signal, extend) =>
+    runProgram(tar, { stdin: checked(job.body, freeBytes, extend), signal, onLine }),
+  );
+  if (code !== 0) throw new AgentError('invalidInput', "The upload can't be unpacked. Send a plain tar archive.", said);
+}
+
+/** Undefined if the archive has no such file. A link may not lead to a file of the node. */
+export async function readUnpacked(folder: string, name: string): Promise<string | undefined> {
+  const file = await realpath(path.join(folder, name)).catch(() => undefined);
+  if (file === undefined) return undefined;
+  const stats = await stat(file);
+  if (!file.startsWith(`${await realpath(folder)}${path.sep}`) || !stats.isFile())
+    throw new AgentError('invalidInput', `${name} is not a file inside the folder. Replace it by one.`);
+  if (stats.size > LIMITS.textFileBytes)
+    throw new AgentError('invalidInput', `${name} has ${stats.size} bytes, at most ${LIMITS.textFileBytes} allowed.`);
+  return await readFile(file, 'utf8');
+}

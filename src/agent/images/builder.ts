@@ -1,0 +1,128 @@
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { tellDocker } from '../docker/api';
+import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { parseProcfile, type Procfile } from '../apps/procfile';
+import { AgentError, messageOf } from '../errors';
+import { outputTo, type Job } from '../job';
+import type { Input } from '../protocol';
+import { LIMITS } from '../rules';
+import { readDisk, STATE_FOLDER } from '../system/files';
+import { runProgram } from '../system/program';
+import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
+import { readUnpacked, unpackArchive } from './archive';
+import { lastExposedPort, withoutSyntaxDownload } from './dockerfile';
+
+/** The control group that limits the steps of a build. */
+export const BUILD_SLICE = 'deisbuild.slice';
+
+/** Not in /tmp, which is memory on Debian 13. */
+const FOLDER = `${STATE_FOLDER}/builds`;
+/** Where a new image has its name until it is in the registry. */
+const STAGING = 'deis-staging';
+/** Below this, the build cache goes. */
+const LOW_DISK_BYTES = 3 * LIMITS.diskReserveBytes;
+
+export const stagedName = (id: string): string => `${STAGING}:${id}`;
+
+/** What a deploy knows beside the image. */
+export interface Source {
+  readonly procfile: Procfile | undefined;
+  readonly exposedPort?: number | undefined;
+}
+
+/** Makes images on this node, under `stagedName(id)`. */
+export class Builder {
+  /** One build at a time: two would not fit into a small node's memory. */
+  readonly #builds = new Queue();
+  /** Ends the build that is running. */
+  #running: AbortController | undefined;
+
+  /** Removes what a crash has left, and watches the disk from then on. */
+  async start(isInUse: (id: string) => boolean): Promise<void> {
+    await rm(FOLDER, { recursive: true, force: true });
+    repeat('staged images', 10 * MINUTE, async () => {
+      for (const id of await listTags(STAGING)) if (!isInUse(id)) await untagImage(stagedName(id));
+    });
+    repeat('build cache', MINUTE, () => this.makeRoom());
+    repeat('disk', SECOND, async () => {
+      if (this.#running !== undefined && (await readDisk()).freeBytes < LIMITS.diskReserveBytes / 2)
+        this.#running.abort(new AgentError('diskFull', "The build was about to fill the node's disk. Make the image smaller, or destroy an app."));
+    });
+  }
+
+  async makeRoom(): Promise<void> {
+    if ((await readDisk()).freeBytes < LOW_DISK_BYTES)
+      await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
+  }
+
+  async build(job: Job, id: string): Promise<Source> {
+    const folder = `${FOLDER}/${id}`;
+    const context = `${folder}/context`;
+    try {
+      job.send({ event: 'step', step: 'upload', text: 'Uploading the folder' });
+      await mkdir(context, { recursive: true });
+      await unpackArchive(job, context, (await readDisk()).freeBytes);
+      const dockerfile = await readUnpacked(context, 'Dockerfile');
+      if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
+      const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
+      await writeFile(`${folder}/Dockerfile`, withoutSyntaxDownload(dockerfile));
+      await this.#guarded(job, 'build', 'Building the image', (signal) => runBuild(job, folder, id, signal));
+      return { procfile, exposedPort: lastExposedPort(dockerfile) };
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+
+  async pull(job: Job, id: string, input: Input<'deployImage'>): Promise<Source> {
+    const procfile = parseProcfile(input.procfile);
+    const image = withTag(input.image);
+    await this.#guarded(job, 'pull', `Pulling ${image}`, async (signal) => {
+      try {
+        const wasHere = await hasImage(image);
+        await pullImage(image, { login: input.login, signal, onLine: outputTo(job).onLine });
+        await tagImage(image, STAGING, id);
+        if (!wasHere) await untagImage(image);
+      } catch (error) {
+        throw explainPull(image, messageOf(error));
+      }
+    });
+    return { procfile };
+  }
+
+  async #guarded(job: Job, step: 'build' | 'pull', text: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    if (this.#builds.length > 0) job.send({ event: 'step', step, text: 'Waiting for another build on this node' });
+    await this.#builds.run(async () => {
+      job.send({ event: 'step', step, text });
+      const running = (this.#running = new AbortController());
+      const cancel = (): void => running.abort();
+      job.signal.addEventListener('abort', cancel);
+      const late = new AgentError(`${step}Failed`, `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`);
+      try {
+        await within({ ms: LIMITS.buildMinutes * MINUTE, late, signal: running.signal }, work);
+      } finally {
+        this.#running = undefined;
+        job.signal.removeEventListener('abort', cancel);
+      }
+    }, job.signal);
+  }
+}
+
+async function runBuild(job: Job, folder: string, id: string, signal: AbortSignal): Promise<void> {
+  const { last, onLine } = outputTo(job);
+  const command = [
+    ...['nice', '-n', '15', 'docker', 'buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_SLICE}`],
+    ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
+  ];
+  if ((await runProgram(command, { signal, onLine })) === 0) return;
+  const isKilled = last.some((line) => /exit code: 137|heap out of memory|cannot allocate memory/i.test(line));
+  const message = isKilled
+    ? 'The build ran out of memory. Use larger nodes, or build the image elsewhere and deploy that.'
+    : `The build failed: ${last.findLast((line) => line.startsWith('ERROR: '))?.slice(7) ?? 'see its output.'}`;
+  throw new AgentError('buildFailed', message, last);
+}
+
+function explainPull(image: string, reason: string): AgentError {
+  return /unauthorized|access denied|denied:|no basic auth|authentication required/i.test(reason)
+    ? new AgentError('loginRejected', `The registry refused ${image}. Check the name, and the login if the image is private.`, [reason])
+    : new AgentError('pullFailed', `${image} could not be pulled: ${reason}`);
+}

@@ -1,0 +1,97 @@
+import type { ClusterView } from '../cluster/clusterView';
+import type { Peers } from '../cluster/peers';
+import { readState, type State } from '../cluster/records';
+import { tellDocker } from '../docker/api';
+import { listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
+import { messageOf } from '../errors';
+import { Changes, MINUTE, now, Queue } from '../system/timing';
+import { copyImage, imageName, listStoredTags, peerHasImage, removeStoredImages, REPOSITORY } from './registry';
+
+/** `kept` is in the order of need: what a deploy waits for, what runs, what a rollback would use. */
+export function wantedTags({ apps }: State): { kept: string[]; current: string[] } {
+  const current = apps.flatMap(({ releases }) => releases[0]?.tag ?? []);
+  const coming = apps.flatMap(({ change }) => change?.tag ?? []);
+  const older = apps.flatMap(({ releases }) => releases.flatMap(({ tag }) => tag ?? []));
+  return { kept: [...new Set([...coming, ...current, ...older])], current: [...new Set(current)] };
+}
+
+/** Keeps every kept release's image in this node's registry, and the current ones unpacked, so that a fail-over is quick. */
+export class ImageStore {
+  stored: ReadonlySet<string> = new Set();
+  /** Why the last try to copy failed. */
+  problem: string | undefined;
+  readonly hints = new Changes();
+  /** Only this agent writes to the node's registry, so this queue makes its garbage collection safe. */
+  readonly #writes = new Queue();
+  readonly #view: ClusterView;
+  readonly #peers: Peers;
+  #synced = { wanted: '', at: -Infinity };
+
+  constructor(view: ClusterView, peers: Peers) {
+    this.#view = view;
+    this.#peers = peers;
+  }
+
+  get missing(): number {
+    return wantedTags(this.#view.known.state).kept.filter((tag) => !this.stored.has(tag)).length;
+  }
+
+  /** Puts an image of the local Docker into the registry. `claim` writes its tag into a record before a clean-up can run. */
+  add(name: string, tag: string, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    return this.#writes.run(async () => {
+      this.#synced.at = -Infinity;
+      await tagImage(name, REPOSITORY, tag);
+      if (!(await listStoredTags()).includes(tag)) await pushImage(REPOSITORY, tag, signal);
+      await claim();
+      this.stored = new Set([...this.stored, tag]);
+    }, signal);
+  }
+
+  async sync(): Promise<void> {
+    const wanted = JSON.stringify(wantedTags(this.#view.known.state));
+    if (wanted === this.#synced.wanted && now() - this.#synced.at < 5 * MINUTE) return;
+    await this.#writes.run(async () => {
+      try {
+        this.stored = new Set(await listStoredTags());
+        if (!this.#view.hasQuorum) return;
+        // Only a fresh read may decide what is removed.
+        const { kept, current } = wantedTags(await readState());
+        const unpacked = await listTags(REPOSITORY);
+        await this.#removeOthers(kept, unpacked);
+        await this.#copyMissing(kept);
+        for (const tag of current) if (!unpacked.includes(tag)) await pullImage(imageName(tag));
+        this.#synced = { wanted, at: now() };
+      } catch (error) {
+        this.problem = messageOf(error);
+        throw error;
+      }
+    });
+  }
+
+  async #removeOthers(kept: readonly string[], unpacked: readonly string[]): Promise<void> {
+    for (const tag of unpacked) if (!kept.includes(tag)) await untagImage(imageName(tag));
+    // An image that was still in use when it lost its tag goes here.
+    await tellDocker('/images/prune', { idleMs: 5 * MINUTE });
+    const unwanted = [...this.stored].filter((tag) => !kept.includes(tag));
+    this.stored = new Set([...this.stored].filter((tag) => kept.includes(tag)));
+    if (unwanted.length > 0) await removeStoredImages(unwanted);
+  }
+
+  /** One image that can't be copied does not hold up the others. */
+  async #copyMissing(kept: readonly string[]): Promise<void> {
+    this.problem = undefined;
+    const problems: unknown[] = [];
+    for (const tag of kept) if (!this.stored.has(tag)) await this.#copy(tag).catch((error: unknown) => problems.push(error));
+    if (problems.length > 0) throw problems[0];
+  }
+
+  async #copy(tag: string): Promise<void> {
+    const { living } = this.#peers;
+    const have = await Promise.all(living.map((address) => peerHasImage(address, tag)));
+    const sources = living.filter((_, index) => have[index]);
+    const source = sources[Math.floor(Math.random() * sources.length)];
+    if (source === undefined) throw new Error(`No living node has the image ${tag}.`);
+    await copyImage(source, tag);
+    this.stored = new Set([...this.stored, tag]);
+  }
+}

@@ -1,0 +1,68 @@
+import type { IncomingMessage } from 'node:http';
+import * as v from 'valibot';
+import { PORTS } from '../protocol';
+import { answersOk, open, readAll, readJson, type Ask, type Target } from '../system/http';
+import { mustRun } from '../system/program';
+import { MINUTE } from '../system/timing';
+
+/** The same name means "my own registry" on every node. With one repository, apps share their layers. */
+export const REPOSITORY = `127.0.0.1:${PORTS.registry}/apps`;
+export const REGISTRY_CONFIG = '/etc/deis/registry.yml';
+export const OWN_REGISTRY = { host: '127.0.0.1', port: PORTS.registry };
+
+const BASE = '/v2/apps';
+const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
+const ACCEPT = { accept: MANIFEST };
+
+const Blob = v.object({ digest: v.pipe(v.string(), v.regex(/^sha256:[0-9a-f]{64}$/)), size: v.number() });
+const Manifest = v.object({ config: Blob, layers: v.array(Blob) });
+
+export const imageName = (tag: string): string => `${REPOSITORY}:${tag}`;
+
+/** One tag for one image: deleting a manifest deletes all its tags. */
+export const tagOf = (imageId: string): string => imageId.replace('sha256:', '').slice(0, 32);
+
+const peerRegistry = (host: string): Target => ({ host, port: PORTS.images });
+
+async function ask(registry: Target, path: string, options: Ask = {}): Promise<IncomingMessage> {
+  const reply = await open(registry, path, { idleMs: MINUTE, headers: ACCEPT, ...options });
+  if ((reply.statusCode ?? 500) < 300) return reply;
+  throw new Error(`A registry answered ${reply.statusCode ?? 0}: ${(await readAll(reply)).toString().slice(0, 300)}`);
+}
+
+export async function listStoredTags(): Promise<string[]> {
+  const reply = await open(OWN_REGISTRY, `${BASE}/tags/list`);
+  const body = await readJson(reply);
+  // The repository exists from its first image on.
+  return reply.statusCode === 404 ? [] : (v.parse(v.object({ tags: v.nullable(v.array(v.string())) }), body).tags ?? []);
+}
+
+export const peerHasImage = (host: string, tag: string): Promise<boolean> =>
+  answersOk(peerRegistry(host), `${BASE}/manifests/${tag}`, { method: 'HEAD', headers: ACCEPT });
+
+/** Copies the layers that this node lacks. The registry checks their digests. */
+export async function copyImage(host: string, tag: string): Promise<void> {
+  const peer = peerRegistry(host);
+  const manifest = await readAll(await ask(peer, `${BASE}/manifests/${tag}`));
+  const { config, layers } = v.parse(Manifest, JSON.parse(manifest.toString()));
+  for (const { digest, size } of [config, ...layers]) {
+    if (await answersOk(OWN_REGISTRY, `${BASE}/blobs/${digest}`, { method: 'HEAD' })) continue;
+    const upload = (await ask(OWN_REGISTRY, `${BASE}/blobs/uploads/`, { method: 'POST' })).resume();
+    const { pathname, search } = new URL(upload.headers.location ?? '');
+    const body = await ask(peer, `${BASE}/blobs/${digest}`, { idleMs: MINUTE / 4 });
+    const put = { method: 'PUT', headers: { 'content-length': size }, body } as const;
+    (await ask(OWN_REGISTRY, `${pathname}${search}&digest=${digest}`, put).finally(() => body.destroy())).resume();
+  }
+  const put = { method: 'PUT', headers: { 'content-type': MANIFEST }, body: manifest } as const;
+  (await ask(OWN_REGISTRY, `${BASE}/manifests/${tag}`, put)).resume();
+}
+
+/** Nothing may write to the registry meanwhile. */
+export async function removeStoredImages(tags: readonly string[]): Promise<void> {
+  for (const tag of tags) {
+    const { headers } = (await ask(OWN_REGISTRY, `${BASE}/manifests/${tag}`, { method: 'HEAD' })).resume();
+    const digest = String(headers['docker-content-digest']);
+    (await ask(OWN_REGISTRY, `${BASE}/manifests/${digest}`, { method: 'DELETE' })).resume();
+  }
+  await mustRun(['runuser', '-u', 'docker-registry', '--', 'docker-registry', 'garbage-collect', REGISTRY_CONFIG]);
+}

@@ -1,0 +1,64 @@
+/** The agent's command line. `protocol.ts` describes the commands that the extension uses. */
+import { pipeline } from 'node:stream/promises';
+import * as v from 'valibot';
+import { runInTerminal } from './apps/oneOff';
+import { addressesOf, readKnown } from './cluster/clusterView';
+import { AgentError, errorEvent, messageOf } from './errors';
+import { applyFirewall } from './node/firewall';
+import { install } from './node/install';
+import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, type JobEvent } from './protocol';
+import { parseInput } from './requests';
+import { serve } from './serve';
+import { open } from './system/http';
+import { log } from './system/timing';
+
+const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
+
+const print = (event: JobEvent): Promise<unknown> =>
+  new Promise((resolve) => process.stdout.write(`${JSON.stringify(event)}\n`, resolve));
+
+/** Connects stdin and stdout to the agent's service. */
+async function relayJob(): Promise<void> {
+  // With keep-alive, the service can refuse a job while its archive is still on the way.
+  const ask = { method: 'POST', headers: { connection: 'keep-alive' }, body: process.stdin, idleMs: 0 } as const;
+  const reply = await open({ socketPath: SOCKET_PATH }, JOB_PATH, ask).catch(() => {
+    throw new AgentError('agentDown', 'The agent does not run on this node. Repair the cluster.');
+  });
+  await pipeline(reply, process.stdout, { end: false }).catch(() => {
+    throw new AgentError('interrupted', 'The agent on this node stopped during the job. Look at the app, then try again.');
+  });
+  await new Promise((resolve) => process.stdout.write('', resolve));
+}
+
+/** Resolves with the exit code, or with undefined if the process goes on. */
+async function run([program = '', command, ...words]: readonly string[]): Promise<number | undefined> {
+  try {
+    switch (command) {
+      case 'serve':
+        await serve(...parseInput(NodeWords, words));
+        return undefined;
+      case 'install':
+        await install(program, ...parseInput(NodeWords, words));
+        await print({ event: 'done', result: {} });
+        return 0;
+      case 'firewall':
+        await applyFirewall(addressesOf((await readKnown()).members));
+        return 0;
+      case 'job':
+        await relayJob();
+        return 0;
+      case 'terminal':
+        return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
+      default:
+        throw new Error('Commands: install ADDRESS USER, job, terminal APP COMMAND, serve ADDRESS USER, firewall');
+    }
+  } catch (error) {
+    if (command === 'job' || command === 'install') await print(errorEvent(error));
+    else log(messageOf(error));
+    return 1;
+  }
+}
+
+// The channel is closed, which cancels a job.
+process.stdout.on('error', () => process.exit(1));
+void run(process.argv.slice(1)).then((code) => code === undefined || process.exit(code));

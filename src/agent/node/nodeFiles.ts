@@ -1,0 +1,127 @@
+/** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
+import { BUILD_SLICE } from '../images/builder';
+import { REGISTRY_CONFIG } from '../images/registry';
+import { AGENT_PATH, PORTS, UNITS } from '../protocol';
+import { HAPROXY_CONFIG, MASTER_SOCKET } from '../routing/haproxyConfig';
+import { STATE_FOLDER } from '../system/files';
+
+export const DAEMON_JSON = '/etc/docker/daemon.json';
+export const JOURNAL_UNIT = 'systemd-journald.service';
+
+export interface NodeFile {
+  readonly path: string;
+  readonly text: string;
+  /** Must restart when the file changes. */
+  readonly unit?: string;
+}
+
+export interface NodeSettings {
+  readonly address: string;
+  /** May use the agent's socket. */
+  readonly user: string;
+  /** What daemon.json has now. */
+  readonly docker: Readonly<Record<string, unknown>>;
+}
+
+const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
+const dropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/deis.conf`;
+
+const daemonSettings = (address: string) => ({
+  // Keeps the ports of processes off the public address.
+  ip: address,
+  'userland-proxy': false,
+  'log-driver': 'local',
+  'log-opts': { 'max-size': '5m', 'max-file': '2' },
+  builder: {
+    gc: { enabled: true, defaultKeepStorage: '2GB' },
+    // RUN --network=host would get around the firewall.
+    entitlements: { 'network-host': false, 'security-insecure': false },
+  },
+});
+
+/** No cache of blob descriptors: after a garbage collection it would claim layers that are gone. */
+const REGISTRY_SETTINGS = {
+  version: '0.1',
+  log: { level: 'error', accesslog: { disabled: true } },
+  storage: {
+    filesystem: { rootdirectory: '/var/lib/docker-registry' },
+    delete: { enabled: true },
+    maintenance: { uploadpurging: { enabled: true, age: '2h', interval: '1h', dryrun: false } },
+  },
+  http: { addr: `127.0.0.1:${PORTS.registry}` },
+};
+
+const agentUnit = (address: string, user: string): string => `[Unit]
+Description=Deis agent
+# Not after Docker, which starts slowly without quorum. The router is needed sooner.
+Wants=network-online.target ${BUILD_SLICE}
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/usr/bin/node --max-semi-space-size=1 ${AGENT_PATH} serve ${address} ${user}
+Environment=DOCKER_CONFIG=${STATE_FOLDER}/docker
+StateDirectory=deis
+StateDirectoryMode=0700
+RuntimeDirectory=deis
+RuntimeDirectoryPreserve=yes
+Restart=always
+RestartSec=1
+Nice=-5
+OOMScoreAdjust=-500
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+const DOCKER_DROP_IN = `[Unit]
+StartLimitIntervalSec=0
+
+[Service]
+# No container starts before the firewall stands.
+ExecStartPre=/usr/bin/node ${AGENT_PATH} firewall
+# Build steps inherit it. With Debian's -500, the kernel would end an app to make room for a build.
+OOMScoreAdjust=0
+`;
+
+const ROUTER_DROP_IN = `[Unit]
+# The agent writes the file, and starts the router.
+ConditionPathExists=${HAPROXY_CONFIG}
+StartLimitIntervalSec=0
+
+[Service]
+Environment=CONFIG=${HAPROXY_CONFIG} "EXTRAOPTS=-S ${MASTER_SOCKET},mode,600"
+Nice=-10
+OOMScoreAdjust=-900
+`;
+
+const REGISTRY_DROP_IN = `[Unit]
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=
+ExecStart=/usr/bin/docker-registry serve ${REGISTRY_CONFIG}
+Restart=always
+RestartSec=1
+`;
+
+const BUILD_LIMITS = `[Unit]
+Description=Steps of builds
+
+[Slice]
+MemoryMax=65%
+CPUWeight=20
+TasksMax=2048
+`;
+
+export const nodeFiles = ({ address, user, docker }: NodeSettings): NodeFile[] => [
+  { path: DAEMON_JSON, text: json({ ...docker, ...daemonSettings(address) }), unit: UNITS.docker },
+  { path: dropIn(UNITS.docker), text: DOCKER_DROP_IN, unit: UNITS.docker },
+  // JSON is YAML.
+  { path: REGISTRY_CONFIG, text: json(REGISTRY_SETTINGS), unit: UNITS.registry },
+  { path: dropIn(UNITS.registry), text: REGISTRY_DROP_IN, unit: UNITS.registry },
+  { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
+  { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
+  { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },
+  { path: '/etc/systemd/journald.conf.d/deis.conf', text: '[Journal]\nSystemMaxUse=100M\nRuntimeMaxUse=16M\n', unit: JOURNAL_UNIT },
+];

@@ -1,0 +1,83 @@
+import * as v from 'valibot';
+import type { Agent } from './agent';
+import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from './apps/appCalls';
+import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './apps/appJobs';
+import { sendLogs } from './apps/logs';
+import { runCommand } from './apps/oneOff';
+import { initSwarm, invite, joinSwarm, leaveSwarm, recoverQuorum, removeMember } from './cluster/membership';
+import { readApp, readRelease } from './cluster/records';
+import { AgentError } from './errors';
+import type { Job } from './job';
+import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from './protocol';
+import { readApps, readStatus } from './status';
+import { Queue } from './system/timing';
+
+type Name = CallName | JobName;
+/** A result without fields needs no value. */
+type Outcome<N extends Name> = keyof Result<N> extends never ? unknown : Result<N>;
+type Handlers = { [N in Name]: (agent: Agent, job: Job, input: Input<N>) => Promise<Outcome<N>> };
+
+const membership = new Queue();
+
+/** A request that is repeated after a lost connection waits for the first. `status` shows the change at once. */
+const changeMembers = (agent: Agent, work: () => Promise<void>): Promise<void> =>
+  membership.run(async () => {
+    await work();
+    await agent.view.refresh().catch(() => undefined);
+  });
+
+const HANDLERS: Handlers = {
+  status: readStatus,
+  apps: readApps,
+  createApp: (agent, _, { app }) => createApp(agent, app),
+  destroyApp: (agent, job, { app }) => destroyApp(agent, app, job.signal),
+  config: async (_agent, _job, { app }) => ({ values: (await readRelease((await readApp(app)).releases[0])).config }),
+  addDomain: (agent, _, input) => addDomain(agent, input),
+  removeDomain: (agent, _, input) => removeDomain(agent, input),
+  setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
+
+  init: (agent) => changeMembers(agent, () => initSwarm(agent.address)),
+  invite: (agent) => invite(agent.address),
+  join: (agent, _, invitation) => changeMembers(agent, () => joinSwarm(agent.address, invitation)),
+  removeMember: (agent, _, { nodeId }) => changeMembers(agent, () => removeMember(nodeId)),
+  leave: (agent) => changeMembers(agent, leaveSwarm),
+  recover: (agent) => changeMembers(agent, () => recoverQuorum(agent.address)),
+
+  deployArchive,
+  deployImage,
+  setConfig,
+  rollBack,
+  scale,
+  restart,
+  logs: sendLogs,
+  run: (_, job, { app, command }) => runCommand(job, app, command),
+};
+
+const Envelope = v.object({ version: v.number(), oldestAgent: v.number(), name: v.string(), input: v.unknown() });
+
+/** The message never shows a value, which may be a secret. */
+export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T {
+  const parsed = v.safeParse(schema, value, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const [issue] = parsed.issues;
+  const isOurs = issue.type === 'check' || issue.type === 'raw_check';
+  const expected = issue.expected === null ? '' : `: expected ${issue.expected}`;
+  throw new AgentError('invalidInput', isOurs ? issue.message : `${v.getDotPath(issue) ?? 'The input'} is not valid${expected}.`);
+}
+
+/** `offered` is `CALLS` or `JOBS`. */
+export function parseRequest(line: string, offered: typeof CALLS | typeof JOBS): { name: Name; input: unknown } {
+  const { version, oldestAgent, name, input } = parseInput(v.pipe(v.string(), v.parseJson(), Envelope), line);
+  if (name !== 'status' && version < OLDEST_CLIENT)
+    throw new AgentError('incompatible', 'The extension is too old for this cluster. Update the extension.');
+  if (name !== 'status' && VERSION < oldestAgent)
+    throw new AgentError('incompatible', "This node's agent is too old for the extension. Repair the cluster to update it.");
+  if (!Object.hasOwn(offered, name))
+    throw new AgentError('incompatible', `This node's agent does not offer ${JSON.stringify(name.slice(0, 40))} here. Repair the cluster to update it.`);
+  return { name: name as Name, input: parseInput<unknown>({ ...CALLS, ...JOBS }[name as Name].input, input) };
+}
+
+export async function handleRequest(agent: Agent, job: Job, { name, input }: ReturnType<typeof parseRequest>): Promise<unknown> {
+  // `parseRequest` has checked the input with the schema of this name.
+  return (await HANDLERS[name](agent, job, input as never)) ?? {};
+}

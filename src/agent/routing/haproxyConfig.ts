@@ -1,0 +1,80 @@
+import { HEALTH_PATH, PORTS } from '../protocol';
+import { RUN_FOLDER } from '../system/files';
+import type { Route, Server } from './routes';
+
+export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
+export const MASTER_SOCKET = '/run/haproxy-master.sock';
+export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
+
+export const backendName = (app: string): string => `app.${app}`;
+export const serverSettings = ({ address, port }: Server): string => `${address}:${port} check inter 1s fall 2 rise 1`;
+
+const reply = (status: number, text: string): string =>
+  `http-request return status ${status} content-type text/plain string "${text}\\n"`;
+
+const fixedPart = (address: string): string => `global
+  user haproxy
+  group haproxy
+  stats socket ${WORKER_SOCKET} mode 600 level admin
+  maxconn 2000                  # else it follows the limit of open files, and so does memory
+  nbthread 1
+  httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
+  hard-stop-after 24h           # each reload leaves a process until its last WebSocket ends
+
+defaults
+  mode http
+  balance roundrobin
+  timeout connect 500ms         # what a request loses at a dead node until the check notices
+  timeout client 60s
+  timeout http-request 10s
+  timeout http-keep-alive 8s    # after a reload an idle connection has the old servers, which drain for 10 s
+  timeout server 20m
+  timeout tunnel 1h
+  retries 8                     # 3 are too few with four of five processes dead
+  option redispatch 1           # every retry goes to another process
+  retry-on conn-failure empty-response
+  option http-server-close      # no pooled connection to a dead node; a failed connect can be repeated even for POST
+  option srvtcpka               # ends requests that were under way when the node died
+  srvtcpka-idle 3s
+  srvtcpka-intvl 1s
+  srvtcpka-cnt 3
+  option idle-close-on-response # a reload does not cut idle connections
+
+# Other nodes may read this node's registry. Only the node itself writes to it.
+listen images
+  bind ${address}:${PORTS.images}
+  http-request deny unless METH_GET
+  server own 127.0.0.1:${PORTS.registry}
+
+backend unknown
+  ${reply(200, 'OK')} if { path ${HEALTH_PATH} }
+  ${reply(404, 'No app has this address.')}
+
+frontend apps
+  bind :${PORTS.router}
+  http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
+  http-request del-header Forwarded
+  http-request set-header X-Forwarded-For %[src]
+  http-request set-header X-Forwarded-Proto http
+  http-request set-header X-Forwarded-Host %[req.hdr(host)]
+  http-request set-header X-Forwarded-Port %[dst_port]
+  http-request set-header X-Forwarded-Port %[req.hdr(host),port_only] if { req.hdr(host),port_only gt 0 }
+  default_backend unknown`;
+
+/** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
+export function haproxyConfig(address: string, routes: readonly Route[]): string {
+  return [
+    fixedPart(address),
+    ...routes.flatMap(({ app, hosts }) =>
+      hosts.map((host) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${host} }`),
+    ),
+    ...routes.flatMap(({ app, servers }) => [
+      '',
+      `backend ${backendName(app)}`,
+      '  http-request disable-l7-retry unless METH_GET',
+      `  ${reply(503, 'The app has no running process.')} if { nbsrv(${backendName(app)}) eq 0 }`,
+      ...servers.map((server) => `  server ${server.id} ${serverSettings(server)}`),
+    ]),
+    '',
+  ].join('\n');
+}

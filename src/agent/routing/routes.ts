@@ -1,0 +1,49 @@
+import type { State } from '../cluster/records';
+import type { Container } from '../protocol';
+
+export interface Server {
+  /** Of its container. */
+  readonly id: string;
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface Route {
+  readonly app: string;
+  readonly hosts: readonly string[];
+  readonly servers: readonly Server[];
+}
+
+export interface Routing {
+  readonly domain: string | undefined;
+  readonly routes: readonly Route[];
+}
+
+export interface NodeContainers {
+  readonly address: string;
+  readonly containers: readonly Container[];
+}
+
+export const defaultHost = (state: State, app: string): string | undefined =>
+  state.cluster?.domain === undefined ? undefined : `${app}.${state.cluster.domain}`;
+
+export function planRoutes(state: State, nodes: readonly NodeContainers[]): Routing {
+  const defaults = new Set(state.apps.map(({ name }) => defaultHost(state, name)));
+  const usable = nodes.flatMap(({ address, containers }) =>
+    containers.flatMap(({ port, ...rest }) => (port === undefined ? [] : { ...rest, address, port })),
+  );
+  const routes = state.apps.map(({ name, scale }) => {
+    const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
+    const up = own.filter((container) => container.state === 'up');
+    // After a change of the cluster's domain, an own domain can be another app's default host.
+    const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
+    return {
+      app: name,
+      hosts: [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat(),
+      servers: (up.length > 0 ? up : own)
+        .map(({ id, address, port }) => ({ id, address, port }))
+        .sort((a, b) => (a.id < b.id ? -1 : 1)),
+    };
+  });
+  return { domain: state.cluster?.domain, routes };
+}

@@ -1,0 +1,70 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { chmod, readFile, rm } from 'node:fs/promises';
+import type { Agent } from './agent';
+import { removeAbandonedCommands } from './apps/oneOff';
+import { addressesOf, ClusterView, readKnown } from './cluster/clusterView';
+import { Peers } from './cluster/peers';
+import { createPeerServer } from './cluster/peerServer';
+import { Upkeep } from './cluster/upkeep';
+import { Builder } from './images/builder';
+import { ImageStore } from './images/imageStore';
+import { applyFirewall } from './node/firewall';
+import { AGENT_PATH, PORTS, SOCKET_PATH } from './protocol';
+import { OwnContainers } from './routing/ownContainers';
+import { Router } from './routing/router';
+import { planRoutes } from './routing/routes';
+import { createSocketServer } from './socketServer';
+import { mustRun } from './system/program';
+import { Changes, repeat, SECOND } from './system/timing';
+
+/** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
+async function route({ view, peers, router }: Agent): Promise<void> {
+  if (router.served === undefined && !peers.hasAskedAll) return;
+  const { members, state } = view.known;
+  const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
+  const nodes = addressesOf(present).map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
+  await router.serve(planRoutes(state, nodes));
+}
+
+/** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
+export async function serve(address: string, user: string): Promise<void> {
+  const [news, routeHints, memberHints] = [new Changes(), new Changes(), new Changes()];
+  const peers = new Peers(() => routeHints.announce());
+  const view: ClusterView = new ClusterView(await readKnown(), () => {
+    peers.follow(addressesOf(view.known.members));
+    for (const hints of [routeHints, memberHints, images.hints]) hints.announce();
+  });
+  const images = new ImageStore(view, peers);
+  const containers = new OwnContainers(() => news.announce());
+  const sha256 = createHash('sha256').update(await readFile(AGENT_PATH)).digest('hex');
+  const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
+  const agent: Agent = { address, sha256, view, peers, containers, router, images, builder, changes, news };
+
+  // Before other nodes can ask: an empty report would take this node's processes out of their routers.
+  await containers.refresh().catch(() => undefined);
+  await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');
+  peers.follow(addressesOf(view.known.members));
+  await builder.start((id) => changes.has(id));
+
+  let walledOff: string | undefined;
+  const upkeep = new Upkeep(agent);
+  repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
+  repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
+  repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
+  repeat('router', SECOND, () => route(agent), routeHints);
+  repeat('images', 2 * SECOND, () => images.sync(), images.hints);
+  repeat('upkeep', 3 * SECOND, () => upkeep.run());
+  repeat('commands', 30 * SECOND, removeAbandonedCommands);
+  const wallOffMembers = async (): Promise<void> => {
+    const members = addressesOf(view.known.members);
+    if (members.join() !== walledOff) await applyFirewall(members);
+    walledOff = members.join();
+  };
+  repeat('firewall', 5 * SECOND, wallOffMembers, memberHints);
+
+  await rm(SOCKET_PATH, { force: true });
+  await once(createSocketServer(agent).listen(SOCKET_PATH), 'listening');
+  await chmod(SOCKET_PATH, 0o600);
+  await mustRun(['chown', user, SOCKET_PATH]);
+}

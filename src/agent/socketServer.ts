@@ -1,0 +1,56 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Agent } from './agent';
+import { AgentError, errorEvent } from './errors';
+import type { Job } from './job';
+import { CALLS, JOB_PATH, JOBS, type JobEvent } from './protocol';
+import { handleRequest, parseRequest } from './requests';
+import { LIMITS } from './rules';
+import { drained, signalOf } from './system/http';
+import { SECOND } from './system/timing';
+
+/** A client that has left this much unread counts as gone. */
+const MOST_UNREAD_BYTES = 2 ** 24;
+
+/** Splits a request into its first line and the rest. */
+export async function splitRequest(stream: AsyncIterable<Buffer>): Promise<{ line: string; body: Job['body'] }> {
+  const chunks = stream[Symbol.asyncIterator]();
+  let head = Buffer.alloc(0);
+  while (!head.includes('\n')) {
+    if (head.length > LIMITS.requestBytes)
+      throw new AgentError('invalidInput', `The request has more than ${LIMITS.requestBytes} bytes.`);
+    const next = await chunks.next();
+    head = Buffer.concat([head, next.done === true ? Buffer.from('\n') : next.value]);
+  }
+  const end = head.indexOf('\n');
+  // It never closes the stream: that would cut the connection before the error is sent.
+  async function* body(): AsyncGenerator<Buffer> {
+    yield head.subarray(end + 1);
+    for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) yield next.value;
+  }
+  return { line: head.toString('utf8', 0, end), body: body() };
+}
+
+async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
+  const isJob = request.url === JOB_PATH;
+  const signal = signalOf(reply);
+  const send = (event: JobEvent): void => {
+    if (reply.writableLength > MOST_UNREAD_BYTES) reply.destroy();
+    else if (!reply.writableEnded) reply.write(`${JSON.stringify(event)}\n`);
+  };
+  reply.setHeader('content-type', 'application/json');
+  const pulse = isJob ? setInterval(() => send({ event: 'alive' }), SECOND) : undefined;
+  try {
+    const { line, body } = await splitRequest(request);
+    const job = { signal, body, send, drained: () => drained(reply) };
+    send({ event: 'done', result: await handleRequest(agent, job, parseRequest(line, isJob ? JOBS : CALLS)) });
+  } catch (error) {
+    send(errorEvent(error));
+  } finally {
+    clearInterval(pulse);
+    reply.end();
+  }
+}
+
+/** Serves calls and jobs. Jobs run here, not in the SSH session, so that one that is cut off is still undone. */
+export const createSocketServer = (agent: Agent): Server =>
+  createServer({ requestTimeout: 0 }, (request, reply) => void answer(agent, request, reply));

@@ -1,0 +1,65 @@
+import type { Agent } from './agent';
+import { readState, type State } from './cluster/records';
+import { OWN_REGISTRY } from './images/registry';
+import { HEALTH_PATH, OLDEST_CLIENT, PORTS, VERSION, type App, type NodeStatus, type Process, type Result } from './protocol';
+import type { NodeContainers } from './routing/routes';
+import { readDisk } from './system/files';
+import { answersOk } from './system/http';
+import { SECOND } from './system/timing';
+
+export async function readStatus({ address, sha256, view, peers, containers, images }: Agent): Promise<NodeStatus> {
+  const [router, registry, disk] = await Promise.all([
+    answersOk({ host: '127.0.0.1', port: PORTS.router }, HEALTH_PATH),
+    answersOk(OWN_REGISTRY, '/v2/'),
+    readDisk(),
+  ]);
+  const { hasQuorum, known } = view;
+  return {
+    agent: { version: VERSION, oldestClient: OLDEST_CLIENT, sha256 },
+    address,
+    nodeId: known.nodeId,
+    hasQuorum,
+    members: known.members.map((member) => ({
+      ...member,
+      ...(!hasQuorum && { isLeader: false, isReachable: false, state: 'unknown' }),
+      answers: peers.answers(member.address),
+    })),
+    domain: known.state.cluster?.domain,
+    parts: { docker: containers.dockerAnswers, router, registry, agent: true },
+    containers: containers.dockerAnswers ? containers.list : [],
+    missingImages: images.missing,
+    disk,
+  };
+}
+
+/** Processes are those that living nodes see themselves. Swarm goes on calling a dead node's tasks running. */
+export function describeApps({ apps, domains }: State, nodes: readonly NodeContainers[]): App[] {
+  const all = nodes.flatMap(({ address, containers }) => containers.map((container) => ({ ...container, node: address })));
+  return apps.map(({ name, scale, releases, configNames, change }) => {
+    const processes: Process[] = all
+      .filter(({ app }) => app === name)
+      .map(({ type, number, version, state, node }) => ({ type, number, version, state, node }));
+    for (const [type, count] of Object.entries(scale)) {
+      const taken = new Set(processes.filter((one) => one.type === type && one.state !== 'stopping').map(({ number }) => number));
+      for (let number = 1; taken.size < count; number++) {
+        if (!taken.has(number)) processes.push({ type, number, version: releases[0]?.version ?? 0, state: 'down' });
+        taken.add(number);
+      }
+    }
+    return {
+      name,
+      scale,
+      processes: processes.sort((a, b) => a.type.localeCompare(b.type) || a.number - b.number || b.version - a.version),
+      domains: domains.flatMap(({ app, domain }) => (app === name ? domain : [])).sort(),
+      releases: releases.map(({ version, summary, createdAt, tag }) => ({ version, summary, createdAt, canRollBack: tag !== undefined })),
+      configNames,
+      busyWith: change?.job,
+    };
+  });
+}
+
+export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> {
+  const state = view.hasQuorum ? await readState(3 * SECOND).catch(() => undefined) : undefined;
+  const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
+  return { apps: describeApps(state ?? view.known.state, nodes), isCurrent: state !== undefined };
+}

@@ -1,0 +1,54 @@
+import { spawn } from 'node:child_process';
+import type { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { lines } from './lines';
+
+export interface RunOptions {
+  readonly stdin?: Iterable<string> | AsyncIterable<Buffer>;
+  readonly signal?: AbortSignal;
+  /** Gets stdout and stderr. */
+  readonly onLine?: (text: string) => void | Promise<void>;
+}
+
+/** Resolves with the exit code. Rejects if `stdin` fails or `signal` aborts. */
+export async function runProgram([program = '', ...words]: readonly string[], options: RunOptions = {}): Promise<number> {
+  const { stdin = [], signal, onLine } = options;
+  signal?.throwIfAborted();
+  // In a group of its own, since docker runs buildx as a child.
+  const child = spawn(program, words, { detached: true });
+  let failure: Error | undefined;
+  const stop = (): void => {
+    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+      process.kill(-child.pid, 'SIGKILL');
+  };
+  const read = async (stream: Readable): Promise<void> => {
+    for await (const line of lines(stream)) await onLine?.(line);
+  };
+  async function* input(): AsyncGenerator<string | Buffer> {
+    try {
+      yield* stdin;
+    } catch (error) {
+      failure = error as Error;
+      stop();
+    }
+  }
+  // A program that ends before its input tells why by its exit code.
+  pipeline(input(), child.stdin).catch(() => undefined);
+  signal?.addEventListener('abort', stop);
+  try {
+    const exit = new Promise<number | null>((resolve, reject) => child.on('close', resolve).on('error', reject));
+    const [code] = await Promise.all([exit, read(child.stdout), read(child.stderr)]);
+    signal?.throwIfAborted();
+    if (failure !== undefined) throw failure;
+    return code ?? 128;
+  } finally {
+    signal?.removeEventListener('abort', stop);
+  }
+}
+
+/** @throws Error with the program's last words, unless it succeeds */
+export async function mustRun(command: readonly string[], options: Omit<RunOptions, 'onLine'> = {}): Promise<void> {
+  let last: string[] = [];
+  const code = await runProgram(command, { ...options, onLine: (text) => void (last = [...last.slice(-4), text]) });
+  if (code !== 0) throw new Error(`${command.slice(0, 3).join(' ')} failed with exit code ${code}: ${last.join(' ')}`);
+}

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Bundles everything that runs.
- *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, engine.js, the pages of webviews and practice/main.mjs
+ *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, engine.js, agent.cjs, the pages of webviews and practice/main.mjs
  *   import { buildTests }          test files, one bundle each, packages left outside
  */
 import { randomUUID } from 'node:crypto';
@@ -168,11 +168,11 @@ const common = {
  */
 export async function buildExtension({ minify = true, sourcemap = true, clean = false } = {}) {
   if (clean)
-    for (const part of ['practice', 'extension.js', 'commands.js', 'engine.js', 'pages'])
+    for (const part of ['practice', 'extension.js', 'commands.js', 'engine.js', 'agent.cjs', 'pages'])
       rmSync(path.join(ROOT, 'dist', part), { recursive: true, force: true });
   await correctSample();
   const shared = { ...common, minify, sourcemap, sourcesContent: false };
-  const [extension, practice, pages] = await Promise.all([
+  const [extension, practice, agent, pages] = await Promise.all([
     // The first entry point registers and paints. The others are required when first used: the commands, and the engine (ssh2,
     // API client, schemas).
     bundle({
@@ -184,6 +184,7 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
       plugins: [...common.plugins, noFileTypes, oneVscode],
     }),
     buildPractice({ minify, sourcemap }),
+    buildAgent(),
     // The pages of webviews, each with its style sheet.
     bundle({
       ...shared,
@@ -194,7 +195,18 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
       target: 'chrome120',
     }),
   ]);
-  return { extension: extension.metafile, practice: practice.metafile, pages: pages.metafile };
+  return { extension: extension.metafile, practice: practice.metafile, agent: agent.metafile, pages: pages.metafile };
+}
+
+/** The program on every Swarm node. The same source gives the same file in every kind of build: nodes are updated by its hash. */
+export function buildAgent() {
+  return bundle({
+    ...common,
+    minify: true,
+    entryPoints: ['src/agent/main.ts'],
+    outfile: 'dist/agent.cjs',
+    format: 'cjs',
+  });
 }
 
 /** The practice cloud alone: ES modules, parts of which are loaded when first used. */

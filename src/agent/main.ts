@@ -25,7 +25,10 @@ async function relayJob(): Promise<void> {
     throw new AgentError('agentDown', 'The agent does not run on this node. Repair the cluster.');
   });
   await pipeline(reply, process.stdout, { end: false }).catch(() => {
-    throw new AgentError('interrupted', 'The agent on this node stopped during the job. Look at the app, then try again.');
+    throw new AgentError(
+      'interrupted',
+      'The agent on this node stopped during the job. Look at the app, then try again.',
+    );
   });
   await new Promise((resolve) => process.stdout.write('', resolve));
 }

@@ -33,7 +33,7 @@ export const AGENT_PATH = '/usr/local/lib/deis/agent.cjs';
 export const SOCKET_PATH = '/run/deis/agent.sock';
 export const CALL_PATH = '/call';
 export const JOB_PATH = '/job';
-/** Every router answers it with 200, for any host that is not an app's. */
+/** Every router answers paths that begin with it with 200, for any host that is not an app's. */
 export const HEALTH_PATH = '/health-check';
 
 /** Only `router` is public. `registry` is on the loopback, the others are on the private address. */

@@ -62,7 +62,10 @@ export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknow
   const [issue] = parsed.issues;
   const isOurs = issue.type === 'check' || issue.type === 'raw_check';
   const expected = issue.expected === null ? '' : `: expected ${issue.expected}`;
-  throw new AgentError('invalidInput', isOurs ? issue.message : `${v.getDotPath(issue) ?? 'The input'} is not valid${expected}.`);
+  throw new AgentError(
+    'invalidInput',
+    isOurs ? issue.message : `${v.getDotPath(issue) ?? 'The input'} is not valid${expected}.`,
+  );
 }
 
 /** `offered` is `CALLS` or `JOBS`. */
@@ -71,13 +74,23 @@ export function parseRequest(line: string, offered: typeof CALLS | typeof JOBS):
   if (name !== 'status' && version < OLDEST_CLIENT)
     throw new AgentError('incompatible', 'The extension is too old for this cluster. Update the extension.');
   if (name !== 'status' && VERSION < oldestAgent)
-    throw new AgentError('incompatible', "This node's agent is too old for the extension. Repair the cluster to update it.");
+    throw new AgentError(
+      'incompatible',
+      "This node's agent is too old for the extension. Repair the cluster to update it.",
+    );
   if (!Object.hasOwn(offered, name))
-    throw new AgentError('incompatible', `This node's agent does not offer ${JSON.stringify(name.slice(0, 40))} here. Repair the cluster to update it.`);
+    throw new AgentError(
+      'incompatible',
+      `This node's agent does not offer ${JSON.stringify(name.slice(0, 40))} here. Repair the cluster to update it.`,
+    );
   return { name: name as Name, input: parseInput<unknown>({ ...CALLS, ...JOBS }[name as Name].input, input) };
 }
 
-export async function handleRequest(agent: Agent, job: Job, { name, input }: ReturnType<typeof parseRequest>): Promise<unknown> {
+export async function handleRequest(
+  agent: Agent,
+  job: Job,
+  { name, input }: ReturnType<typeof parseRequest>,
+): Promise<unknown> {
   // `parseRequest` has checked the input with the schema of this name.
   return (await HANDLERS[name](agent, job, input as never)) ?? {};
 }

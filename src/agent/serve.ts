@@ -23,7 +23,10 @@ async function route({ view, peers, router }: Agent): Promise<void> {
   if (router.served === undefined && !peers.hasAskedAll) return;
   const { members, state } = view.known;
   const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
-  const nodes = addressesOf(present).map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
+  const nodes = addressesOf(present).map((address) => ({
+    address,
+    containers: peers.lastReport(address)?.containers ?? [],
+  }));
   await router.serve(planRoutes(state, nodes));
 }
 
@@ -37,7 +40,9 @@ export async function serve(address: string, user: string): Promise<void> {
   });
   const images = new ImageStore(view, peers);
   const containers = new OwnContainers(() => news.announce());
-  const sha256 = createHash('sha256').update(await readFile(AGENT_PATH)).digest('hex');
+  const sha256 = createHash('sha256')
+    .update(await readFile(AGENT_PATH))
+    .digest('hex');
   const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
   const agent: Agent = { address, sha256, view, peers, containers, router, images, builder, changes, news };
 

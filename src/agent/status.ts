@@ -1,7 +1,16 @@
 import type { Agent } from './agent';
 import { readState, type State } from './cluster/records';
 import { OWN_REGISTRY } from './images/registry';
-import { HEALTH_PATH, OLDEST_CLIENT, PORTS, VERSION, type App, type NodeStatus, type Process, type Result } from './protocol';
+import {
+  HEALTH_PATH,
+  OLDEST_CLIENT,
+  PORTS,
+  VERSION,
+  type App,
+  type NodeStatus,
+  type Process,
+  type Result,
+} from './protocol';
 import type { NodeContainers } from './routing/routes';
 import { readDisk } from './system/files';
 import { answersOk } from './system/http';
@@ -34,13 +43,17 @@ export async function readStatus({ address, sha256, view, peers, containers, ima
 
 /** Processes are those that living nodes see themselves. Swarm goes on calling a dead node's tasks running. */
 export function describeApps({ apps, domains }: State, nodes: readonly NodeContainers[]): App[] {
-  const all = nodes.flatMap(({ address, containers }) => containers.map((container) => ({ ...container, node: address })));
+  const all = nodes.flatMap(({ address, containers }) =>
+    containers.map((container) => ({ ...container, node: address })),
+  );
   return apps.map(({ name, scale, releases, configNames, change }) => {
     const processes: Process[] = all
       .filter(({ app }) => app === name)
       .map(({ type, number, version, state, node }) => ({ type, number, version, state, node }));
     for (const [type, count] of Object.entries(scale)) {
-      const taken = new Set(processes.filter((one) => one.type === type && one.state !== 'stopping').map(({ number }) => number));
+      const taken = new Set(
+        processes.filter((one) => one.type === type && one.state !== 'stopping').map(({ number }) => number),
+      );
       for (let number = 1; taken.size < count; number++) {
         if (!taken.has(number)) processes.push({ type, number, version: releases[0]?.version ?? 0, state: 'down' });
         taken.add(number);
@@ -51,7 +64,12 @@ export function describeApps({ apps, domains }: State, nodes: readonly NodeConta
       scale,
       processes: processes.sort((a, b) => a.type.localeCompare(b.type) || a.number - b.number || b.version - a.version),
       domains: domains.flatMap(({ app, domain }) => (app === name ? domain : [])).sort(),
-      releases: releases.map(({ version, summary, createdAt, tag }) => ({ version, summary, createdAt, canRollBack: tag !== undefined })),
+      releases: releases.map(({ version, summary, createdAt, tag }) => ({
+        version,
+        summary,
+        createdAt,
+        canRollBack: tag !== undefined,
+      })),
       configNames,
       busyWith: change?.job,
     };

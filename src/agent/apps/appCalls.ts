@@ -1,5 +1,14 @@
 import type { Agent } from '../agent';
-import { claimDomain, createAppRecord, noSuchApp, readState, releaseDomain, removeAppRecord, removeUnusedReleases, storeClusterDomain } from '../cluster/records';
+import {
+  claimDomain,
+  createAppRecord,
+  noSuchApp,
+  readState,
+  releaseDomain,
+  removeAppRecord,
+  removeUnusedReleases,
+  storeClusterDomain,
+} from '../cluster/records';
 import { AgentError, hasCode } from '../errors';
 import type { Input } from '../protocol';
 import { defaultHost } from '../routing/routes';
@@ -24,7 +33,8 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
   await withLock(agent, { app, what: 'destroy', signal }, async () => {
     // If this is cut off, the leader starts the processes again, and the app can be destroyed once more.
     await removeServices(app);
-    for (const { domain, app: owner } of (await readState()).domains) if (owner === app) await releaseDomain(domain, app);
+    for (const { domain, app: owner } of (await readState()).domains)
+      if (owner === app) await releaseDomain(domain, app);
     await removeAppRecord(app);
   }).catch((error: unknown) => {
     if (!hasCode(error, 'notFound')) throw error;
@@ -37,9 +47,13 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
   const state = await readState();
   if (!state.apps.some(({ name }) => name === app)) throw noSuchApp(app);
   const named = state.apps.find(({ name }) => defaultHost(state, name) === domain);
-  if (named !== undefined) throw new AgentError('taken', `${domain} is the address of the app ${named.name}. Choose another domain.`);
+  if (named !== undefined)
+    throw new AgentError('taken', `${domain} is the address of the app ${named.name}. Choose another domain.`);
   if (state.domains.filter((entry) => entry.app === app && entry.domain !== domain).length >= LIMITS.domainsOfApp)
-    throw new AgentError('invalidInput', `${app} has ${LIMITS.domainsOfApp} domains, the most allowed. Remove one first.`);
+    throw new AgentError(
+      'invalidInput',
+      `${app} has ${LIMITS.domainsOfApp} domains, the most allowed. Remove one first.`,
+    );
   const owner = await claimDomain(domain, app);
   if (owner !== app) throw domainTaken(domain, owner);
   await waitForRouters(peers, app, ({ hosts }) => hosts.includes(domain));
@@ -47,7 +61,11 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
 
 export async function removeDomain({ peers }: Agent, { app, domain }: Input<'removeDomain'>): Promise<void> {
   await releaseDomain(domain, app);
-  await waitForRouters(peers, app, (routed) => !routed.hosts.includes(domain) || domain === `${app}.${routed.domain ?? ''}`);
+  await waitForRouters(
+    peers,
+    app,
+    (routed) => !routed.hosts.includes(domain) || domain === `${app}.${routed.domain ?? ''}`,
+  );
 }
 
 export async function setClusterDomain({ peers }: Agent, domain: string): Promise<void> {

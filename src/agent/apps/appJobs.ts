@@ -12,7 +12,12 @@ import { changeConfig, describeBuild, withRelease } from './releases';
 type Released = Promise<Result<'deployArchive'>>;
 
 /** `make` leaves the image under `stagedName(id)`. */
-function deploy(agent: Agent, job: Job, input: Input<'deployArchive'>, make: (id: string) => Promise<Source>): Released {
+function deploy(
+  agent: Agent,
+  job: Job,
+  input: Input<'deployArchive'>,
+  make: (id: string) => Promise<Source>,
+): Released {
   return changeApp(agent, job, { ...input, what: 'deploy' }, async ({ id, old, data: { config }, edit }) => {
     const warn = (text: string): void => job.send({ event: 'warning', text });
     try {
@@ -33,7 +38,8 @@ function deploy(agent: Agent, job: Job, input: Input<'deployArchive'>, make: (id
       const data = { config, build };
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data);
       for (const [type, count] of Object.entries(app.scale))
-        if (count === 0 && !Object.hasOwn(old.scale, type)) warn(`The new type ${type} has no process. Scale it to start one.`);
+        if (count === 0 && !Object.hasOwn(old.scale, type))
+          warn(`The new type ${type} has no process. Scale it to start one.`);
       return { app, data };
     } finally {
       // The builder removes it later if this fails.
@@ -87,5 +93,8 @@ export const restart = (agent: Agent, job: Job, input: Input<'restart'>): Releas
     const types = input.type === undefined ? Object.keys(old.scale) : [input.type];
     checkTypes(old, types);
     const mark = Math.max(0, ...Object.values(old.restarts)) + 1;
-    return { app: { ...old, restarts: { ...old.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } }, data };
+    return {
+      app: { ...old, restarts: { ...old.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } },
+      data,
+    };
   });

@@ -3,7 +3,16 @@
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
 import type { Agent } from '../agent';
-import { newId, readApp, readRelease, removeUnusedReleases, storeRelease, updateApp, type AppRecord, type ReleaseData } from '../cluster/records';
+import {
+  newId,
+  readApp,
+  readRelease,
+  removeUnusedReleases,
+  storeRelease,
+  updateApp,
+  type AppRecord,
+  type ReleaseData,
+} from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Job } from '../job';
@@ -32,14 +41,20 @@ export interface Wanted {
 }
 
 const lockLost = (app: string): AgentError =>
-  new AgentError('interrupted', `This node lost touch with the cluster, which has undone the change of ${app}. Try again.`);
+  new AgentError(
+    'interrupted',
+    `This node lost touch with the cluster, which has undone the change of ${app}. Try again.`,
+  );
 
 async function lock(name: string, change: NonNullable<AppRecord['change']>, signal: AbortSignal): Promise<AppRecord> {
   for (const end = now() + LOCK_WAIT_MS; ; await sleep(250, signal)) {
     const app = await updateApp(name, (record) => (record.change === undefined ? { ...record, change } : record));
     if (app.change?.id === change.id) return app;
     if (now() > end)
-      throw new AgentError('busy', `Another change of ${name} is under way (${app.change?.job ?? ''}). Try again when it has ended.`);
+      throw new AgentError(
+        'busy',
+        `Another change of ${name} is under way (${app.change?.job ?? ''}). Try again when it has ended.`,
+      );
   }
 }
 
@@ -57,9 +72,11 @@ export async function withLock<T>(
     try {
       return await work(id, old);
     } finally {
-      await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch((error: unknown) => {
-        if (!hasCode(error, 'notFound')) log(`The leader will unlock ${app}: ${messageOf(error)}`);
-      });
+      await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch(
+        (error: unknown) => {
+          if (!hasCode(error, 'notFound')) log(`The leader will unlock ${app}: ${messageOf(error)}`);
+        },
+      );
     }
   } finally {
     agent.changes.delete(id);
@@ -133,5 +150,6 @@ async function waitUntilRouted(agent: Agent, job: Job, app: AppRecord): Promise<
     app.name,
     ({ ids }) => ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
   );
-  if (late.length > 0) job.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });
+  if (late.length > 0)
+    job.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });
 }

@@ -9,9 +9,16 @@ import { jsonLines } from '../system/lines';
 import { SECOND, sleep } from '../system/timing';
 import type { LogQuery } from './ownLogs';
 
-async function* nodeLines({ view }: Agent, address: string, query: LogQuery, signal?: AbortSignal): AsyncGenerator<LogLine> {
+async function* nodeLines(
+  { view }: Agent,
+  address: string,
+  query: LogQuery,
+  signal?: AbortSignal,
+): AsyncGenerator<LogLine> {
   const headers = { authorization: view.known.state.cluster?.secret ?? '' };
-  const search = Object.fromEntries(Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));
+  const search = Object.fromEntries(
+    Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
+  );
   const stream = await askPeer(address, '/logs', search, { headers, ...(signal && { signal }) });
   for await (const value of jsonLines(stream)) yield v.parse(LogLine, value);
 }
@@ -21,7 +28,12 @@ export const lastByTime = (lines: LogLine[], count: number): LogLine[] =>
   lines.sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time)).slice(Math.max(0, lines.length - count));
 
 /** From all living nodes. */
-export async function readLastLines(agent: Agent, query: LogQuery, count: number, onSilent?: (address: string) => void): Promise<LogLine[]> {
+export async function readLastLines(
+  agent: Agent,
+  query: LogQuery,
+  count: number,
+  onSilent?: (address: string) => void,
+): Promise<LogLine[]> {
   let lines: LogLine[] = [];
   const read = async (address: string): Promise<void> => {
     for await (const line of nodeLines(agent, address, { ...query, lines: `${count}` }))
@@ -41,9 +53,11 @@ export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: I
   };
 
   const start = new Date().toISOString().replace('Z', '000000Z');
-  const warn = (address: string): void => job.send({ event: 'warning', text: `The logs of the node ${address} are missing: it did not answer.` });
+  const warn = (address: string): void =>
+    job.send({ event: 'warning', text: `The logs of the node ${address} are missing: it did not answer.` });
   // Following begins at `start`, so later lines would come twice.
-  for (const line of await readLastLines(agent, { app }, lines, warn)) if (!follow || line.time <= start) await send(line);
+  for (const line of await readLastLines(agent, { app }, lines, warn))
+    if (!follow || line.time <= start) await send(line);
   if (!follow) return;
 
   setMaxListeners(0, job.signal);
@@ -59,6 +73,8 @@ export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: I
   for (; isKnown(); await sleep(SECOND, job.signal))
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);
-      void followNode(address).catch(() => undefined).finally(() => followed.delete(address));
+      void followNode(address)
+        .catch(() => undefined)
+        .finally(() => followed.delete(address));
     }
 }

@@ -18,7 +18,12 @@ import { BUSYBOX_MOUNT, environment, shellCommand } from './serviceSpec';
 const remove = (id: string): Promise<void> => removeFromDocker(`/containers/${id}`, { force: true, v: true });
 
 /** The config goes by the API: on a command line, every user of the node could read it. */
-async function withContainer<T>({ config, build }: ReleaseData, command: string, hasTerminal: boolean, work: (id: string) => Promise<T>): Promise<T> {
+async function withContainer<T>(
+  { config, build }: ReleaseData,
+  command: string,
+  hasTerminal: boolean,
+  work: (id: string) => Promise<T>,
+): Promise<T> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
   const image = imageName(build.tag);
   if (!(await hasImage(image))) await pullImage(image);
@@ -42,12 +47,20 @@ async function withContainer<T>({ config, build }: ReleaseData, command: string,
 
 const currentRelease = async (app: string): Promise<ReleaseData> => readRelease((await readApp(app)).releases[0]);
 
-function runAttached(job: Job, data: ReleaseData, command: string, signal: AbortSignal, onLine: (text: string) => void) {
+function runAttached(
+  job: Job,
+  data: ReleaseData,
+  command: string,
+  signal: AbortSignal,
+  onLine: (text: string) => void,
+) {
   const paced = (text: string): Promise<void> => {
     onLine(text);
     return job.drained();
   };
-  return withContainer(data, command, false, (id) => runProgram(['docker', 'start', '--attach', id], { signal, onLine: paced }));
+  return withContainer(data, command, false, (id) =>
+    runProgram(['docker', 'start', '--attach', id], { signal, onLine: paced }),
+  );
 }
 
 export async function runCommand(job: Job, app: string, command: string): Promise<{ exitCode: number }> {
@@ -60,7 +73,8 @@ export async function runReleaseCommand(job: Job, data: ReleaseData): Promise<vo
   if (command === undefined) return;
   job.send({ event: 'step', step: 'releaseCommand', text: 'Running the release command' });
   const { last, onLine } = outputTo(job);
-  const failed = (how: string) => new AgentError('releaseCommandFailed', `The release command ${how}. Nothing was released.`, last);
+  const failed = (how: string) =>
+    new AgentError('releaseCommandFailed', `The release command ${how}. Nothing was released.`, last);
   const minutes = LIMITS.releaseCommandMinutes;
   const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: job.signal };
   const code = await within(limit, (signal) => runAttached(job, data, command, signal, onLine));

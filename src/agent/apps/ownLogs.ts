@@ -20,7 +20,12 @@ export type LogQuery = v.InferOutput<typeof LogQuery>;
 /** Without a line, it only shows that this node lives. */
 type Send = (line?: LogLine) => Promise<void>;
 
-async function sendContainer(container: ListedContainer, { lines = 'all', after }: LogQuery, signal: AbortSignal, send: Send): Promise<void> {
+async function sendContainer(
+  container: ListedContainer,
+  { lines = 'all', after }: LogQuery,
+  signal: AbortSignal,
+  send: Send,
+): Promise<void> {
   const { type, number, version } = describeProcess(container);
   const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
   const query = { stdout: true, stderr: true, timestamps: true, ...range };

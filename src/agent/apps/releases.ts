@@ -25,9 +25,13 @@ export function describeBuild(image: Image, { procfile, exposedPort }: Source): 
     throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
   const warnings = [];
   if (Volumes.length > 0)
-    warnings.push(`The image has a VOLUME (${Volumes.join(', ')}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`);
+    warnings.push(
+      `The image has a VOLUME (${Volumes.join(', ')}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`,
+    );
   if (port === undefined && 'web' in commands)
-    warnings.push(`The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`);
+    warnings.push(
+      `The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`,
+    );
   const build = { tag: tagOf(image.Id), port: port ?? DEFAULT_PORT, stopSignal: StopSignal, commands, releaseCommand };
   return { build, warnings };
 }
@@ -71,7 +75,10 @@ export function changeConfig(
   if (set.length + removed.length === 0) return undefined;
   const bytes = Buffer.byteLength([...config].flat().join('='));
   if (bytes > LIMITS.configBytes)
-    throw new AgentError('invalidInput', `The config would have ${bytes} bytes, at most ${LIMITS.configBytes} allowed. Remove a value.`);
+    throw new AgentError(
+      'invalidInput',
+      `The config would have ${bytes} bytes, at most ${LIMITS.configBytes} allowed. Remove a value.`,
+    );
   const part = (verb: string, keys: string[]): string[] =>
     keys.length === 0 ? [] : [`${verb} ${keys.length > 5 ? `${keys.length} values` : keys.join(', ')}`];
   return { config: Object.fromEntries(config), summary: [...part('Set', set), ...part('Remove', removed)].join('; ') };

@@ -51,26 +51,43 @@ export interface RollOut {
  * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is.
  * @throws AgentError unhealthy
  */
-export async function rollOut(agent: Agent, job: Job, { old, app, data, startSeconds, checkLock }: RollOut): Promise<void> {
+export async function rollOut(
+  agent: Agent,
+  job: Job,
+  { old, app, data, startSeconds, checkLock }: RollOut,
+): Promise<void> {
   const { signal } = job;
   const before = serviceTargets(old);
   // A type that only shrinks is not waited for: it may be the one that keeps failing.
   const targets = serviceTargets(app).filter(
-    ({ name, generation, count }) => !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
+    ({ name, generation, count }) =>
+      !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
   );
   const apply = () => patiently(() => checkLock().then(() => applyServices(app, data)), signal);
-  const failedBefore = new Set((await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id));
+  const failedBefore = new Set(
+    (await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id),
+  );
   const unhealthy = async (reason: string, task?: Task): Promise<AgentError> => {
-    const lines = task === undefined || task.containerId === '' ? [] : await readLastLines(agent, { app: app.name, id: task.containerId }, LAST_LINES);
-    const outcome = old.releases[0]?.tag === undefined ? 'Nothing was released.' : `v${old.releases[0].version} stays as it was.`;
-    return new AgentError('unhealthy', `${reason} ${outcome}`, lines.map(({ text }) => text));
+    const lines =
+      task === undefined || task.containerId === ''
+        ? []
+        : await readLastLines(agent, { app: app.name, id: task.containerId }, LAST_LINES);
+    const outcome =
+      old.releases[0]?.tag === undefined ? 'Nothing was released.' : `v${old.releases[0].version} stays as it was.`;
+    return new AgentError(
+      'unhealthy',
+      `${reason} ${outcome}`,
+      lines.map(({ text }) => text),
+    );
   };
 
   await apply();
   const starting = new Durations();
   for (let [shown, changedAt, appliedAt] = [-1, now(), now()]; targets.length > 0; await sleep(250, signal)) {
     const tasks = await patiently(() => tasksOf(app), signal);
-    const fresh = tasks.filter((task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)));
+    const fresh = tasks.filter(
+      (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
+    );
     const failed = fresh.find(hasFailed);
     if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
 
@@ -80,7 +97,10 @@ export async function rollOut(agent: Agent, job: Job, { old, app, data, startSec
     if (slow !== undefined && data.build !== undefined) {
       const port = portOf(data.config, data.build);
       const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port.`;
-      throw await unhealthy(`A new web process did not listen on port ${port} within ${startSeconds} s. ${advice}`, slow);
+      throw await unhealthy(
+        `A new web process did not listen on port ${port} within ${startSeconds} s. ${advice}`,
+        slow,
+      );
     }
 
     const { ready, total, isDone } = countReady(targets, tasks);
@@ -90,7 +110,9 @@ export async function rollOut(agent: Agent, job: Job, { old, app, data, startSec
     }
     if (isDone) return;
     if (now() - changedAt > startSeconds * SECOND + 5 * MINUTE)
-      throw await unhealthy(`Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim());
+      throw await unhealthy(
+        `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
+      );
     // Writing the same again makes Swarm take up an update that an election or a rejected task has broken off.
     if (now() - appliedAt > 10 * SECOND) {
       await apply();

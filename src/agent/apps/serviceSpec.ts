@@ -71,7 +71,12 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
   const isWeb = type === 'web';
   const port = portOf(config, build);
   const command = build.commands[type];
-  const labels = { [LABEL.app]: app, [LABEL.type]: type, [LABEL.version]: `${version}`, [LABEL.generation]: generation };
+  const labels = {
+    [LABEL.app]: app,
+    [LABEL.type]: type,
+    [LABEL.version]: `${version}`,
+    [LABEL.generation]: generation,
+  };
   return {
     Name: name,
     Labels: labels,

@@ -31,7 +31,10 @@ const Task = v.pipe(
     Status: v.object({
       State: v.string(),
       Err: v.optional(v.string(), ''),
-      ContainerStatus: v.optional(v.object({ ContainerID: v.optional(v.string(), ''), ExitCode: v.optional(v.number(), 0) }), {}),
+      ContainerStatus: v.optional(
+        v.object({ ContainerID: v.optional(v.string(), ''), ExitCode: v.optional(v.number(), 0) }),
+        {},
+      ),
     }),
   }),
   v.transform(({ ID, ServiceID, NodeID, DesiredState, Spec, Status }) => ({
@@ -79,7 +82,11 @@ export function serviceTargets({ name: app, releases: [release], scale, restarts
 }
 
 /** Fails with a conflict if the service is no longer as `service` says. */
-export async function applyService(target: ServiceTarget, { config, build }: ReleaseData, service: Service | undefined): Promise<void> {
+export async function applyService(
+  target: ServiceTarget,
+  { config, build }: ReleaseData,
+  service: Service | undefined,
+): Promise<void> {
   if (build === undefined) return;
   const json = serviceSpec(target, config, build);
   if (service === undefined) await tellDocker('/services/create', { json });
@@ -90,7 +97,11 @@ export async function applyService(target: ServiceTarget, { config, build }: Rel
 export async function applyServices(app: AppRecord, data: ReleaseData): Promise<void> {
   const services = await listServices(app.name);
   for (const target of serviceTargets(app))
-    await applyService(target, data, services.find(({ name }) => name === target.name));
+    await applyService(
+      target,
+      data,
+      services.find(({ name }) => name === target.name),
+    );
 }
 
 /** Removes the services of `app` that are not `wanted`. */

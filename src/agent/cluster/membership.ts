@@ -22,7 +22,9 @@ async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<v
 const waitUntilManager = (): Promise<void> =>
   waitUntil('The node did not become a manager', async () => {
     const { NodeID } = await readOwnSwarm();
-    return (await readMembers()).some(({ id, isReachable, state }) => id === NodeID && isReachable && state === 'ready');
+    return (await readMembers()).some(
+      ({ id, isReachable, state }) => id === NodeID && isReachable && state === 'ready',
+    );
   });
 
 export async function initSwarm(address: string): Promise<void> {

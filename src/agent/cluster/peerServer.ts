@@ -29,7 +29,7 @@ function readProgress({ images, router }: Agent, app: string): Progress {
     imageProblem: images.problem,
     routed: served && {
       domain: served.domain,
-      hosts: route?.hosts ?? [],
+      hosts: [...(route?.hosts ?? [])],
       ids: route?.servers.map(({ id }) => id) ?? [],
     },
   };
@@ -38,7 +38,8 @@ function readProgress({ images, router }: Agent, app: string): Progress {
 async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://peer');
   const secret = agent.view.known.state.cluster?.secret;
-  const isTrusted = secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
+  const isTrusted =
+    secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
   if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
   else if (pathname === '/progress') reply.write(JSON.stringify(readProgress(agent, searchParams.get('app') ?? '')));
   else if (pathname === '/logs' && isTrusted)

@@ -24,7 +24,9 @@ const Progress = v.object({
   tags: v.array(v.string()),
   imageProblem: v.optional(v.string()),
   /** What the router serves. Absent while it does not run. */
-  routed: v.optional(v.object({ domain: v.optional(v.string()), hosts: v.array(v.string()), ids: v.array(v.string()) })),
+  routed: v.optional(
+    v.object({ domain: v.optional(v.string()), hosts: v.array(v.string()), ids: v.array(v.string()) }),
+  ),
 });
 export type Progress = v.InferOutput<typeof Progress>;
 

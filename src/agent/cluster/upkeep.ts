@@ -1,4 +1,12 @@
-import { applyService, listServices, listTasks, removeService, serviceTargets, type Service, type Task } from '../apps/services';
+import {
+  applyService,
+  listServices,
+  listTasks,
+  removeService,
+  serviceTargets,
+  type Service,
+  type Task,
+} from '../apps/services';
 import type { Agent } from '../agent';
 import { isConflict } from '../docker/api';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
@@ -55,7 +63,9 @@ export class Upkeep {
   async #unlockAbandoned(apps: readonly AppRecord[]): Promise<void> {
     const { peers } = this.#agent;
     const alive = peers.living.flatMap((address) => peers.lastReport(address)?.changes ?? []);
-    const unclaimed = apps.flatMap(({ change }) => (change === undefined || alive.includes(change.id) ? [] : change.id));
+    const unclaimed = apps.flatMap(({ change }) =>
+      change === undefined || alive.includes(change.id) ? [] : change.id,
+    );
     for (const id of this.#abandoned.longerThan(SETTLE_MS, unclaimed)) {
       const name = apps.find(({ change }) => change?.id === id)?.name ?? '';
       log(`The node that was changing ${name} is gone. Returning to the last release.`);
@@ -67,7 +77,9 @@ export class Upkeep {
   #usableNodes(): string[] {
     const { view, peers } = this.#agent;
     const ready = view.known.members.filter(({ state }) => state === 'ready');
-    const areFit = ready.every(({ address }) => peers.answers(address) && peers.lastReport(address)?.missingImages === 0);
+    const areFit = ready.every(
+      ({ address }) => peers.answers(address) && peers.lastReport(address)?.missingImages === 0,
+    );
     return areFit ? ready.map(({ id }) => id) : [];
   }
 
@@ -83,7 +95,10 @@ export class Upkeep {
       }),
     );
     const names = (test: (entry: (typeof all)[number]) => boolean) => all.filter(test).map(({ name }) => name);
-    const mixed = this.#mixed.longerThan(SETTLE_MS, names(({ isMixed }) => isMixed));
+    const mixed = this.#mixed.longerThan(
+      SETTLE_MS,
+      names(({ isMixed }) => isMixed),
+    );
     const uneven = this.#uneven.longerThan(
       SETTLE_MS,
       names(({ own, isMixed, running, target }) => !isMixed && running === target.count && isUneven(own, nodes)),

@@ -18,10 +18,16 @@ async function* checked(body: Job['body'], freeBytes: number, onChunk: () => voi
     onChunk();
     bytes += chunk.length;
     if (bytes > LIMITS.archiveBytes)
-      throw new AgentError('invalidInput', `The folder has more than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`);
+      throw new AgentError(
+        'invalidInput',
+        `The folder has more than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`,
+      );
     // Once here, and once in the builder's cache.
     if (2 * bytes + LIMITS.diskReserveBytes > freeBytes)
-      throw new AgentError('diskFull', `Not enough disk for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`);
+      throw new AgentError(
+        'diskFull',
+        `Not enough disk for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`,
+      );
     tail = Buffer.concat([tail, chunk.subarray(-END.length)]).subarray(-END.length);
     yield chunk;
   }
@@ -30,7 +36,16 @@ async function* checked(body: Job['body'], freeBytes: number, onChunk: () => voi
 
 export async function unpackArchive(job: Job, folder: string, freeBytes: number): Promise<void> {
   // --touch: BuildKit takes a file with the size and time of the last build's for unchanged.
-  const tar = ['tar', '--extract', '--touch', '--no-same-owner', '--same-permissions', '--file=-', '--directory', folder];
+  const tar = [
+    'tar',
+    '--extract',
+    '--touch',
+    '--no-same-owner',
+    '--same-permissions',
+    '--file=-',
+    '--directory',
+    folder,
+  ];
   const said: string[] = [];
   const onLine = (text: string): void => void (said.length < 10 && said.push(text));
   const code = await within({ ms: MINUTE, late: cutOff(), signal: job.signal }, (signal, extend) =>

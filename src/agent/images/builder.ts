@@ -46,7 +46,12 @@ export class Builder {
     repeat('build cache', MINUTE, () => this.makeRoom());
     repeat('disk', SECOND, async () => {
       if (this.#running !== undefined && (await readDisk()).freeBytes < LIMITS.diskReserveBytes / 2)
-        this.#running.abort(new AgentError('diskFull', "The build was about to fill the node's disk. Make the image smaller, or destroy an app."));
+        this.#running.abort(
+          new AgentError(
+            'diskFull',
+            "The build was about to fill the node's disk. Make the image smaller, or destroy an app.",
+          ),
+        );
     });
   }
 
@@ -89,14 +94,22 @@ export class Builder {
     return { procfile };
   }
 
-  async #guarded(job: Job, step: 'build' | 'pull', text: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  async #guarded(
+    job: Job,
+    step: 'build' | 'pull',
+    text: string,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
     if (this.#builds.length > 0) job.send({ event: 'step', step, text: 'Waiting for another build on this node' });
     await this.#builds.run(async () => {
       job.send({ event: 'step', step, text });
       const running = (this.#running = new AbortController());
       const cancel = (): void => running.abort();
       job.signal.addEventListener('abort', cancel);
-      const late = new AgentError(`${step}Failed`, `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`);
+      const late = new AgentError(
+        `${step}Failed`,
+        `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`,
+      );
       try {
         await within({ ms: LIMITS.buildMinutes * MINUTE, late, signal: running.signal }, work);
       } finally {
@@ -123,6 +136,10 @@ async function runBuild(job: Job, folder: string, id: string, signal: AbortSigna
 
 function explainPull(image: string, reason: string): AgentError {
   return /unauthorized|access denied|denied:|no basic auth|authentication required/i.test(reason)
-    ? new AgentError('loginRejected', `The registry refused ${image}. Check the name, and the login if the image is private.`, [reason])
+    ? new AgentError(
+        'loginRejected',
+        `The registry refused ${image}. Check the name, and the login if the image is private.`,
+        [reason],
+      )
     : new AgentError('pullFailed', `${image} could not be pulled: ${reason}`);
 }

@@ -47,7 +47,11 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
       ({ address, progress }) => `${nameOf(agent, address)}: ${progress?.imageProblem ?? 'No copy in time.'}`,
     );
     if (!isEnough)
-      throw new AgentError('failed', `The image reached only ${holders} nodes. Repair the cluster, then deploy again.`, reasons);
+      throw new AgentError(
+        'failed',
+        `The image reached only ${holders} nodes. Repair the cluster, then deploy again.`,
+        reasons,
+      );
     for (const reason of reasons) job.send({ event: 'warning', text: `The image is not yet on ${reason}` });
     return;
   }

@@ -81,7 +81,8 @@ export class ImageStore {
   async #copyMissing(kept: readonly string[]): Promise<void> {
     this.problem = undefined;
     const problems: unknown[] = [];
-    for (const tag of kept) if (!this.stored.has(tag)) await this.#copy(tag).catch((error: unknown) => problems.push(error));
+    for (const tag of kept)
+      if (!this.stored.has(tag)) await this.#copy(tag).catch((error: unknown) => problems.push(error));
     if (problems.length > 0) throw problems[0];
   }
 

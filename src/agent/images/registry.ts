@@ -34,7 +34,9 @@ export async function listStoredTags(): Promise<string[]> {
   const reply = await open(OWN_REGISTRY, `${BASE}/tags/list`);
   const body = await readJson(reply);
   // The repository exists from its first image on.
-  return reply.statusCode === 404 ? [] : (v.parse(v.object({ tags: v.nullable(v.array(v.string())) }), body).tags ?? []);
+  return reply.statusCode === 404
+    ? []
+    : (v.parse(v.object({ tags: v.nullable(v.array(v.string())) }), body).tags ?? []);
 }
 
 export const peerHasImage = (host: string, tag: string): Promise<boolean> =>

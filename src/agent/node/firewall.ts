@@ -32,6 +32,17 @@ export function firewallRules(members: readonly string[]): string {
 /** Replaces the rules in one step. */
 export async function applyFirewall(members: readonly string[]): Promise<void> {
   await mustRun(['iptables-restore', '--wait', '--noflush'], { stdin: [firewallRules(members)] });
-  const jump = (verb: string) => ['iptables', '--wait', '-t', 'mangle', verb, 'PREROUTING', '-i', 'docker0', '-j', CHAIN];
+  const jump = (verb: string) => [
+    'iptables',
+    '--wait',
+    '-t',
+    'mangle',
+    verb,
+    'PREROUTING',
+    '-i',
+    'docker0',
+    '-j',
+    CHAIN,
+  ];
   if ((await runProgram(jump('--check'))) !== 0) await mustRun(jump('--insert'));
 }

@@ -17,7 +17,10 @@ const systemctl = (...words: string[]): Promise<void> => mustRun(['systemctl', .
 /** The parts that don't answer. */
 async function findSilentParts(): Promise<string[]> {
   try {
-    const reply = await open({ socketPath: SOCKET_PATH }, CALL_PATH, { method: 'POST', body: encodeRequest('status', {}) });
+    const reply = await open({ socketPath: SOCKET_PATH }, CALL_PATH, {
+      method: 'POST',
+      body: encodeRequest('status', {}),
+    });
     const { parts } = v.parse(v.object({ result: NodeStatus }), await readJson(reply)).result;
     return Object.entries(parts).flatMap(([part, answers]) => (answers ? [] : part));
   } catch {
@@ -30,7 +33,10 @@ export async function install(program: string, address: string, user: string): P
   if (!Object.values(networkInterfaces()).some((card) => card?.some((entry) => entry.address === address)))
     throw new AgentError('invalidInput', `${address} is not an address of this node. Give its private address.`);
   const docker = v.parse(v.record(v.string(), v.unknown()), JSON.parse((await readIfPresent(DAEMON_JSON)) ?? '{}'));
-  const files = [{ path: AGENT_PATH, text: await readFile(program, 'utf8'), unit: UNITS.agent }, ...nodeFiles({ address, user, docker })];
+  const files = [
+    { path: AGENT_PATH, text: await readFile(program, 'utf8'), unit: UNITS.agent },
+    ...nodeFiles({ address, user, docker }),
+  ];
   const present = await Promise.all(files.map(({ path }) => readIfPresent(path)));
   const changed = files.filter(({ text }, index) => text !== present[index]);
   const left = await readIfPresent(PENDING);
@@ -52,6 +58,7 @@ export async function install(program: string, address: string, user: string): P
   for (const end = now() + MINUTE; ; await sleep(150)) {
     const silent = await findSilentParts();
     if (silent.length === 0) return;
-    if (now() > end) throw new Error(`These parts of the node don't answer: ${silent.join(', ')}. See journalctl on the node.`);
+    if (now() > end)
+      throw new Error(`These parts of the node don't answer: ${silent.join(', ')}. See journalctl on the node.`);
   }
 }

@@ -123,5 +123,9 @@ export const nodeFiles = ({ address, user, docker }: NodeSettings): NodeFile[] =
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },
-  { path: '/etc/systemd/journald.conf.d/deis.conf', text: '[Journal]\nSystemMaxUse=100M\nRuntimeMaxUse=16M\n', unit: JOURNAL_UNIT },
+  {
+    path: '/etc/systemd/journald.conf.d/deis.conf',
+    text: '[Journal]\nSystemMaxUse=100M\nRuntimeMaxUse=16M\n',
+    unit: JOURNAL_UNIT,
+  },
 ];

@@ -47,7 +47,7 @@ listen images
   server own 127.0.0.1:${PORTS.registry}
 
 backend unknown
-  ${reply(200, 'OK')} if { path ${HEALTH_PATH} }
+  ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
   ${reply(404, 'No app has this address.')}
 
 frontend apps

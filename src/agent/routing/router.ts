@@ -4,7 +4,14 @@ import { replaceFile } from '../system/files';
 import { readAll } from '../system/http';
 import { mustRun } from '../system/program';
 import { SECOND } from '../system/timing';
-import { backendName, HAPROXY_CONFIG, haproxyConfig, MASTER_SOCKET, serverSettings, WORKER_SOCKET } from './haproxyConfig';
+import {
+  backendName,
+  HAPROXY_CONFIG,
+  haproxyConfig,
+  MASTER_SOCKET,
+  serverSettings,
+  WORKER_SOCKET,
+} from './haproxyConfig';
 import type { Routing } from './routes';
 
 async function command(socketPath: string, text: string): Promise<string> {
@@ -66,7 +73,8 @@ export class Router {
       if (!(await says(`disable server ${name}`, ''))) return false;
       this.#retired.add(name);
     }
-    for (const name of this.#retired) if (await says(`del server ${name}`, 'Server deleted.')) this.#retired.delete(name);
+    for (const name of this.#retired)
+      if (await says(`del server ${name}`, 'Server deleted.')) this.#retired.delete(name);
     return true;
   }
 

@@ -11,7 +11,10 @@ export interface RunOptions {
 }
 
 /** Resolves with the exit code. Rejects if `stdin` fails or `signal` aborts. */
-export async function runProgram([program = '', ...words]: readonly string[], options: RunOptions = {}): Promise<number> {
+export async function runProgram(
+  [program = '', ...words]: readonly string[],
+  options: RunOptions = {},
+): Promise<number> {
   const { stdin = [], signal, onLine } = options;
   signal?.throwIfAborted();
   // In a group of its own, since docker runs buildx as a child.

@@ -5,7 +5,7 @@ import { readDomain } from '../nodes/readDomain';
 import type { Run } from '../ports/step';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
-import type { DeployTools, GitState } from '../ports/deployTools';
+import type { GitState } from '../ports/deployTools';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 
@@ -35,25 +35,21 @@ export interface DeployOperations {
 
 export function createDeployOperations(parts: OperatorParts): DeployOperations {
   const { deps, jobs, operations } = parts;
+  const tools = deps.deployTools;
   const running = new Set<string>();
-
-  const tools = (): DeployTools => {
-    if (deps.deployTools === undefined) throw new TypeError('This operator has no tools for a deploy.');
-    return deps.deployTools;
-  };
 
   return {
     async canPush(clusterId, signal) {
       const run = await jobs.open(clusterId, signal);
       return await run.platform.deployer.canPush?.(run);
     },
-    hasDockerfile: async (folder) => (await tools().folders.readText(folder, 'Dockerfile')) !== undefined,
-    locateDockerfile: (folder) => tools().folders.locate(folder, 'Dockerfile'),
+    hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile')) !== undefined,
+    locateDockerfile: (folder) => tools.folders.locate(folder, 'Dockerfile'),
     async readPorts(folder) {
-      const dockerfile = await tools().folders.readText(folder, 'Dockerfile');
+      const dockerfile = await tools.folders.readText(folder, 'Dockerfile');
       return dockerfile === undefined ? undefined : readPorts(dockerfile);
     },
-    readGit: (folder, signal) => tools().git.read(folder, signal),
+    readGit: (folder, signal) => tools.git.read(folder, signal),
     async deploy(clusterId, app, source, context) {
       const key = `${clusterId}/${app}`;
       if (running.has(key)) {
@@ -67,7 +63,7 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const run = await jobs.open(clusterId, signal);
           const { apps, deployer } = run.platform;
           refuse(apps.rules.appNameProblem(app));
-          const deploy = { ...tools(), readOpenSsh: deps.readOpenSshKey, app, source, context };
+          const deploy = { ...tools, readOpenSsh: deps.readOpenSshKey, app, source, context };
           const deployed = await findAnswer(run, app, await deployer.deploy(run, deploy), context);
           parts.changed();
           return deployed;

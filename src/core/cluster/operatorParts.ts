@@ -25,7 +25,7 @@ export interface OperatorDeps {
   /** Reads a key in OpenSSH's own format. */
   readonly readOpenSshKey?: OpenSshReader;
   /** Reads folders and runs git for a deploy. */
-  readonly deployTools?: DeployTools;
+  readonly deployTools: DeployTools;
   /** Read again for each operation. */
   settings(): StepSettings;
   readonly storageFolder: string;

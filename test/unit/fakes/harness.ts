@@ -2,6 +2,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { generatePrivateKey } from '../../../src/core/keys/privateKey';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { findGit } from '../../../src/adapters/git/findGit';
+import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createOperator } from '../../../src/core/createOperator';
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
@@ -92,6 +95,7 @@ export class Harness {
       openProvider: () => Promise.resolve(world.provider),
       platformOf: () => world.platform,
       accountOf: () => partOf(world.provider, 'account').getAccount(),
+      deployTools: { folders: folderReader, git: createGitClient(() => findGit([])) },
       settings: () => SETTINGS,
       storageFolder: folder,
       secrets,

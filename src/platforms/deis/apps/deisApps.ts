@@ -2,6 +2,7 @@ import { refuse } from '../../../core/model/appRules';
 import type { App } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
 import type { PlatformApps } from '../../../core/ports/platformApps';
+import { parseLog } from '../clients/controller';
 import type { Controller } from '../clients/controllerApi';
 import { readDetails } from './appDetails';
 import * as rules from './appRules';
@@ -22,7 +23,7 @@ export const deisApps: PlatformApps = {
   list: (run) => withController(run, (controller) => controller.listApps()),
   readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),
   readProcessTypes: (run, app) => withController(run, (controller) => readProcessTypes(controller, app)),
-  readLogs: (run, app, lines) => withController(run, (controller) => controller.readLogs(app, lines)),
+  readLogs: (run, app, lines) => withController(run, (controller) => controller.readLogs(app, lines)).then(parseLog),
   // The controller answers before its database does.
   whenReady: askController,
 

@@ -8,7 +8,6 @@ import {
   parseConfig,
   parseDomains,
   parseKeys,
-  parseLog,
   parseLogin,
   parseProcesses,
   parseReleases,
@@ -166,6 +165,6 @@ function openController(
       await release(appPath(app, 'releases/rollback/'), { version }, problem);
     },
 
-    readLogs: async (app, lines) => parseLog(await read(appPath(app, `logs/?log_lines=${lines}`))),
+    readLogs: async (app, lines) => await read(appPath(app, `logs/?log_lines=${lines}`)),
   };
 }

@@ -6,8 +6,6 @@ import type { FaultApi } from '../core/ports/faults';
 import type { OutsideApi } from '../core/ports/outside';
 import type { Provider } from '../core/ports/provider';
 import { createNameApi } from '../adapters/dns/nameApi';
-import { createEtcdApi } from '../platforms/deis/clients/etcdClient';
-import { createFleetApi } from '../platforms/deis/clients/fleetClient';
 import { createNodeGateway } from '../adapters/ssh/gateway';
 
 /** Interval of SSH keepalives, in real milliseconds. */
@@ -27,7 +25,6 @@ interface Parts {
 /** Builds a provider: `parts` differ between DigitalOcean and a practice cloud, the rest is the same. */
 export function assemble({ resolve, ...parts }: Parts, keepaliveMs: () => number): Provider {
   const nodes = createNodeGateway({ dialer: parts.dialer, clock: parts.clock, keepaliveMs });
-  const etcd = createEtcdApi();
   const names = createNameApi({ ...parts, resolve });
-  return { ...parts, nodes, fleet: createFleetApi(), etcd, names };
+  return { ...parts, nodes, names };
 }

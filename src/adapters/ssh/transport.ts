@@ -4,7 +4,7 @@ import { ClusterError } from '../../core/model/errors';
 import type { Clock } from '../../core/ports/clock';
 import type { NodeEndpoint } from '../../core/ports/nodeConnection';
 import { realTime } from '../../core/watch/pollInterval';
-import { waitForAnswer } from '../../core/watch/waitForAnswer';
+import { waitForAnswer } from '../../core/watch/pollInterval';
 import { abortReason } from '../net/abort';
 import { KeyAgent } from './keyAgent';
 import { fingerprint, pinnedKeys, strict, type HostVerifier, type PinnedKeys } from './hostKeys';

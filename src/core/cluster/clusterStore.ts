@@ -210,7 +210,7 @@ export class ClusterStore {
       ...(activity === undefined ? {} : { isBusy: true }),
       ...(journal.domain === undefined ? {} : { domain: journal.domain }),
       ...(problem === undefined ? {} : { problem }),
-      ...(journal.builderProblem === undefined ? {} : { builderProblem: journal.builderProblem }),
+      journal,
       connect: (nodeName, signal) => this.connect(journal.id, nodeName, signal),
     });
   }

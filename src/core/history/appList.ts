@@ -2,17 +2,17 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import type { UserTime } from '../watch/pollInterval';
 import type { Answers, RunningApp } from './measure';
 
-/** How long the list of apps is used before the controller is asked again. */
+/** How long the list of apps is used before the platform is asked again. */
 const APPS_AGE_MS = 5 * 60_000;
 const PREFIX = 'app/';
 
 interface AppListDeps {
   readonly time: Pick<UserTime, 'now'>;
-  /** The names of the apps that have processes. Undefined: the controller does not answer. */
+  /** The names of the apps that have processes. Undefined: the platform does not answer. */
   ask(cluster: ClusterSnapshot, signal: AbortSignal): Promise<readonly string[] | undefined>;
 }
 
-/** The apps that have processes. While the controller does not answer, those that were known before. */
+/** The apps that have processes. While the platform does not answer, those that were known before. */
 export class AppList {
   readonly #lists = new Map<string, { readonly at: number; readonly names: readonly string[] }>();
 

@@ -62,7 +62,7 @@ export function createHistoryOperations(parts: OperatorParts): HistoryOperations
   };
 }
 
-/** The names of the apps that have processes. Undefined: the controller does not answer, or this computer can't log in. */
+/** The names of the apps that have processes. Undefined: the platform does not answer, or this computer can't log in. */
 async function listRunningApps(
   { deps, jobs }: OperatorParts,
   { id, platform }: ClusterSnapshot,

@@ -1,7 +1,6 @@
 import { ClusterError } from '../model/errors';
-import { routerNumber } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { HEALTH_CHECK_PATH, isKnownToRouter } from '../model/routers';
+import { HEALTH_CHECK_PATH, isKnownToRouter, routerName } from '../model/routers';
 import type { Provider } from '../ports/provider';
 import { checkPage, type Page } from './checkPage';
 
@@ -32,14 +31,14 @@ export function routersOf(cluster: ClusterSnapshot): Router[] {
   const stopped = new Set(cluster.platform?.stopped);
   const addressOf = new Map(cluster.nodes.map(({ name, publicAddress }) => [name, publicAddress]));
   const routers = new Map<string, Router>();
-  const add = (unit: string, address?: string): void => {
-    const number = routerNumber(unit);
-    if (number === undefined || stopped.has(unit)) return;
-    const name = `router/${number}`;
+  const add = (unit: string, node = ''): void => {
+    const router = routerName(cluster, unit, node);
+    if (router === undefined || stopped.has(unit)) return;
+    const [name, address] = [`router/${router}`, addressOf.get(node)];
     if (routers.get(name)?.address === undefined)
       routers.set(name, { name, ...(address === undefined ? {} : { address }) });
   };
-  for (const { name, node = '' } of cluster.units) add(name, addressOf.get(node));
+  for (const { name, node } of [...cluster.units, ...(cluster.missingRows ?? [])]) add(name, node);
   for (const name of cluster.missingUnits) add(name);
   return [...routers.values()].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }

@@ -82,6 +82,10 @@ export interface ClusterSpec {
   readonly openPorts: boolean;
 }
 
+/** Whether a node has the full swap size of its cluster. mkswap uses one page for its signature. */
+export const hasWholeSwap = ({ swapSizeMb }: { readonly swapSizeMb: number }, totalMb: number): boolean =>
+  totalMb >= swapSizeMb - 1;
+
 /** A droplet of the cluster and its addresses. */
 export interface ClusterNode {
   readonly name: string;

@@ -12,7 +12,10 @@ export interface Member {
 /** Finds a node's member by its address or its machine. A new machine may have got the address of a member that was deleted. */
 export function memberOf(
   members: readonly Member[],
-  { privateAddress, machineId }: { readonly privateAddress?: string | undefined; readonly machineId?: string },
+  {
+    privateAddress,
+    machineId,
+  }: { readonly privateAddress?: string | undefined; readonly machineId?: string | undefined },
 ): Member | undefined {
   const hasAddress = (member: Member): boolean =>
     member.addresses.some((address) => address === privateAddress) &&

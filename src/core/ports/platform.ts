@@ -7,6 +7,7 @@ import type { Membership } from './membership';
 import type { Recovery } from './recovery';
 import type { Repairs } from './repairs';
 import type { Run } from './step';
+import type { UnitWatch } from './unitWatch';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -15,6 +16,8 @@ export interface Platform extends PlatformTraits {
   readonly setup: PlatformSetup;
 
   // Watch
+  /** What runs where, and what is wrong with it. */
+  readonly watch: UnitWatch;
 
   // Change nodes
   /** Replace, Add and Remove Node. */

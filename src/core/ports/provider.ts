@@ -7,8 +7,6 @@ import type { NameApi } from './names';
 import type { NodeGateway } from './nodeGateway';
 import type { OutsideApi } from './outside';
 import type { SpeedApi } from './speed';
-import type { EtcdApi } from '../../platforms/deis/clients/etcdApi';
-import type { FleetApi } from '../../platforms/deis/clients/fleetApi';
 import type { Computer } from './computer';
 
 /** The services of one provider account, opened once and shared. */
@@ -20,8 +18,6 @@ export interface Provider {
   readonly discovery: DiscoveryApi;
   readonly outside: OutsideApi;
   readonly nodes: NodeGateway;
-  readonly fleet: FleetApi;
-  readonly etcd: EtcdApi;
   readonly names: NameApi;
   /** Only if the nodes are containers on this computer. */
   readonly computer?: Computer;

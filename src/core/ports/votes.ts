@@ -8,6 +8,8 @@ export interface Role {
   readonly leaderId?: string;
   /** Since when it follows that leader, by the node's clock, in milliseconds since the epoch. */
   readonly leaderSince?: number;
+  /** True if it knows that it reaches too few members for an election. */
+  readonly isCutOff?: boolean;
 }
 
 /** The members that decide by majority. Each call asks one node, and rejects if its member is down. */

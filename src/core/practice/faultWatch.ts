@@ -61,10 +61,9 @@ export class FaultWatch implements Disposable {
   /** Never rejects: other checks report a practice cloud that does not answer. */
   async refresh(): Promise<void> {
     const names = [...new Set([...this.#deps.providersInUse(), ...this.#brokenIn])];
-    const lists = await this.#reads.run(() =>
-      Promise.all(names.map(async (name) => [name, await this.#list(name)] as const)),
-    );
-    if (lists === undefined) return;
+    const isNewest = this.#reads.begin();
+    const lists = await Promise.all(names.map(async (name) => [name, await this.#list(name)] as const));
+    if (!isNewest()) return;
     const failing = lists.filter(([, faults]) => faults.length > 0);
     if (JSON.stringify(failing) === JSON.stringify([...this.#known])) return;
     this.#known = new Map(failing);

@@ -16,7 +16,7 @@ export type Change =
       readonly kind: 'unit';
       /** The name in the picture. */
       readonly name: string;
-      /** The name in fleet. */
+      /** The unit's full name. */
       readonly unit: string;
       readonly from: string;
       readonly to: string;

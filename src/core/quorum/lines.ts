@@ -3,6 +3,7 @@ import { quorumSize } from '../model/quorum';
 import type { Change, ConditionChange } from './changes';
 import type { Moment } from './moments';
 import type { NodeCondition, Scene } from './scene';
+import { MEMBER_DOWN } from '../model/snapshot';
 
 /** A line of the timeline. */
 export interface Line extends Moment {
@@ -20,10 +21,10 @@ export const addLines = (lines: readonly Line[], added: readonly Line[]): Line[]
   [...lines, ...added].sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
 
 /** The text of a change. `scene` is that after it. */
-export function describeChange(change: Change, { at, isExact }: Moment, scene: Scene): string {
+export function describeChange(change: Change, { at, isExact }: Moment, scene: Scene, consensus: string): string {
   switch (change.kind) {
     case 'node':
-      return describeNode(change);
+      return describeNode(change, consensus);
     case 'leader':
       return `${change.node} leads`;
     case 'quorum':
@@ -38,13 +39,13 @@ export function describeChange(change: Change, { at, isExact }: Moment, scene: S
   }
 }
 
-function describeNode({ node, from, to }: ConditionChange): string {
+function describeNode({ node, from, to }: ConditionChange, consensus: string): string {
   const texts: Readonly<Record<Exclude<NodeCondition, 'up'>, string>> = {
     off: `${node} off`,
     booting: `${node} on`,
     silent: `${node} does not answer`,
     cutOff: `${node} cut off from the majority`,
-    etcdDown: `etcd on ${node} down`,
+    [MEMBER_DOWN]: `${consensus} on ${node} down`,
   };
   if (to !== 'up') return texts[to];
   if (from === 'replaced') return `${node} is back as a new droplet`;

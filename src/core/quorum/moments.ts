@@ -2,11 +2,9 @@ import type { Fault } from '../../../practice/src/protocol';
 import { readExactTime } from '../plan/readExactTime';
 import { withNode } from '../nodes/nodes';
 import type { DropletActionType } from '../model/cloud';
-import type { Run } from '../ports/step';
 import type { Change } from './changes';
 import type { NodeCondition, Scene } from './scene';
-import { clientsOf } from '../../platforms/deis/clients/clients';
-import { readUnitStart } from '../nodes/systemctl';
+import type { PlatformRun } from '../ports/platform';
 
 /** When something happened, in the provider's milliseconds since the epoch. */
 export interface Moment {
@@ -32,10 +30,14 @@ const POWER_OFF: readonly DropletActionType[] = ['power_off', 'shutdown'];
 const POWER_ON: readonly DropletActionType[] = ['power_on', 'power_cycle', 'reboot'];
 
 /**
- * Reads when a change really happened from the source that knows it: the provider's list of actions, etcd or systemd. Never rejects,
+ * Reads when a change really happened from the source that knows it: the provider's list of actions, a member or a node. Never rejects,
  * except when aborted: if the source does not answer, the moment is now.
  */
-export async function readMoment(run: Run, change: Change, { scene, comparedAt }: TimelineState): Promise<Moment> {
+export async function readMoment(
+  run: PlatformRun,
+  change: Change,
+  { scene, comparedAt }: TimelineState,
+): Promise<Moment> {
   const noticedAt = await readExactTime(run.provider.clock, run.signal).catch(() => run.provider.clock.now());
   const limit = run.provider.clock.deadline(ANSWER_MS, run.signal);
   try {
@@ -53,12 +55,16 @@ export async function readMoment(run: Run, change: Change, { scene, comparedAt }
   }
 }
 
-async function readSource(run: Run, change: Change, scene: Scene): Promise<number | undefined> {
+async function readSource(run: PlatformRun, change: Change, scene: Scene): Promise<number | undefined> {
   switch (change.kind) {
     case 'leader':
       return await readLeaderSince(run, change.node);
     case 'unit':
-      return await withNode(run, change.to, (node) => readUnitStart(node, change.unit, run.signal));
+      return await withNode(
+        run,
+        change.to,
+        async (node) => await run.platform.watch.readStart?.(node, change.unit, run.signal),
+      );
     case 'node':
       return await readNodeChange(run, change, scene.nodes[change.node]?.dropletId);
     case 'quorum':
@@ -68,7 +74,7 @@ async function readSource(run: Run, change: Change, scene: Scene): Promise<numbe
 }
 
 async function readNodeChange(
-  run: Run,
+  run: PlatformRun,
   { node, to }: Change & { kind: 'node' },
   dropletId: number | undefined,
 ): Promise<number | undefined> {
@@ -82,7 +88,11 @@ async function readNodeChange(
 }
 
 /** Whether a node that does not answer was powered off. The provider may list it as active for some seconds more. */
-export async function findTrueCondition(run: Run, change: Change, scene: Scene): Promise<NodeCondition | undefined> {
+export async function findTrueCondition(
+  run: PlatformRun,
+  change: Change,
+  scene: Scene,
+): Promise<NodeCondition | undefined> {
   if (change.kind !== 'node' || change.to !== 'silent') return undefined;
   const id = scene.nodes[change.node]?.dropletId;
   const droplet = id === undefined ? undefined : await run.provider.cloud.getDroplet(id, run.signal);
@@ -91,7 +101,7 @@ export async function findTrueCondition(run: Run, change: Change, scene: Scene):
 
 /** When the droplet's latest power action ended, if it is one of these. An older one belongs to an earlier change. */
 async function readAction(
-  { provider, signal }: Run,
+  { provider, signal }: PlatformRun,
   dropletId: number,
   types: readonly string[],
 ): Promise<number | undefined> {
@@ -104,7 +114,10 @@ async function readAction(
 }
 
 /** When the latest of these simulated failures began. */
-async function readFault({ provider, signal }: Run, isIt: (fault: Fault) => boolean): Promise<number | undefined> {
+async function readFault(
+  { provider, signal }: PlatformRun,
+  isIt: (fault: Fault) => boolean,
+): Promise<number | undefined> {
   const faults = (await provider.faults?.list(signal)) ?? [];
   const times = faults.filter(({ fault }) => isIt(fault)).flatMap(({ since }) => since ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
@@ -120,5 +133,5 @@ function canCause(fault: Fault, condition: NodeCondition, dropletId: number): bo
 }
 
 /** A member that has been away follows its leader only since it is back. */
-const readLeaderSince = (run: Run, name: string): Promise<number | undefined> =>
-  withNode(run, name, async (node) => (await clientsOf(run).etcd.getSelf(node, run.signal)).leaderSince);
+const readLeaderSince = (run: PlatformRun, name: string): Promise<number | undefined> =>
+  withNode(run, name, async (node) => (await run.platform.votes.readRole(node, run.signal)).leaderSince);

@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { ClusterFiles } from '../plan/clusterFiles';
 import { MAX_LINES, type Line } from './lines';
 import type { TimelineState } from './moments';
+import { MEMBER_DOWN } from '../model/snapshot';
 
 /** The timeline of a cluster, as it continues after a reload of the window. */
 export interface QuorumRecord extends TimelineState {
@@ -11,7 +12,7 @@ export interface QuorumRecord extends TimelineState {
 
 const node = v.object({
   dropletId: v.number(),
-  condition: v.picklist(['up', 'booting', 'off', 'silent', 'cutOff', 'etcdDown']),
+  condition: v.picklist(['up', 'booting', 'off', 'silent', 'cutOff', MEMBER_DOWN]),
   lostAt: v.exactOptional(v.number()),
   isLossExact: v.exactOptional(v.boolean()),
   isNew: v.exactOptional(v.picklist(['replaced', 'added'])),

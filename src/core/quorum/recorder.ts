@@ -1,15 +1,15 @@
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Run } from '../ports/step';
 import { compareScenes, type Change } from './changes';
 import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment } from './moments';
 import type { QuorumRecord } from './quorumFiles';
 import { toScene, type Scene } from './scene';
+import type { PlatformRun } from '../ports/platform';
 
 export interface RecorderDeps {
   /** Undefined if the cluster no longer exists. */
   snapshot(): ClusterSnapshot | undefined;
-  open(): Promise<Run>;
+  open(): Promise<PlatformRun>;
   load(): Promise<QuorumRecord | undefined>;
   save(record: QuorumRecord): Promise<void>;
   onDidChange(): void;
@@ -73,7 +73,7 @@ interface Comparison {
 
 /** Reads the moments of all changes and writes their lines. */
 async function describeChanges(
-  run: Run,
+  run: PlatformRun,
   { before, after, changes }: Comparison,
 ): Promise<Pick<QuorumRecord, 'scene' | 'lines'>> {
   const state = { scene: after, comparedAt: before.comparedAt };
@@ -88,7 +88,7 @@ async function describeChanges(
   const firstId = Math.max(0, ...before.lines.map(({ id }) => id)) + 1;
   const lines = dated.map(([change, noticed], i): Line => {
     const moment = (change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined) ?? noticed;
-    return { id: firstId + i, ...moment, text: describeChange(change, moment, scene) };
+    return { id: firstId + i, ...moment, text: describeChange(change, moment, scene, run.platform.consensus) };
   });
   return { scene, lines: addLines(before.lines, lines) };
 }

@@ -1,13 +1,13 @@
-import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
+import { MEMBER_DOWN, voteOf, type ClusterSnapshot, type NodeSnapshot } from '../model/snapshot';
 import { isRunning } from '../model/unitHealth';
 import { isElecting } from './sides';
-import { unitLabel } from './unitLabel';
+import { parseProcessUnit } from '../model/apps';
 
 /**
- * `up`: it votes. `cutOff`: it answers, but can't reach the majority. `silent`: it has power, but does not answer. `etcdDown`: only its
- * etcd does not answer.
+ * `up`: it votes. `cutOff`: it answers, but can't reach the majority. `silent`: it has power, but does not answer. `MEMBER_DOWN`: only
+ * its member does not answer.
  */
-export type NodeCondition = 'up' | 'booting' | 'off' | 'silent' | 'cutOff' | 'etcdDown';
+export type NodeCondition = 'up' | 'booting' | 'off' | 'silent' | 'cutOff' | typeof MEMBER_DOWN;
 
 export type Newcomer = 'replaced' | 'added';
 
@@ -23,7 +23,7 @@ export interface NodeInScene {
 }
 
 export interface UnitInScene {
-  /** The name in fleet. */
+  /** The unit's full name. */
   readonly unit: string;
   readonly node: string;
 }
@@ -48,7 +48,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const { quorum } = cluster;
   if (quorum === undefined && before === undefined) return undefined;
   if (['creating', 'destroying', 'unknown'].includes(cluster.state)) return before;
-  const seenLeader = cluster.nodes.find(({ etcd }) => etcd === 'leader')?.name;
+  const seenLeader = cluster.nodes.find((node) => voteOf(node) === 'leader')?.name;
   // Nothing is known while no member answers, and an election changes nothing.
   const isUncertain = isElecting(cluster) || isLeaderAwaited(cluster, before, seenLeader);
   const isHeld = (isUncertain ? undefined : quorum?.isHeld) ?? before?.isHeld ?? true;
@@ -57,7 +57,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const nodes = cluster.nodes
     // Of two droplets with one name, the first is the node.
     .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
-    .filter(({ state, etcd }) => state !== 'missing' && etcd !== 'proxy')
+    .filter((node) => node.state !== 'missing' && voteOf(node) !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
   const former = [
     ...new Set([
@@ -126,13 +126,13 @@ function conditionOf(node: NodeSnapshot, { isHeld, heldAt = -1 }: SceneQuorum): 
     case 'ready':
       break;
   }
-  if (node.etcd === 'down') return 'etcdDown';
+  if (voteOf(node) === 'down') return MEMBER_DOWN;
   // Without quorum anywhere, members that reach each other lack it too.
   if (node.lacksQuorum === true) return isHeld && (node.seenAt ?? Infinity) > heldAt ? 'cutOff' : undefined;
-  return node.etcd === 'leader' || node.etcd === 'follower' ? 'up' : undefined;
+  return voteOf(node) === 'leader' || voteOf(node) === 'follower' ? 'up' : undefined;
 }
 
-/** Units that fleet still wants to run. The units of a deleted app are forgotten. */
+/** Units that should still run. The units of a deleted app are forgotten. */
 function findWaiting(cluster: ClusterSnapshot, before: Scene | undefined): Scene['units'] {
   const isCurrent = cluster.quorum?.isHeld === true && cluster.unitsSeenAt === undefined;
   const wanted = new Set([...cluster.missingUnits, ...cluster.units.map(({ name }) => name)]);
@@ -141,10 +141,12 @@ function findWaiting(cluster: ClusterSnapshot, before: Scene | undefined): Scene
   );
 }
 
-/** Where the shown units run, by the name in the picture. */
-export function runningUnits({ units }: ClusterSnapshot): Record<string, UnitInScene> {
+/** Where key units and processes of apps run, by the name in the picture: `database`, `shop web.1`. */
+export function runningUnits({ units, software }: ClusterSnapshot): Record<string, UnitInScene> {
   const shown = units.flatMap((row): [string, UnitInScene][] => {
-    const name = unitLabel(row.name);
+    const process = parseProcessUnit(row.name);
+    const name =
+      process === undefined ? software.keyUnits?.[row.name] : `${process.app} ${process.type}.${process.number}`;
     const isThere = name !== undefined && row.node !== undefined && !row.isStale && isRunning(row);
     return isThere ? [[name, { unit: row.name, node: row.node }]] : [];
   });

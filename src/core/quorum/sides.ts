@@ -1,5 +1,5 @@
 import { quorumSize } from '../model/quorum';
-import type { ClusterSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
+import { voteOf, type ClusterSnapshot, type NodeSnapshot, type QuorumSnapshot } from '../model/snapshot';
 
 /** Nodes that reach each other, apart from those that are down. */
 export interface Side {
@@ -33,9 +33,9 @@ export const areSplit = (
     return one !== -1 && other !== -1 && one !== other;
   });
 
-/** Whether the node's etcd member answers. */
-export const isVoting = ({ state, etcd }: NodeSnapshot): boolean =>
-  state === 'ready' && ['leader', 'follower', 'member'].includes(etcd);
+/** Whether the node's member answers. */
+export const isVoting = (node: NodeSnapshot): boolean =>
+  node.state === 'ready' && ['leader', 'follower', 'member'].includes(voteOf(node));
 
 /** Whether two members reach each other, as far as it is known. */
 export function reach(cluster: Cluster, a: NodeSnapshot, b: NodeSnapshot): boolean {

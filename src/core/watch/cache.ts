@@ -5,17 +5,20 @@ import { hasCode } from '../model/errors';
 import { writeFileAtomically } from '../plan/atomicFile';
 import type { Log } from '../ports/log';
 import type { Observation } from './observation';
+import type { UnitWatch } from '../ports/unitWatch';
 
 /** Stores the last known state of each cluster, so that a new window can show it at once. The files can be deleted safely. */
 export interface Cache {
-  load(clusterId: string): Promise<Observation | undefined>;
+  load(clusterId: string, platform: Pick<UnitWatch, 'schema'>): Promise<Observation | undefined>;
   save(clusterId: string, seen: Observation): Promise<void>;
   remove(clusterId: string): Promise<void>;
 }
 
-const VERSION = 1;
+const VERSION = 2;
 const number = v.number();
 const text = v.string();
+const someNumber = v.exactOptional(number);
+const someText = v.exactOptional(text);
 
 const droplet = v.object({
   id: number,
@@ -25,29 +28,29 @@ const droplet = v.object({
   tags: v.exactOptional(v.array(text)),
   createdOn: number,
   listedOn: number,
-  activeOn: v.exactOptional(number),
+  activeOn: someNumber,
   priceHourly: number,
   priceMonthly: number,
   pastPrices: v.exactOptional(
     v.array(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) })),
   ),
-  goneOn: v.exactOptional(number),
-  publicAddress: v.exactOptional(text),
-  privateAddress: v.exactOptional(text),
+  goneOn: someNumber,
+  publicAddress: someText,
+  privateAddress: someText,
 });
 
 const node = v.object({
   isAnswering: v.boolean(),
-  seenAt: v.exactOptional(number),
-  seenOn: v.exactOptional(number),
-  failure: v.exactOptional(text),
+  seenAt: someNumber,
+  seenOn: someNumber,
+  failure: someText,
   hasOtherHostKey: v.exactOptional(v.boolean()),
-  machineId: v.exactOptional(text),
-  etcd: v.exactOptional(
+  machineId: someText,
+  vote: v.exactOptional(
     v.object({
       isUp: v.boolean(),
-      memberId: v.exactOptional(text),
-      leaderId: v.exactOptional(text),
+      memberId: someText,
+      leaderId: someText,
       unhealthyLooks: number,
     }),
   ),
@@ -59,35 +62,10 @@ const node = v.object({
       swapUsedMb: number,
       diskTotalMb: number,
       diskFreeMb: number,
-      load: v.exactOptional(number),
+      load: someNumber,
     }),
   ),
-  vitalsAt: v.exactOptional(number),
-});
-
-const crash = v.object({
-  sinceAt: number,
-  firstOn: number,
-  lastOn: number,
-  trialMs: v.exactOptional(number),
-});
-
-const fleet = v.object({
-  machines: v.array(v.object({ id: text, primaryIp: text, metadata: v.record(text, text) })),
-  units: v.array(
-    v.object({
-      name: text,
-      desiredState: v.picklist(['inactive', 'loaded', 'launched']),
-      isGlobal: v.boolean(),
-      requires: v.record(text, v.array(text)),
-      hasConflicts: v.boolean(),
-    }),
-  ),
-  instances: v.array(v.object({ name: text, machineId: text, load: text, active: text, sub: text, hash: text })),
-  crashes: v.exactOptional(v.record(text, crash)),
-  routerCount: v.exactOptional(number),
-  seenAt: number,
-  missedLooks: number,
+  vitalsAt: someNumber,
 });
 
 const service = v.object({ program: text, ports: v.array(number), isPlatform: v.boolean() });
@@ -102,18 +80,16 @@ const file = v.object({
   version: v.literal(VERSION),
   seen: v.object({
     droplets: v.array(droplet),
-    cloudSeenAt: v.exactOptional(number),
-    cloudProblem: v.exactOptional(text),
+    cloudSeenAt: someNumber,
+    cloudProblem: someText,
     exposure: v.exactOptional(exposure),
     areNodesSeparated: v.exactOptional(v.boolean()),
     nodes: v.record(text, node),
-    members: v.array(v.object({ id: text, name: text, peerUrls: v.array(text), clientUrls: v.array(text) })),
-    fleet: v.exactOptional(fleet),
-    isRemembered: v.boolean(),
+    members: v.array(v.object({ id: text, addresses: v.array(text), machineId: someText, hasStarted: v.boolean() })),
+    units: v.exactOptional(v.unknown()),
+    unitsAt: someNumber,
   }),
 });
-
-const isMissing = (error: unknown): boolean => hasCode(error, 'ENOENT');
 
 export function createCache(folder: string, log: Log): Cache {
   // Ids that are not safe as a file name get no file.
@@ -128,16 +104,16 @@ export function createCache(folder: string, log: Log): Cache {
     return queue;
   };
   return {
-    async load(clusterId) {
+    async load(clusterId, { schema }) {
       const target = pathOf(clusterId);
       if (target === undefined) {
         return undefined;
       }
       try {
-        const { seen } = v.parse(file, JSON.parse(await readFile(target, 'utf8')));
-        return { ...seen, isRemembered: true };
+        const { units, ...seen } = v.parse(file, JSON.parse(await readFile(target, 'utf8'))).seen;
+        return { ...seen, ...(units === undefined ? {} : { units: v.parse(schema, units) }), isRemembered: true };
       } catch (error) {
-        if (!isMissing(error)) {
+        if (!hasCode(error, 'ENOENT')) {
           log.debug(`Can't read the cached state of ${clusterId}: ${String(error)}`);
         }
         return undefined;

@@ -1,58 +1,42 @@
-import { baseOf } from '../../platforms/deis/bases/base';
-import { hasWholeSwap } from '../../platforms/deis/bases/shared/swapUnit';
 import { ClusterError, isCancelled } from '../model/errors';
-import { DOMAIN_KEY } from '../model/names';
-import type { ClusterNode } from '../model/cluster';
+import { hasWholeSwap, type ClusterNode } from '../model/cluster';
 import { findExposure } from '../model/exposure';
 import type { Log } from '../ports/log';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Provider } from '../ports/provider';
-import { findArrivals } from '../../platforms/deis/watch/arrivals';
-import { crashedOn, rememberCrashes, withUpTimes } from '../../platforms/deis/watch/crashes';
-import { isMachineId, memberOf } from './describeNodes';
 import type { FirewallList } from './firewallList';
 import { readUntaggedNamesakes } from './namesakes';
 import { separatesNodes } from '../machines/nodeTraffic';
-import {
-  currentStatus,
-  withNode,
-  without,
-  type DropletSeen,
-  type FleetSeen,
-  type NodeSeen,
-  type Observation,
-} from './observation';
+import { currentStatus, withNode, without, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import { probeNode, readVitals, withDeadline } from './probeNode';
 import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
-import type { UserTime } from './pollInterval';
-import { readFleet } from '../../platforms/deis/watch/readFleet';
-import type { ReadOrder } from './readOrder';
+import { waitForAnswer, type UserTime } from './pollInterval';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
-import { waitForAnswer } from './waitForAnswer';
-import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 import { offers } from '../ports/cloud';
-import { readUpTimes } from '../nodes/systemctl';
+import { memberOf } from '../model/members';
+import type { Look, UnitsSeen } from '../ports/unitWatch';
+import type { ReadOrder } from './readOrder';
 
 const CLOUD_MS = 20_000;
-/** Shorter than the time for which a failing fleetd lets a call hang, so that another node is asked soon. */
-const FLEET_MS = 6_000;
+/** Shorter than the time for which a failing scheduler lets a call hang, so that another node is asked soon. */
+const UNITS_MS = 6_000;
 /** How long to wait for the provider before the nodes are checked, and for nodes that do not answer. */
 const MAX_WAIT_MS = 1_500;
 const VITALS_INTERVAL_MS = 15_000;
 /** Each deleted node costs a call. */
 const NAMESAKES_INTERVAL_MS = 30_000;
 
-/** Reads fleet for one check. */
-type FleetReader = Failover<NodeConnection>;
+/** Reads the units for one check. */
+type UnitReader = Failover<Answering>;
 
 /** What the overlapping checks of one cluster have in common. */
 export interface CheckReads {
   readonly cloud: SharedReads;
-  /** By node name. The check that asked a node also reads fleet. */
-  readonly nodes: SharedReads<FleetReader>;
-  readonly fleet: ReadOrder;
+  /** By node name. The check that asked a node also reads the units. */
+  readonly nodes: SharedReads<UnitReader>;
+  readonly units: ReadOrder;
 }
 
 export interface CheckDeps {
@@ -69,7 +53,7 @@ export interface CheckDeps {
   onAnswer(tookMs: number): void;
 }
 
-/** Checks a cluster once: the provider, each node, and fleet through the first node with quorum. */
+/** Checks a cluster once: the provider, each node, and the units through the first node with quorum. */
 export async function checkCluster(deps: CheckDeps, cluster: TrackedCluster, signal: AbortSignal): Promise<void> {
   const cloud = deps.isCloudDue
     ? deps.reads.cloud.run('droplets', () => checkCloud(deps, cluster, signal))
@@ -92,7 +76,7 @@ async function checkNodes(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
     const { failover, answers, isEarlierPending } = askNodes(deps, { cluster, connect }, signal);
     await waitBriefly(deps, answers, signal);
     if (!(await failover.settled()) && !isEarlierPending && !signal.aborted && !isHung(deps)) {
-      deps.update(withFailedCheck);
+      deps.update((seen) => ({ ...seen, missedLooks: (seen.missedLooks ?? 0) + 1 }));
     }
     await Promise.all((await answers).map((reader) => reader.settled()));
   } finally {
@@ -100,29 +84,29 @@ async function checkNodes(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
   }
 }
 
-/** Checks all nodes in parallel, and fleet through the first one with quorum. */
+/** Checks all nodes in parallel, and the units through the first one with quorum. */
 function askNodes(
   deps: CheckDeps,
   { cluster, connect }: Pick<NodeTask, 'cluster' | 'connect'>,
   signal: AbortSignal,
-): { failover: FleetReader; answers: Promise<FleetReader[]>; isEarlierPending: boolean } {
-  const failover = createFailover<NodeConnection>(
-    (connection) => checkFleet(deps, { cluster, connection }, signal),
-    (error) => deps.log.debug(`${cluster.name}: fleet could not be read: ${describe(error)}`),
+): { failover: UnitReader; answers: Promise<UnitReader[]>; isEarlierPending: boolean } {
+  const failover = createFailover<Answering>(
+    (answering) => checkUnits(deps, answering, signal),
+    (error) => deps.log.debug(`${cluster.name}: the units could not be read: ${describe(error)}`),
   );
   let hasMembers = false;
   let hasDomain = false;
-  const onAnswer: NodeTask['onAnswer'] = async (connection, isHealthy) => {
+  const onAnswer: NodeTask['onAnswer'] = async (answering, isHealthy) => {
     if (isHealthy) {
-      failover.offer(connection);
+      failover.offer(answering);
     }
     const isFirst = !hasMembers;
     const isFirstHealthy = isHealthy && !hasDomain;
     hasMembers = true;
     hasDomain ||= isHealthy;
     await Promise.all([
-      isFirst ? checkMembers(deps, { cluster, connection }, signal) : undefined,
-      isFirstHealthy ? checkDomain(deps, { cluster, connection }, signal) : undefined,
+      isFirst ? checkMembers(deps, answering, signal) : undefined,
+      isFirstHealthy ? checkDomain(deps, answering, signal) : undefined,
     ]);
   };
   const nodes = cluster.nodes.filter((node) => canAnswer(deps.seen(), node));
@@ -138,7 +122,7 @@ function askNodes(
       }),
     ),
   );
-  // A slow node may still answer an earlier check. That check then reads fleet.
+  // A slow node may still answer an earlier check. That check then reads the units.
   const isEarlierPending = [...pending].some(({ dropletId }) => deps.seen().nodes[dropletId]?.isAnswering === true);
   return { failover, answers, isEarlierPending };
 }
@@ -153,11 +137,6 @@ async function waitBriefly(deps: CheckDeps, work: Promise<unknown>, signal: Abor
 }
 
 const isHung = ({ provider }: CheckDeps): boolean => provider.clock.isHung?.() === true;
-
-function withFailedCheck(seen: Observation): Observation {
-  const { fleet } = seen;
-  return fleet === undefined ? seen : { ...seen, fleet: { ...fleet, missedLooks: fleet.missedLooks + 1 } };
-}
 
 /** Droplets without power or address are skipped. If the provider does not answer, every node is checked. */
 function canAnswer(seen: Observation, node: ClusterNode): boolean {
@@ -206,8 +185,8 @@ async function checkFirewalls(
       .filter(({ status }) => status !== 'gone')
       .map(({ id, name, tags = [], privateAddress }) => ({ id, name, tags, privateAddress }));
     return {
-      exposure: findExposure(living, firewalls, DEIS_PORTS),
-      areNodesSeparated: separatesNodes(cluster.id, living, firewalls, DEIS_PORTS),
+      exposure: findExposure(living, firewalls, cluster.platform.ports),
+      areNodesSeparated: separatesNodes(cluster.id, living, firewalls, cluster.platform.ports),
     };
   } catch (error) {
     signal.throwIfAborted();
@@ -216,7 +195,6 @@ async function checkFirewalls(
   }
 }
 
-/** On failure the last result stays. */
 async function checkNamesakes(
   deps: CheckDeps,
   cluster: TrackedCluster,
@@ -226,10 +204,10 @@ async function checkNamesakes(
   const namesakesAt = deps.time.now();
   if (cluster.activity !== undefined || namesakesAt - (deps.seen().namesakesAt ?? -Infinity) < NAMESAKES_INTERVAL_MS)
     return {};
-  const untaggedNamesakes = await withDeadline(deps.provider, CLOUD_MS, signal, (until) =>
-    readUntaggedNamesakes(deps.provider, cluster, droplets, until),
-  ).catch((error: unknown) =>
-    deps.log.debug(`${cluster.name}: droplets could not be read by name: ${describe(error)}`),
+  const untaggedNamesakes = await tryToRead(deps, `the droplets of ${cluster.name} by name`, () =>
+    withDeadline(deps.provider, CLOUD_MS, signal, (until) =>
+      readUntaggedNamesakes(deps.provider, cluster, droplets, until),
+    ),
   );
   return { namesakesAt, ...(untaggedNamesakes === undefined ? {} : { untaggedNamesakes }) };
 }
@@ -238,7 +216,7 @@ interface NodeTask {
   readonly cluster: TrackedCluster;
   readonly node: ClusterNode;
   readonly connect: (node: ClusterNode, signal: AbortSignal) => Promise<NodeConnection>;
-  readonly onAnswer: (connection: NodeConnection, isHealthy: boolean) => Promise<void>;
+  readonly onAnswer: (answering: Answering, isHealthy: boolean) => Promise<void>;
 }
 
 async function checkNode(
@@ -248,23 +226,27 @@ async function checkNode(
 ): Promise<void> {
   const before = deps.seen().nodes[node.dropletId];
   const startedAt = deps.time.now();
-  // fleet may have been read through a faster node before this one was first seen.
+  // The units may have been read through a faster node before this one was first seen.
   const record = (news: NodeSeen): void => deps.update((seen) => withMachineIds(cluster, withNode(seen, node, news)));
   try {
-    const { connection, etcd } = await probeNode({
+    const { connection, vote } = await probeNode({
       provider: deps.provider,
+      votes: cluster.platform.votes,
       connect: (until) => connect(node, until),
-      before: before?.isAnswering === true ? before.etcd : undefined, // After a boot it needs time to find the others.
+      before: before?.isAnswering === true ? before.vote : undefined, // After a boot it needs time to find the others.
       time: deps.time,
-      electionMs: baseOf(cluster.spec.image).electionMs,
+      electionMs: cluster.platform.votes.electionMs(cluster.spec),
       signal,
     });
     const now = { seenAt: deps.time.now(), seenOn: deps.provider.clock.now() };
-    record({ isAnswering: true, etcd, ...now });
+    record({ isAnswering: true, vote, ...now });
+    const answering = { cluster, node, connection };
     await Promise.all([
-      onAnswer(connection, etcd.isUp && etcd.unhealthyLooks === 0),
-      checkVitals(deps, { cluster, node, connection, before }, signal),
-      checkCrashedUnits(deps, { machineId: before?.machineId, connection }, signal),
+      onAnswer(answering, vote.isUp && vote.unhealthyLooks === 0),
+      checkVitals(deps, answering, before, signal),
+      tryToRead(deps, `the units of ${node.name}`, () =>
+        cluster.platform.watch.readNode(lookAt(deps, answering, signal)),
+      ),
     ]);
     deps.onAnswer(deps.time.now() - startedAt);
   } catch (error) {
@@ -279,14 +261,18 @@ async function checkNode(
   }
 }
 
-interface VitalsTask extends Pick<NodeTask, 'cluster' | 'node'> {
+interface Answering extends Pick<NodeTask, 'cluster' | 'node'> {
   readonly connection: NodeConnection;
-  readonly before: NodeSeen | undefined;
 }
+
+/** On failure the last result stays. */
+const tryToRead = <T>({ log }: CheckDeps, what: string, read: () => Promise<T>): Promise<T | undefined> =>
+  read().catch((error: unknown) => void log.debug(`Can't read ${what}: ${describe(error)}`));
 
 async function checkVitals(
   deps: CheckDeps,
-  { cluster, node, connection, before }: VitalsTask,
+  { cluster, node, connection }: Answering,
+  before: NodeSeen | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   // Missing swap is checked every time: it comes back soon after a boot or a repair.
@@ -294,91 +280,58 @@ async function checkVitals(
   if (hasSwap && before?.vitalsAt !== undefined && deps.time.now() - before.vitalsAt < VITALS_INTERVAL_MS) {
     return;
   }
-  try {
+  await tryToRead(deps, `memory and disk of ${node.name}`, async () => {
     const vitals = await readVitals(connection, signal);
     deps.update((seen) => withNode(seen, node, { isAnswering: true, vitals, vitalsAt: deps.time.now() }));
-  } catch (error) {
-    deps.log.debug(`${node.name}: memory and disk could not be read: ${describe(error)}`);
-  }
-}
-
-/** One report of fleet does not prove that a unit has recovered, so its node is asked how long it has been up. */
-async function checkCrashedUnits(
-  deps: CheckDeps,
-  { machineId = '', connection }: { readonly machineId: string | undefined; readonly connection: NodeConnection },
-  signal: AbortSignal,
-): Promise<void> {
-  const names = crashedOn(deps.seen().fleet?.crashes ?? {}, machineId);
-  if (names.length === 0) {
-    return;
-  }
-  try {
-    const upMs = await readUpTimes(connection, names, signal);
-    deps.update((seen) => {
-      const { fleet } = seen;
-      const crashes = withUpTimes(fleet?.crashes ?? {}, machineId, upMs);
-      return fleet === undefined ? seen : { ...seen, fleet: { ...fleet, crashes } };
-    });
-  } catch (error) {
-    deps.log.debug(`${connection.endpoint.name}: how long units have been up could not be read: ${describe(error)}`);
-  }
-}
-
-interface Answering {
-  readonly cluster: TrackedCluster;
-  readonly connection: NodeConnection;
-}
-
-async function checkMembers(deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> {
-  try {
-    const members = await deps.provider.etcd.listMembers(connection, signal);
-    deps.update((seen) => withMachineIds(cluster, { ...seen, members }));
-  } catch (error) {
-    deps.log.debug(`${connection.endpoint.name}: etcd's members could not be read: ${describe(error)}`);
-  }
-}
-
-/** `deisctl` on a node may have changed the domain. */
-async function checkDomain(deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> {
-  try {
-    const domain = await deps.provider.etcd.getKey(connection, DOMAIN_KEY, signal);
-    deps.update((seen) => ({ ...without(seen, 'domain'), ...(domain ? { domain } : {}) }));
-  } catch (error) {
-    deps.log.debug(`${cluster.name}: the platform's domain could not be read: ${describe(error)}`);
-  }
-}
-
-async function checkFleet(deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> {
-  const read = await deps.reads.fleet.run(() =>
-    withDeadline(deps.provider, FLEET_MS, signal, (until) => readFleet(deps.provider, connection, cluster.spec, until)),
-  );
-  if (read === undefined) {
-    return;
-  }
-  const now = { at: deps.time.now(), on: deps.provider.clock.now() };
-  deps.update((seen) => {
-    const crashes = rememberCrashes(seen.fleet, read.instances, now);
-    const { states, ...fleet } = read;
-    const away = Object.values(seen.nodes).flatMap(({ isAnswering, machineId }) => (isAnswering ? [] : [machineId]));
-    const arrivals = findArrivals(seen.fleet, { units: states, instances: read.instances, away, on: now.on });
-    const seenFleet: FleetSeen = { ...fleet, crashes, arrivals, seenAt: now.at, missedLooks: 0 };
-    return withMachineIds(cluster, { ...seen, fleet: seenFleet });
   });
 }
 
-/** Assigns fleet's machine ids to the nodes: by private address, or by the name of the member with that address. */
-function withMachineIds(cluster: TrackedCluster, seen: Observation): Observation {
-  const nodes = Object.fromEntries(
-    Object.entries(seen.nodes).map(([id, node]) => {
-      const address =
-        seen.droplets.find((droplet) => String(droplet.id) === id)?.privateAddress ??
-        cluster.nodes.find((known) => String(known.dropletId) === id)?.privateAddress;
-      const name = memberOf(seen.members, address, undefined)?.name;
-      const machineId =
-        seen.fleet?.machines.find(({ primaryIp }) => address !== undefined && primaryIp === address)?.id ??
-        (name !== undefined && isMachineId(name) ? name : node.machineId);
-      return [id, machineId === undefined ? node : { ...node, machineId }];
-    }),
+const checkMembers = (deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> =>
+  tryToRead(deps, `the members of ${cluster.name}`, async () => {
+    const members = await cluster.platform.votes.listMembers(connection, signal);
+    deps.update((seen) => withMachineIds(cluster, { ...seen, members }));
+  });
+
+/** The domain may have been changed on a node, or from another computer. */
+const checkDomain = (deps: CheckDeps, { cluster, connection }: Answering, signal: AbortSignal): Promise<void> =>
+  tryToRead(deps, `the domain of ${cluster.name}`, async () => {
+    const domain = await cluster.platform.routing.readDomain(connection, signal);
+    deps.update((seen) => ({ ...without(seen, 'domain'), ...(domain ? { domain } : {}) }));
+  });
+
+function lookAt(deps: CheckDeps, { cluster, node, connection }: Answering, signal: AbortSignal): Look<UnitsSeen> {
+  const { nodes, units: before } = deps.seen();
+  const update: Look<UnitsSeen>['update'] = (change) =>
+    deps.update((seen) => {
+      const away = Object.values(seen.nodes).flatMap(({ isAnswering, machineId }) =>
+        isAnswering ? [] : (machineId ?? []),
+      );
+      const units = change(seen.units, { at: deps.time.now(), on: deps.provider.clock.now(), away });
+      return withMachineIds(cluster, { ...seen, units });
+    });
+  return { spec: cluster.spec, node: { ...nodes[node.dropletId], ...node }, connection, signal, before, update };
+}
+
+async function checkUnits(deps: CheckDeps, answering: Answering, signal: AbortSignal): Promise<void> {
+  const isNewest = deps.reads.units.begin();
+  const update: CheckDeps['update'] = (change) => {
+    if (isNewest()) deps.update((seen) => ({ ...change(seen), unitsAt: deps.time.now(), missedLooks: 0 }));
+  };
+  await withDeadline(deps.provider, UNITS_MS, signal, (until) =>
+    answering.cluster.platform.watch.readCluster(lookAt({ ...deps, update }, answering, until)),
   );
-  return { ...seen, nodes };
+}
+
+/** Assigns machine ids to the nodes: that of the machine with the node's private address, or else that of its member. */
+function withMachineIds(cluster: TrackedCluster, seen: Observation): Observation {
+  const nodes = Object.entries(seen.nodes).map(([id, node]): [string, NodeSeen] => {
+    const privateAddress =
+      seen.droplets.find((droplet) => String(droplet.id) === id)?.privateAddress ??
+      cluster.nodes.find((known) => String(known.dropletId) === id)?.privateAddress;
+    const machineId =
+      seen.units?.machines.find(({ primaryIp }) => primaryIp === privateAddress)?.id ??
+      memberOf(seen.members, { privateAddress })?.machineId;
+    return [id, machineId === undefined ? node : { ...node, machineId }];
+  });
+  return { ...seen, nodes: Object.fromEntries(nodes) };
 }

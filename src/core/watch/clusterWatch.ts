@@ -12,9 +12,9 @@ import { NOTHING_SEEN, without, type Observation } from './observation';
 import type { FirewallList } from './firewallList';
 import { watchHeartbeats } from './heartbeat';
 import { createPollInterval, type UserTime } from './pollInterval';
-import { ReadOrder } from './readOrder';
 import { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
+import { ReadOrder } from './readOrder';
 
 type CheckKind = 'poll' | 'refresh';
 
@@ -39,7 +39,7 @@ export interface WatchDeps {
 export class ClusterWatch implements Disposable {
   readonly #deps: WatchDeps;
   readonly #lifetime = new AbortController();
-  readonly #reads: CheckReads = { cloud: new SharedReads(), nodes: new SharedReads(), fleet: new ReadOrder() };
+  readonly #reads: CheckReads = { cloud: new SharedReads(), nodes: new SharedReads(), units: new ReadOrder() };
   readonly #heartbeats = new SharedReads();
   #cluster: TrackedCluster;
   #seen: Observation = NOTHING_SEEN;
@@ -106,10 +106,8 @@ export class ClusterWatch implements Disposable {
           cluster: () => this.#cluster,
           seen: () => this.#seen,
           update: (change) => {
-            if (!this.#lifetime.signal.aborted) {
-              this.#update(change(this.#seen));
-              this.#pause?.abort(); // Check the consequences at once.
-            }
+            this.#update(change(this.#seen));
+            this.#pause?.abort(); // Check the consequences at once.
           },
           reads: this.#heartbeats,
         },
@@ -197,11 +195,7 @@ export class ClusterWatch implements Disposable {
           time: this.#deps.time,
           log: this.#deps.log,
           seen: () => this.#seen,
-          update: (change) => {
-            if (!this.#lifetime.signal.aborted) {
-              this.#update(change(this.#seen));
-            }
-          },
+          update: (change) => this.#update(change(this.#seen)),
           reads: this.#reads,
           isCloudDue: this.#isCloudDue() || kind === 'refresh',
           firewalls: this.#deps.firewalls,
@@ -227,6 +221,7 @@ export class ClusterWatch implements Disposable {
   }
 
   #update(seen: Observation): void {
+    if (this.#lifetime.signal.aborted) return;
     this.#seen = seen;
     this.#publish();
   }
@@ -256,7 +251,7 @@ export class ClusterWatch implements Disposable {
 
   /** Marks the state as current: every node that can answer has answered. */
   #markCurrent(): void {
-    if (this.#seen.isRemembered && !this.#lifetime.signal.aborted) {
+    if (this.#seen.isRemembered) {
       this.#update({ ...this.#seen, isRemembered: false });
     }
   }
@@ -285,8 +280,8 @@ export class ClusterWatch implements Disposable {
   }
 
   async #loadCached(): Promise<void> {
-    const seen = await this.#deps.cache.load(this.#cluster.id);
-    if (seen !== undefined && this.#seen === NOTHING_SEEN && !this.#lifetime.signal.aborted) {
+    const seen = await this.#deps.cache.load(this.#cluster.id, this.#cluster.platform.watch);
+    if (seen !== undefined && this.#seen === NOTHING_SEEN) {
       this.#update(seen);
     }
   }

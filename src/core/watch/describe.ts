@@ -1,15 +1,19 @@
 import { isBilled } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
-import type { ClusterSnapshot, CostSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
+import {
+  voteOf,
+  type ClusterSnapshot,
+  type CostSnapshot,
+  type NodeSnapshot,
+  type QuorumSnapshot,
+} from '../model/snapshot';
 import { describeFirewall } from './describeFirewall';
-import { describeLosses } from './describeLosses';
-import { describeNodes, memberOf, unexpectedDropletRemedy } from './describeNodes';
-import { describeUnits } from '../../platforms/deis/watch/describeUnits';
+import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { countQuorum, evaluate, type Quorum } from './verdict';
+import { countQuorum, evaluate, isMember, type Quorum } from './verdict';
 import { describeSoftware } from './software';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
@@ -18,17 +22,22 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const seen = cluster.spec.instances === 0 ? NOTHING_SEEN : observed;
   const nodes = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
   const quorum = countQuorum(cluster, nodes, seen);
-  const units = describeUnits(seen.fleet, nodes, {
-    isReliable: !quorum.isLost && !quorum.isImpossible && !seen.isRemembered,
-    cluster,
-  });
-  const firewall = describeFirewall(cluster, seen, nodes);
-  const losses = describeLosses(cluster, seen, { nodes, units });
-  const { isRemembered } = seen;
-  const verdict = evaluate({ cluster, nodes, units, quorum, firewall, losses, isRemembered });
+  const { isRemembered, unitsAt, missedLooks = 0 } = seen;
+  // Without quorum a platform may report an old state as if it were current. One failed check is normal.
+  const isCurrent = unitsAt !== undefined && missedLooks < 2 && !quorum.isLost && !quorum.isImpossible && !isRemembered;
+  const units = cluster.platform.watch.describe(seen.units, { ...cluster, nodes, isCurrent, isRemembered });
+  const firewall = describeFirewall(cluster, seen, { nodes, isInstalled: units.isInstalled });
+  const isFinished = cluster.activity === undefined && cluster.steps.every(({ state }) => state === 'done');
+  const losses = isFinished ? [...findTagLosses(seen), ...units.losses] : [];
+  // An operation that runs may be the repair.
+  const repair =
+    losses.length === 0 || cluster.isBusy === true
+      ? undefined
+      : `${losses.join('; ')}. Run Repair Cluster to restore what is missing.`;
+  const verdict = evaluate({ cluster, nodes, quorum, firewall, unitTrouble: units.trouble ?? losses[0], isRemembered });
   const problem = describeProblems(cluster, seen, nodes, [
     cluster.isBusy === true ? undefined : firewall?.problem,
-    losses.problem,
+    repair,
   ]);
   const seenAt = lastSeen(seen);
   return {
@@ -40,11 +49,11 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),
     nodes,
-    units: units.rows,
+    units: units.units,
     missingUnits: units.missingUnits,
     missingRows: units.missingRows,
-    ...(losses.units.length === 0 ? {} : { lostUnits: losses.units }),
-    ...(seen.fleet === undefined || units.isCurrent ? {} : { unitsSeenAt: seen.fleet.seenAt }),
+    ...(isFinished && units.lostUnits.length > 0 ? { lostUnits: units.lostUnits } : {}),
+    ...(unitsAt === undefined || units.isCurrent ? {} : { unitsSeenAt: unitsAt }),
     ...(units.platform === undefined ? {} : { platform: units.platform }),
     steps: cluster.steps,
     cost: {
@@ -54,17 +63,25 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(seen.exposure === undefined ? {} : { exposure: seen.exposure }),
     ...(seenAt === undefined ? {} : { seenAt }),
     ...(problem === undefined ? {} : { problem }),
-    ...(firewall?.isRepairable === true || losses.problem !== undefined ? { isRepairable: true } : {}),
+    ...(firewall?.isRepairable === true || repair !== undefined ? { isRepairable: true } : {}),
   };
+}
+
+/** Droplets without a firewall are reported by `describeFirewall` instead. */
+function findTagLosses({ droplets, exposure }: Observation): string[] {
+  const names = droplets
+    .filter(({ hasTag, status, name }) => !hasTag && status !== 'gone' && exposure?.bare.includes(name) !== true)
+    .map(({ name }) => name);
+  return names.length === 0
+    ? []
+    : [`${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} lost the cluster's tag`];
 }
 
 /** Whether quorum is surely lost, even if no member answers: too many of them are powered off or deleted. */
 function isPoweredDown({ members }: Quorum, nodes: readonly NodeSnapshot[], seen: Observation): boolean {
-  const lost = nodes
-    .filter(({ state, etcd }) => (state === 'off' || state === 'gone') && etcd === 'down')
-    .filter(
-      (node) => seen.members.length === 0 || memberOf(seen.members, node.privateAddress, node.machineId) !== undefined,
-    );
+  const lost = nodes.filter(
+    (node) => (node.state === 'off' || node.state === 'gone') && voteOf(node) === 'down' && isMember(node, seen),
+  );
   return lost.length > 0 && members - lost.length < quorumSize(members);
 }
 

@@ -1,9 +1,7 @@
 import { describeServices, describeSshRule, describeSshSources } from '../model/exposure';
-import { isDeisUnit } from '../../platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../model/snapshot';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 
 export interface FirewallTrouble {
   /** A short text for the summary. The cluster is not "healthy" then. */
@@ -18,43 +16,47 @@ export interface FirewallTrouble {
 export function describeFirewall(
   cluster: TrackedCluster,
   seen: Observation,
-  nodes: readonly NodeSnapshot[],
+  { nodes, isInstalled }: { readonly nodes: readonly NodeSnapshot[]; readonly isInstalled: boolean },
 ): FirewallTrouble | undefined {
   return cluster.activity === undefined
-    ? (describeUnprotected(cluster, seen) ??
-        describeSeparated(seen) ??
-        describeOpened(cluster, seen) ??
+    ? (describeUnprotected(cluster, seen, isInstalled) ??
+        describeSeparated(cluster, seen) ??
+        describeOpened(seen, isInstalled) ??
         describeNarrowSsh(seen, nodes))
     : undefined;
 }
 
-const hasPlatform = ({ spec }: TrackedCluster, { fleet }: Observation): boolean =>
-  fleet?.units.some(({ name }) => isDeisUnit(name)) ?? spec.installPlatform;
-
-function describeUnprotected(cluster: TrackedCluster, seen: Observation): FirewallTrouble | undefined {
+function describeUnprotected(
+  { platform }: TrackedCluster,
+  seen: Observation,
+  isInstalled: boolean,
+): FirewallTrouble | undefined {
   const { bare = [] } = seen.exposure ?? {};
   if (bare.length === 0) {
     return undefined;
   }
-  const open = describeServices(DEIS_PORTS.private, hasPlatform(cluster, seen));
+  const open = describeServices(platform.ports.private, isInstalled);
   const fact = `no cloud firewall protects ${bare.join(', ')}`;
   const problem = `Open to the Internet: ${open}. ${capitalized(fact)}. Run Repair Cluster to restore the firewall.`;
   return { fact, problem, isRepairable: true };
 }
 
-function describeSeparated({ areNodesSeparated }: Observation): FirewallTrouble | undefined {
+function describeSeparated(
+  { platform }: TrackedCluster,
+  { areNodesSeparated }: Observation,
+): FirewallTrouble | undefined {
   if (areNodesSeparated !== true) {
     return undefined;
   }
   const fact = 'the cloud firewall blocks traffic between the nodes';
-  const problem = `${capitalized(fact)}, which etcd and the platform need. Run Repair Cluster to restore the rules.`;
+  const problem = `${capitalized(fact)}, which ${platform.consensus} and the platform need. Run Repair Cluster to restore the rules.`;
   return { fact, problem, isRepairable: true };
 }
 
-function describeOpened(cluster: TrackedCluster, seen: Observation): FirewallTrouble | undefined {
+function describeOpened(seen: Observation, isInstalled: boolean): FirewallTrouble | undefined {
   const { opened = [] } = seen.exposure ?? {};
   const facts = opened.flatMap(({ firewall, services }) => {
-    const open = describeServices(services, hasPlatform(cluster, seen));
+    const open = describeServices(services, isInstalled);
     return open === '' ? [] : [`the cloud firewall ${firewall} opens ${open} to the Internet`];
   });
   if (facts.length === 0) {

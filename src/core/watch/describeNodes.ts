@@ -1,11 +1,9 @@
-import { isBilled, type ClusterNode, type ClusterSpec } from '../model/cluster';
-import type { NodeSnapshot, NodeState, NodeVitals } from '../model/snapshot';
-import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
-import { lacksQuorum as isWithoutQuorum } from './cutOff';
+import { isBilled, type ClusterNode } from '../model/cluster';
+import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
-import { findLeader } from './leader';
 import type { TrackedCluster } from './tracked';
-import { OUTDATED_RECORDS } from '../model/members';
+import { memberOf, OUTDATED_RECORDS, type Member } from '../model/members';
+import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
 
 /** How long an active droplet may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
@@ -38,12 +36,12 @@ function describeNode(view: View, node: ClusterNode): NodeSnapshot {
   const privateAddress = droplet?.privateAddress ?? node.privateAddress;
   const machineId = seen?.machineId;
   const lacksQuorum = state === 'ready' && isWithoutQuorum(view.seen, seen);
-  const problem = problemOf({ spec: view.cluster.spec, state, droplet, seen, lacksQuorum });
+  const problem = problemOf({ cluster: view.cluster, state, droplet, seen, lacksQuorum });
   return {
     name: node.name,
     dropletId: node.dropletId,
     state,
-    etcd: etcdOf(view, { state, seen, member: memberOf(view.seen.members, privateAddress, machineId) }),
+    ...withVote(findVote(view, { state, seen, member: memberOf(view.seen.members, { privateAddress, machineId }) })),
     ...(lacksQuorum ? { lacksQuorum } : {}),
     ...(publicAddress === undefined ? {} : { publicAddress }),
     ...(privateAddress === undefined ? {} : { privateAddress }),
@@ -84,54 +82,37 @@ function stateOf(view: View, droplet: DropletSeen | undefined, seen: NodeSeen | 
   }
 }
 
-export const isMachineId = (name: string): boolean => /^[0-9a-f]{32}$/.test(name);
-
-/**
- * Finds a node's etcd member by the address in its peer URL, or by its name, which is the machine id (ETCD_NAME=%m). A new machine
- * may have got the address of a member that was deleted.
- */
-export function memberOf(
-  members: readonly EtcdMember[],
-  privateAddress: string | undefined,
-  machineId: string | undefined,
-): EtcdMember | undefined {
-  const hasAddress = ({ name, peerUrls }: EtcdMember): boolean =>
-    privateAddress !== undefined &&
-    (machineId === undefined || name === machineId || !isMachineId(name)) &&
-    peerUrls.some((url) => url.includes(`//${privateAddress}:`));
-  return members.find(hasAddress) ?? members.find(({ name }) => machineId !== undefined && name === machineId);
-}
-
-function etcdOf(
+function findVote(
   view: View,
-  { state, seen, member }: { state: NodeState; seen: NodeSeen | undefined; member: EtcdMember | undefined },
-): NodeSnapshot['etcd'] {
+  { state, seen, member }: { state: NodeState; seen: NodeSeen | undefined; member: Member | undefined },
+): Vote {
   if (state === 'off' || state === 'gone') {
     return 'down';
   }
-  if (state !== 'ready' || seen?.etcd === undefined) {
+  if (state !== 'ready' || seen?.vote === undefined) {
     return 'unknown';
   }
-  if (!seen.etcd.isUp) {
+  if (!seen.vote.isUp) {
     return 'down';
   }
   if (view.seen.members.length > 0 && member === undefined) {
     return 'proxy';
   }
-  if (seen.etcd.unhealthyLooks > 0) {
+  if (seen.vote.unhealthyLooks > 0) {
     return 'member';
   }
-  return view.leaderId !== undefined && seen.etcd.memberId === view.leaderId ? 'leader' : 'follower';
+  return view.leaderId !== undefined && seen.vote.memberId === view.leaderId ? 'leader' : 'follower';
 }
 
 function problemOf(node: {
-  spec: ClusterSpec;
+  cluster: TrackedCluster;
   state: NodeState;
   droplet: DropletSeen | undefined;
   seen: NodeSeen | undefined;
   lacksQuorum: boolean;
 }): string | undefined {
-  const { spec, state, droplet, seen, lacksQuorum } = node;
+  const { state, droplet, seen, lacksQuorum } = node;
+  const { spec, platform } = node.cluster;
   if (state === 'gone') {
     return `The droplet was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
   }
@@ -148,7 +129,7 @@ function problemOf(node: {
     return undefined;
   }
   if (lacksQuorum) {
-    return "etcd on this node has no quorum, because it can't reach enough other members. Running units continue, but can't be changed or moved.";
+    return `${platform.consensus} on this node has no quorum, because it can't reach enough other members. Running ${platform.unitNames.work} continue, but can't be changed or moved.`;
   }
   return seen?.vitals === undefined ? undefined : shortage(seen.vitals);
 }
@@ -167,26 +148,22 @@ function shortage(vitals: NodeVitals): string | undefined {
 
 /**
  * What to do about droplets with the cluster's tag that are not in the journal. A setup uses only as many as it still needs. A
- * member of etcd was added by another computer.
+ * member was added by another computer.
  */
 export function unexpectedDropletRemedy(
   cluster: TrackedCluster,
   droplets: readonly { readonly privateAddress?: string }[] = [],
-  members: readonly EtcdMember[] = [],
+  members: readonly Member[] = [],
 ): string {
   if (cluster.nodes.length < cluster.spec.instances) {
     return 'Run Resume Setup to use the ones that the cluster needs, or Destroy Cluster to delete all.';
   }
-  return droplets.some(({ privateAddress }) => memberOf(members, privateAddress, undefined) !== undefined)
+  return droplets.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
     ? OUTDATED_RECORDS
     : 'The cluster needs no more droplets. Delete extra ones in the account, or run Destroy Cluster to delete all.';
 }
 
-function describeUnexpected(
-  cluster: TrackedCluster,
-  droplet: DropletSeen,
-  members: readonly EtcdMember[],
-): NodeSnapshot {
+function describeUnexpected(cluster: TrackedCluster, droplet: DropletSeen, members: readonly Member[]): NodeSnapshot {
   const state: NodeState = droplet.status === 'new' ? 'new' : droplet.status === 'active' ? 'unreachable' : 'off';
   const isExpected = cluster.activity !== undefined;
   const problem = `Unexpected droplet with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedDropletRemedy(cluster, [droplet], members)}`;
@@ -194,7 +171,7 @@ function describeUnexpected(
     name: droplet.name,
     dropletId: droplet.id,
     state: isExpected && state === 'unreachable' ? 'booting' : state,
-    etcd: 'unknown',
+    ...withVote('unknown'),
     ...(droplet.publicAddress === undefined ? {} : { publicAddress: droplet.publicAddress }),
     ...(droplet.privateAddress === undefined ? {} : { privateAddress: droplet.privateAddress }),
     ...(isExpected ? {} : { problem }),

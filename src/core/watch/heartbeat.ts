@@ -2,12 +2,11 @@ import { ClusterError } from '../model/errors';
 import type { ClusterNode } from '../model/cluster';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
-import { currentStatus, withNode, type EtcdSeen, type Observation } from './observation';
-import { toRole } from './probeNode';
-import type { UserTime } from './pollInterval';
+import { currentStatus, withNode, type Observation } from './observation';
+import { waitForAnswer, type UserTime } from './pollInterval';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
-import { waitForAnswer } from './waitForAnswer';
+import type { Role } from '../ports/votes';
 
 /** Full checks may be 15 seconds apart and wait long for a slow node. These limits detect a dead node within ten seconds. */
 const INTERVAL_MS = 2_000;
@@ -37,7 +36,7 @@ export async function watchHeartbeats(deps: HeartbeatDeps, signal: AbortSignal):
     }
     if (provider !== undefined && deps.cluster().activity !== 'destroying') {
       const nodes = deps.cluster().nodes.filter((node) => isDue(deps, node));
-      nodes.forEach((node) => void deps.reads.run(node.name, () => checkNode(deps, { provider, node }, signal)));
+      nodes.forEach((node) => void deps.reads.run(node.name, () => checkNode(deps, provider, node, signal)));
     }
   }
 }
@@ -48,15 +47,14 @@ function isDue(deps: HeartbeatDeps, { dropletId }: ClusterNode): boolean {
   return hasPower && node?.isAnswering === true && deps.time.now() - (node.seenAt ?? 0) >= MIN_AGE_MS;
 }
 
-interface Target {
-  readonly provider: Provider;
-  readonly node: ClusterNode;
-}
-
-async function checkNode(deps: HeartbeatDeps, target: Target, signal: AbortSignal): Promise<void> {
-  const { provider, node } = target;
+async function checkNode(
+  deps: HeartbeatDeps,
+  provider: Provider,
+  node: ClusterNode,
+  signal: AbortSignal,
+): Promise<void> {
   const wait: UserTime['sleep'] = (ms, until) => waitForAnswer(provider.clock, deps.time, ms, until);
-  const role = await withTimeout(wait, ANSWER_MS, signal, (until) => askForRole(deps, target, until));
+  const role = await withTimeout(wait, ANSWER_MS, signal, (until) => askForRole(deps, node, until));
   const address = deps.seen().droplets.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
   if (role !== undefined || address === undefined) {
     noteRole(deps, node, role);
@@ -70,15 +68,11 @@ async function checkNode(deps: HeartbeatDeps, target: Target, signal: AbortSigna
   }
 }
 
-/** Asks the node for etcd's leader, which it answers from memory. Empty if its etcd is down. */
-async function askForRole(
-  deps: HeartbeatDeps,
-  { provider, node }: Target,
-  until: AbortSignal,
-): Promise<Partial<EtcdSeen>> {
+/** Asks the node for its leader. Empty if its member is down. */
+async function askForRole(deps: HeartbeatDeps, node: ClusterNode, until: AbortSignal): Promise<Partial<Role>> {
   const connection = await deps.cluster().connect(node.name, until);
   try {
-    return toRole(await provider.etcd.getSelf(connection, until));
+    return await deps.cluster().platform.votes.readRole(connection, until);
   } catch (error) {
     if (ClusterError.is(error, 'sshUnreachable', 'sshClosed') || until.aborted) {
       throw error;
@@ -89,11 +83,11 @@ async function askForRole(
   }
 }
 
-function noteRole(deps: HeartbeatDeps, node: ClusterNode, role: Partial<EtcdSeen> = {}): void {
-  const before = deps.seen().nodes[node.dropletId];
-  if (before?.etcd !== undefined && role.leaderId !== undefined && role.leaderId !== before.etcd.leaderId) {
-    const etcd = { ...before.etcd, ...role };
-    deps.update((seen) => withNode(seen, node, { isAnswering: true, etcd }));
+function noteRole(deps: HeartbeatDeps, node: ClusterNode, role: Partial<Role> = {}): void {
+  const before = deps.seen().nodes[node.dropletId]?.vote;
+  const hasChanged = (key: 'leaderId' | 'isCutOff'): boolean => role[key] !== undefined && role[key] !== before?.[key];
+  if (before !== undefined && (hasChanged('leaderId') || hasChanged('isCutOff'))) {
+    deps.update((seen) => withNode(seen, node, { isAnswering: true, vote: { ...before, ...role } }));
   }
 }
 

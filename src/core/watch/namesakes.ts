@@ -1,9 +1,9 @@
 import { clusterTag } from '../model/cluster';
 import type { NodeSnapshot } from '../model/snapshot';
 import type { Provider } from '../ports/provider';
-import { memberOf } from './describeNodes';
 import type { DropletSeen, Observation } from './observation';
 import type { TrackedCluster } from './tracked';
+import { memberOf } from '../model/members';
 
 /** The names of deleted nodes that a droplet of no cluster now has. */
 export async function readUntaggedNamesakes(
@@ -41,20 +41,23 @@ export function markNamesakes(
     return old !== undefined && !wasReplacedElsewhere(old, node, seen);
   };
   return nodes.map((node) =>
-    isNamesake(node) ? { ...node, isNoMember: true, problem: describeNoMember(node) } : node,
+    isNamesake(node)
+      ? { ...node, isNoMember: true, problem: describeNoMember(node, cluster.platform.consensus) }
+      : node,
   );
 }
 
-const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined =>
-  memberOf(members, node.privateAddress, node.machineId)?.id;
+const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined => memberOf(members, node)?.id;
 
-/** A new droplet may get the address of the deleted one. Then only fleet tells whether the member with that address lives. */
+/** A new droplet may get the address of the deleted one. Then only the machines tell whether the member with that address lives. */
 function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapshot, seen: Observation): boolean {
-  const member = memberOf(seen.members, privateAddress, undefined);
+  const member = memberOf(seen.members, { privateAddress });
   if (member === undefined) return false;
-  return privateAddress !== old.privateAddress || seen.fleet?.machines.some(({ id }) => id === member.name) === true;
+  return (
+    privateAddress !== old.privateAddress || seen.units?.machines.some(({ id }) => id === member.machineId) === true
+  );
 }
 
 /** Replace Node deletes only a droplet with the cluster's tag. */
-const describeNoMember = ({ name, state }: NodeSnapshot): string =>
-  `${name} is no member of etcd: run Replace Node. Its droplet was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;
+const describeNoMember = ({ name, state }: NodeSnapshot, consensus: string): string =>
+  `${name} is no member of ${consensus}: run Replace Node. Its droplet was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;

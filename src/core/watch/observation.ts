@@ -2,9 +2,9 @@ import type { DropletStatus } from '../model/cloud';
 import type { PriceHistory } from '../model/cost';
 import type { Exposure } from '../model/exposure';
 import type { NodeVitals } from '../model/snapshot';
-import type { DesiredState, FleetMachine, UnitInstance } from '../../platforms/deis/model/units';
-import type { EtcdMember } from '../../platforms/deis/clients/etcdApi';
-import type { Crashes } from '../../platforms/deis/watch/crashes';
+import type { Member } from '../model/members';
+import type { UnitsSeen } from '../ports/unitWatch';
+import type { Role } from '../ports/votes';
 
 /**
  * The observed state of one cluster, as plain JSON that is also the content of the cache file. Times called `…At` are this
@@ -23,10 +23,13 @@ export interface Observation {
   readonly namesakesAt?: number;
   /** By droplet id. */
   readonly nodes: Readonly<Record<string, NodeSeen>>;
-  /** The configured etcd members, as last read. */
-  readonly members: readonly EtcdMember[];
-  readonly fleet?: FleetSeen;
-  /** The platform's domain in etcd. Not cached: without an answer, the journal's counts. */
+  /** The configured members, as last read. */
+  readonly members: readonly Member[];
+  readonly units?: UnitsSeen;
+  /** When the units of the whole cluster were last read, and the number of failed checks since then. */
+  readonly unitsAt?: number;
+  readonly missedLooks?: number;
+  /** The platform's domain. Not cached: without an answer, the journal's counts. */
   readonly domain?: string;
   /** True for a state from the cache or from an unfinished first check. It is shown as last known. */
   readonly isRemembered: boolean;
@@ -60,17 +63,14 @@ export interface NodeSeen {
   /** It answers with another host key, as a rebuilt droplet does. */
   readonly hasOtherHostKey?: boolean;
   readonly machineId?: string;
-  readonly etcd?: EtcdSeen;
+  readonly vote?: VoteSeen;
   readonly vitals?: NodeVitals;
   readonly vitalsAt?: number;
 }
 
-export interface EtcdSeen {
-  /** True if etcd answers. */
+export interface VoteSeen extends Partial<Role> {
+  /** True if the member answers. */
   readonly isUp: boolean;
-  readonly memberId?: string;
-  /** The id of the leader that this member follows. */
-  readonly leaderId?: string;
   /** Number of consecutive checks in which the member had no quorum. 1 as long as an election may take. 0: it has quorum. */
   readonly unhealthyLooks: number;
   /** The time of the first of these checks, in the provider's time. */
@@ -79,33 +79,6 @@ export interface EtcdSeen {
   readonly sinceAt?: number;
   /** When it was last asked. Not cached. */
   readonly askedAt?: number;
-}
-
-export interface UnitSeen {
-  readonly name: string;
-  readonly desiredState: DesiredState;
-  readonly isGlobal: boolean;
-  /** A global unit runs where each of these keys has one of the values. */
-  readonly requires: Readonly<Record<string, readonly string[]>>;
-  /** Another unit may keep it off a machine, so a missing instance is no failure. */
-  readonly hasConflicts: boolean;
-}
-
-/** Since when fleet is bringing a unit to a machine, in the provider's time, by unit and machine. */
-export type Arrivals = Readonly<Record<string, number>>;
-
-export interface FleetSeen {
-  readonly machines: readonly FleetMachine[];
-  readonly units: readonly UnitSeen[];
-  readonly instances: readonly UnitInstance[];
-  readonly crashes?: Crashes;
-  /** Not cached. */
-  readonly arrivals?: Arrivals;
-  /** The wanted number of routers, from etcd. Only read while there are fewer routers than nodes. */
-  readonly routerCount?: number;
-  readonly seenAt: number;
-  /** Number of failed checks since then. */
-  readonly missedLooks: number;
 }
 
 export const NOTHING_SEEN: Observation = { droplets: [], nodes: {}, members: [], isRemembered: true };
@@ -118,9 +91,6 @@ export function currentStatus(
   const status = droplets.find(({ id }) => id === dropletId)?.status;
   return cloudProblem === undefined || status === 'gone' ? status : undefined;
 }
-
-/** True after two failed checks. One slow check is normal. */
-export const isOutdated = (fleet: FleetSeen): boolean => fleet.missedLooks >= 2;
 
 export function without<T extends object, K extends keyof T>(value: T, key: K): Omit<T, K> {
   const copy = { ...value };

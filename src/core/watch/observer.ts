@@ -34,17 +34,7 @@ export function createObserver(deps: ObserverDeps): Observer {
         known.track(cluster);
         return;
       }
-      const watch = new ClusterWatch(
-        {
-          providers: deps.providers,
-          cache,
-          time,
-          firewalls,
-          log: deps.log,
-          onDidChange: notify,
-        },
-        cluster,
-      );
+      const watch = new ClusterWatch({ ...deps, cache, time, firewalls, onDidChange: notify }, cluster);
       watches.set(cluster.id, watch);
       if (watchers.size > 0) {
         watch.start();

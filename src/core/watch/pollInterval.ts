@@ -1,3 +1,5 @@
+import type { Clock } from '../ports/clock';
+
 /** This computer's time, which controls how often clusters are checked. The provider's clock may run faster. */
 export interface UserTime {
   now(): number;
@@ -22,6 +24,10 @@ export const realTime: UserTime = {
       signal.addEventListener('abort', finish, { once: true });
     }),
 };
+
+/** Gives a node `ms` real milliseconds to answer. Time in which its provider could not run does not count. */
+export const waitForAnswer = (clock: Clock, time: UserTime, ms: number, signal: AbortSignal): Promise<void> =>
+  clock.waitForAnswer?.(ms, signal) ?? time.sleep(ms, signal);
 
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 15_000;

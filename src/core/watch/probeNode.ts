@@ -6,9 +6,9 @@ import { parseLoadAverage, parseMeminfo } from '../parse/proc';
 import { readExactTime } from '../plan/readExactTime';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Provider } from '../ports/provider';
-import type { EtcdSelf } from '../../platforms/deis/clients/etcdApi';
-import type { EtcdSeen } from './observation';
+import type { VoteSeen } from './observation';
 import type { UserTime } from './pollInterval';
+import type { Role, Votes } from '../ports/votes';
 
 /** Login can take long on a node that swaps. A node without power never answers. */
 const CONNECT_MS = 15_000;
@@ -16,20 +16,21 @@ const COMMAND_MS = 10_000;
 
 export interface Probe {
   readonly connection: NodeConnection;
-  readonly etcd: EtcdSeen;
+  readonly vote: VoteSeen;
 }
 
 interface Question {
   readonly provider: Provider;
+  readonly votes: Votes;
   readonly connect: (signal: AbortSignal) => Promise<NodeConnection>;
-  readonly before: EtcdSeen | undefined;
+  readonly before: VoteSeen | undefined;
   readonly time: UserTime;
   /** How long the members may be without a leader. */
   readonly electionMs: number;
   readonly signal: AbortSignal;
 }
 
-/** Checks one node within its own deadline. Rejects if the node does not answer, but not if only its etcd is down. */
+/** Checks one node within its own deadline. Rejects if the node does not answer, but not if only its member is down. */
 export async function probeNode(question: Question): Promise<Probe> {
   try {
     return await probeOnce(question);
@@ -42,26 +43,27 @@ export async function probeNode(question: Question): Promise<Probe> {
 }
 
 /** The calls have their own deadlines, so that the adapter can tell a dead node from a slow one. */
-async function probeOnce({ provider, connect, before, time, electionMs, signal }: Question): Promise<Probe> {
+async function probeOnce({ provider, votes, connect, before, time, electionMs, signal }: Question): Promise<Probe> {
   const connection = await withDeadline(provider, CONNECT_MS, signal, connect);
-  const { etcd, clock } = provider;
+  const { clock } = provider;
   // An election lasts a moment of real time in a fast provider, so an estimate of its time is not good enough.
   const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());
   const askedOn = before?.unhealthyLooks === 1 ? await readTime() : clock.now();
   const askedAt = time.now();
   try {
-    const [isHealthy, self] = await Promise.all([
-      etcd.isHealthy(connection, signal),
-      etcd.getSelf(connection, signal).then(toRole, () => ({})),
+    const [isHealthy, role] = await Promise.all([
+      votes.hasQuorum(connection, signal),
+      votes.readRole(connection, signal).catch((): Partial<Role> => ({})),
     ]);
     const isAsBefore = before?.isUp === true && isHealthy === (before.unhealthyLooks === 0);
     const sinceAt = (isAsBefore ? before.sinceAt : undefined) ?? time.now();
     const unhealthySince = isHealthy ? undefined : (before?.unhealthySince ?? (await readTime()));
-    const health =
-      unhealthySince === undefined
-        ? { unhealthyLooks: 0 }
-        : { unhealthyLooks: countUnhealthy(before, askedOn - unhealthySince < electionMs), unhealthySince };
-    return { connection, etcd: { isUp: true, sinceAt, askedAt, ...health, ...self } };
+    const mayBeElecting = askedOn - (unhealthySince ?? askedOn) < electionMs;
+    const unhealthyLooks = isHealthy
+      ? 0
+      : Math.max(role.isCutOff === true ? 2 : 1, countUnhealthy(before, mayBeElecting));
+    const since = unhealthySince === undefined ? {} : { unhealthySince };
+    return { connection, vote: { isUp: true, sinceAt, askedAt, unhealthyLooks, ...since, ...role } };
   } catch (error) {
     signal.throwIfAborted();
     if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged')) {
@@ -70,17 +72,12 @@ async function probeOnce({ provider, connect, before, time, electionMs, signal }
     if (clock.isHung?.() === true) throw error;
     // A node without power also keeps the connection silent. Only a command shows the difference.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
-    return { connection, etcd: { isUp: false, unhealthyLooks: 0 } };
+    return { connection, vote: { isUp: false, unhealthyLooks: 0 } };
   }
 }
 
-const countUnhealthy = (before: EtcdSeen | undefined, mayBeElecting: boolean): number =>
+const countUnhealthy = (before: VoteSeen | undefined, mayBeElecting: boolean): number =>
   before?.unhealthyLooks === 1 && mayBeElecting ? 1 : (before?.unhealthyLooks ?? 0) + 1;
-
-export const toRole = ({ id, leaderId }: EtcdSelf): Pick<EtcdSeen, 'memberId' | 'leaderId'> => ({
-  memberId: id,
-  ...(leaderId === undefined ? {} : { leaderId }),
-});
 
 /** Memory, swap, the disk that holds the swap file, and load. */
 export async function readVitals(connection: NodeConnection, signal: AbortSignal): Promise<NodeVitals> {

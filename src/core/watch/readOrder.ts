@@ -3,11 +3,9 @@ export class ReadOrder {
   #begun = 0;
   #newest = 0;
 
-  /** Resolves with undefined if a later read has answered first. */
-  async run<T>(read: () => Promise<T>): Promise<T | undefined> {
+  /** Call the result when the answer arrives. It returns false if a later read has answered first. */
+  begin(): () => boolean {
     const number = ++this.#begun;
-    const answer = await read();
-    this.#newest = Math.max(this.#newest, number);
-    return number === this.#newest ? answer : undefined;
+    return () => (this.#newest = Math.max(this.#newest, number)) === number;
   }
 }

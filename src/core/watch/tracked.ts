@@ -4,6 +4,7 @@ import type { ClusterSnapshot, StepSnapshot } from '../model/snapshot';
 import type { Disposable } from '../ports/disposable';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Platform } from '../ports/platform';
+import type { Journal } from '../model/journal';
 
 /** The data of a cluster from its journal. Passed to `track` after each change. */
 export interface TrackedCluster {
@@ -21,8 +22,8 @@ export interface TrackedCluster {
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
   readonly problem?: string;
-  /** Why deis-builder is unavailable, if the setup continued without it. */
-  readonly builderProblem?: string;
+  /** For the platform, which may have recorded something there. Absent if it is damaged. */
+  readonly journal?: Readonly<Journal>;
   /** The owner of the droplets. With another team's token they are not visible. Absent: not checked. */
   readonly owner?: Owner;
   connect(nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;

@@ -1,13 +1,10 @@
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
-import type { ClusterState, NodeSnapshot } from '../model/snapshot';
-import { isLongWithoutQuorum } from './cutOff';
-import { memberOf } from './describeNodes';
+import { voteOf, type ClusterState, type NodeSnapshot } from '../model/snapshot';
 import type { FirewallTrouble } from './describeFirewall';
-import type { Losses } from './describeLosses';
-import { describeTrouble } from '../../platforms/deis/watch/describeTrouble';
-import type { Units } from '../../platforms/deis/watch/describeUnits';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
+import { memberOf } from '../model/members';
+import { isLongWithoutQuorum } from './seenVotes';
 
 export interface Quorum {
   readonly members: number;
@@ -23,8 +20,8 @@ export interface Quorum {
 /** Counts the configured members, including dead ones but not proxies. A member that is cut off counts as down. */
 export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapshot[], seen: Observation): Quorum {
   const members = seen.members.length > 0 ? seen.members.length : cluster.spec.instances;
-  const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(node.etcd));
-  const looksOf = (node: NodeSnapshot): number => seen.nodes[node.dropletId]?.etcd?.unhealthyLooks ?? 0;
+  const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(voteOf(node)));
+  const looksOf = (node: NodeSnapshot): number => seen.nodes[node.dropletId]?.vote?.unhealthyLooks ?? 0;
   const voting = answering.filter(({ lacksQuorum }) => lacksQuorum !== true);
   const up = voting.length;
   const needed = quorumSize(members);
@@ -39,10 +36,10 @@ export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapsho
 }
 
 const countDown = (nodes: readonly NodeSnapshot[], seen: Observation): number =>
-  nodes.filter((node) => node.etcd === 'down' && isMember(node, seen)).length;
+  nodes.filter((node) => voteOf(node) === 'down' && isMember(node, seen)).length;
 
-const isMember = (node: NodeSnapshot, seen: Observation): boolean =>
-  seen.members.length === 0 || memberOf(seen.members, node.privateAddress, node.machineId) !== undefined;
+export const isMember = (node: NodeSnapshot, seen: Observation): boolean =>
+  seen.members.length === 0 || memberOf(seen.members, node) !== undefined;
 
 export interface Verdict {
   readonly state: ClusterState;
@@ -53,10 +50,9 @@ export interface Verdict {
 export interface Findings {
   readonly cluster: TrackedCluster;
   readonly nodes: readonly NodeSnapshot[];
-  readonly units: Units;
   readonly quorum: Quorum;
   readonly firewall: FirewallTrouble | undefined;
-  readonly losses: Losses;
+  readonly unitTrouble: string | undefined;
   readonly isRemembered: boolean;
 }
 
@@ -94,7 +90,9 @@ function evaluateActivity({ activity, steps }: TrackedCluster, nodes: readonly N
   return undefined;
 }
 
-function evaluateState({ cluster, nodes, units, quorum, firewall, losses }: Findings): Verdict {
+function evaluateState({ cluster, nodes, quorum, firewall, unitTrouble }: Findings): Verdict {
+  const { consensus, unitNames } = cluster.platform;
+  const membersUp = `${quorum.up} of ${quorum.members} ${consensus} members are up`;
   const ready = nodes.filter(({ state }) => state === 'ready').length;
   if (cluster.spec.instances === 0) {
     return { state: 'unknown', summary: 'The nodes are unknown' };
@@ -108,28 +106,26 @@ function evaluateState({ cluster, nodes, units, quorum, firewall, losses }: Find
   const needed = quorumSize(quorum.members);
   if (quorum.isLost) {
     const why = quorum.up < needed ? `; ${needed} are needed` : ", but they can't reach each other";
-    const fact = `${membersUp(quorum)}${why}, so units can't be changed or moved`;
+    const fact = `${membersUp}${why}, so ${unitNames.work} can't be changed or moved`;
     return { state: 'noQuorum', summary: join(fact, firewall?.fact) };
   }
   if (!quorum.isProven) {
     const isElecting = quorum.up >= needed;
     return isElecting
-      ? { state: 'degraded', summary: `${membersUp(quorum)}; electing a leader` }
+      ? { state: 'degraded', summary: `${membersUp}; electing a leader` }
       : {
           state: quorum.isImpossible ? 'noQuorum' : 'unreachable',
-          summary: `etcd does not answer on any of the ${ready} reachable nodes`,
+          summary: `${consensus} does not answer on any of the ${ready} reachable nodes`,
         };
   }
   const tolerance = Math.max(0, remainingTolerance(quorum.members, quorum.up));
   const cutOff = nodes.filter(({ lacksQuorum }) => lacksQuorum === true);
-  // Units on a node that is cut off are not reported separately.
-  const unitTrouble = describeTrouble(without(nodes, cutOff), units) ?? losses.facts[0];
   const troubles = [firewall?.fact, describeNoMembers(nodes), describeCutOff(cutOff), unitTrouble].filter(
     (fact) => fact !== undefined,
   );
   const [trouble] = troubles;
   const facts = {
-    summary: join(membersUp(quorum), mayFail(quorum), ...troubles),
+    summary: join(membersUp, mayFail(quorum, consensus), ...troubles),
     ...(trouble === undefined ? {} : { trouble }),
   };
   if (tolerance <= 0) {
@@ -139,9 +135,6 @@ function evaluateState({ cluster, nodes, units, quorum, firewall, losses }: Find
     quorum.up === quorum.members && trouble === undefined && nodes.every(({ state }) => state === 'ready');
   return { state: isComplete ? 'healthy' : 'degraded', ...facts };
 }
-
-const without = (nodes: readonly NodeSnapshot[], some: readonly NodeSnapshot[]): NodeSnapshot[] =>
-  nodes.filter((node) => !some.includes(node));
 
 function describeNoMembers(nodes: readonly NodeSnapshot[]): string | undefined {
   const names = [...new Set(nodes.filter(({ isNoMember }) => isNoMember === true).map(({ name }) => name))];
@@ -157,10 +150,8 @@ function describeCutOff(nodes: readonly NodeSnapshot[]): string | undefined {
 
 const join = (...facts: (string | undefined)[]): string => facts.filter((fact) => fact !== undefined).join('; ');
 
-const membersUp = ({ up, members }: Quorum): string => `${up} of ${members} etcd members are up`;
-
-function mayFail({ up, members }: Quorum): string {
+function mayFail({ up, members }: Quorum, consensus: string): string {
   return up < quorumSize(members)
-    ? "the others can't be reached from here, but etcd has quorum"
+    ? `the others can't be reached from here, but ${consensus} has quorum`
     : describeTolerance(members, up);
 }

@@ -13,6 +13,7 @@ import { membership } from './members/membership';
 import { recovery } from './members/recoverSteps';
 import { repairs } from './repair/unitsPart';
 import { deisPlanning } from './preflight/planning';
+import { createFleetWatch } from './watch/fleetWatch';
 
 declare module '../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -38,6 +39,7 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   setup: deisSetup,
 
   // Watch
+  watch: createFleetWatch(clients),
   votes: createVotes(clients.etcd),
   unitNames: UNIT_NAMES,
 

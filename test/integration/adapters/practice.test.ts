@@ -14,6 +14,7 @@ import { startPractice, TOKEN } from '../../../practice/test/integration/support
 import { removeFolder } from '../removeFolder';
 import { memorySecrets, newFolder, windowOptions } from './window';
 import { makeEd25519Pair } from '../../../practice/src/daemons/sshd/ed25519';
+import { createClients } from '../../../src/platforms/deis/clients/clients';
 
 /** The adapters against the practice cloud that is shipped: started as a window starts it, and found in DigitalOcean's place. */
 
@@ -142,9 +143,9 @@ function testAdapters(title: string, prepare: () => Promise<Ground>): void {
       assert.equal(node.hostKey, endpoint.trustedHostKeys[0]);
       assert.equal((await node.exec(['cat', '/etc/hostname'])).stdout, 'deis-1\n');
       assert.equal((await node.exec(['sh', '-c', 'cat; exit 3'], { stdin: 'größe' })).stdout, 'größe');
-      const [machine] = await until(() => provider.fleet.listMachines(node));
+      const [machine] = await until(() => createClients().fleet.listMachines(node));
       assert.match(machine?.id ?? '', /^[0-9a-f]{32}$/);
-      assert.equal(await provider.etcd.isHealthy(node), true);
+      assert.equal(await createClients().etcd.isHealthy(node), true);
     });
 
     it(`${title}: a node with another host key than the pinned one is refused`, async () => {

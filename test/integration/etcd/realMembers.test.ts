@@ -69,7 +69,8 @@ class Members {
 
   /** Names of the nodes whose etcd has quorum. */
   async healthy(): Promise<string[]> {
-    const { etcd, nodes } = this.work.run.provider;
+    const { etcd } = clientsOf(this.work.run);
+    const { nodes } = this.work.run.provider;
     const answers = await Promise.all(
       this.nodes.map(async ({ name }) => {
         const node = await nodes.connect({ name } as Parameters<typeof nodes.connect>[0]).catch(() => undefined);

@@ -176,8 +176,6 @@ export class FakeWorld {
     names: { resolve: () => Promise.resolve([]), ask: () => Promise.resolve(undefined) },
     cloud: this.cloud.api,
     nodes: this.#nodes,
-    fleet: this.#fleet,
-    etcd: this.#etcd,
     dialer: {
       connect: (address, port) => {
         const node = this.#nodeAt(address);

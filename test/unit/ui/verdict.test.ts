@@ -8,6 +8,7 @@ import { describeHistory } from '../../../src/ui/dashboard/data';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { describeState } from '../../../src/ui/words';
 import { FakeWorld, machineId } from '../core/watch/fakeWorld';
+import { toMember } from '../../../src/platforms/deis/watch/votes';
 
 const NOW = 1e7;
 const world = new FakeWorld();
@@ -43,7 +44,7 @@ const snapshots = fc
       i + 1,
       {
         ...{ isAnswering: isAnswering && !isSilent, seenAt, seenOn: NOW, machineId: machineId(i + 1) },
-        etcd: { isUp, unhealthyLooks, sinceAt, askedAt: seenAt, memberId: String(i), leaderId: '0' },
+        vote: { isUp, unhealthyLooks, sinceAt, askedAt: seenAt, memberId: String(i), leaderId: '0' },
       },
     ];
     const seen = {
@@ -52,8 +53,9 @@ const snapshots = fc
         ...{ createdOn: 0, listedOn: NOW, activeOn: 0, priceHourly: 0, priceMonthly: 0 },
       })),
       nodes: Object.fromEntries(nodes.slice(0, 5).map(seenOf)),
-      members: world.members.slice(0, members),
-      fleet: { machines: world.machines, units: [], instances: [], seenAt: 0, missedLooks: 0 },
+      members: world.members.slice(0, members).map(toMember),
+      units: { machines: world.machines, units: [], instances: [] },
+      unitsAt: 0,
       isRemembered,
     };
     return describeCluster(cluster, seen, NOW);

@@ -1,6 +1,6 @@
 import type { Unit, UnitInstance } from '../model/units';
 import { keyOf } from './crashes';
-import type { Arrivals, FleetSeen } from '../../../core/watch/observation';
+import type { FleetSeen } from './fleetSeen';
 
 /** A unit that moves is loaded for 2 to 10 s before fleet starts it. After a boot it also waits for Docker. */
 const MAX_ARRIVAL_MS = 60_000;
@@ -9,12 +9,15 @@ interface Look {
   readonly units: readonly Pick<Unit, 'name' | 'desiredState' | 'currentState' | 'machineId'>[];
   readonly instances: readonly UnitInstance[];
   /** Machines that are off or don't answer. fleet loads their units again after a boot. */
-  readonly away: readonly (string | undefined)[];
+  readonly away: readonly string[];
   readonly on: number;
 }
 
 /** Tells units that wait for their start from units that were stopped on their machine. systemd reports both as inactive. */
-export function findArrivals(before: FleetSeen | undefined, { units, instances, away, on }: Look): Arrivals {
+export function findArrivals(
+  before: FleetSeen | undefined,
+  { units, instances, away, on }: Look,
+): Record<string, number> {
   const earlier = new Map(before?.instances.map((row) => [keyOf(row), row]));
   const wereLaunched = new Set(
     before?.units.filter(({ desiredState }) => desiredState === 'launched').map(({ name }) => name),

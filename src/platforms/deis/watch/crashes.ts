@@ -1,17 +1,7 @@
 import { isDeisUnit } from '../model/platformUnits';
 import { conditionOf, isRestarting, isRunning } from '../../../core/model/unitHealth';
 import type { UnitInstance } from '../model/units';
-
-/** A unit that has crashed, or may have crashed. */
-export interface CrashSeen {
-  /** This computer's time, for display. */
-  readonly sinceAt: number;
-  /** The provider's time, as for the restarts. */
-  readonly firstOn: number;
-  readonly lastOn: number;
-  /** How long it must run before it counts as running again. Absent: it has. */
-  readonly trialMs?: number;
-}
+import type { CrashSeen } from './fleetSeen';
 
 /**
  * Crashes by unit and machine. A unit that crashes a second after each start is `active running` in one of six checks, so

@@ -2,20 +2,15 @@ import { BUILDER, isPlatformUnit, isStateful, platformUnits } from '../model/pla
 import type { ClusterSpec } from '../../../core/model/cluster';
 import { wantedRouters } from '../model/routerCount';
 import type { PlatformSnapshot } from '../../../core/model/snapshot';
-import type { FleetSeen } from '../../../core/watch/observation';
-import type { TrackedCluster } from '../../../core/watch/tracked';
-
-export type PlatformPlan = Pick<TrackedCluster, 'spec' | 'activity' | 'builderProblem'>;
+import type { FleetSeen } from './fleetSeen';
+import type { UnitView } from '../../../core/ports/unitWatch';
 
 /** Whether a user has run `deisctl install stateless-platform`. `names`: the platform's units in fleet. */
 export const isStatelessPlatform = (spec: Pick<ClusterSpec, 'installPlatform'>, names: readonly string[]): boolean =>
   !spec.installPlatform && !names.some(isStateful);
 
 /** Compares the units in fleet with what deisctl installs. Undefined if no platform is expected yet. */
-export function describePlatform(
-  cluster: PlatformPlan,
-  { units, routerCount }: FleetSeen,
-): PlatformSnapshot | undefined {
+export function describePlatform(cluster: UnitView, { units, routerCount }: FleetSeen): PlatformSnapshot | undefined {
   if (cluster.activity !== undefined) {
     return undefined;
   }
@@ -28,7 +23,7 @@ export function describePlatform(
   const missing = platformUnits(wantedRouters(cluster.spec, names, routerCount))
     .map(({ name }) => name)
     .filter((name) => !isStateless || !isStateful(name))
-    .filter((name) => !names.includes(name) && (name !== BUILDER || cluster.builderProblem === undefined));
+    .filter((name) => !names.includes(name) && (name !== BUILDER || cluster.journal?.builderProblem === undefined));
   const stopped = known.filter(({ desiredState }) => desiredState !== 'launched').map(({ name }) => name);
   const isWhole = missing.length === 0 && stopped.length === 0;
   return { state: stopped.length === known.length ? 'stopped' : isWhole ? 'complete' : 'incomplete', missing, stopped };

@@ -1,12 +1,19 @@
 import { isAppUnit } from '../../../core/model/apps';
-import type { NodeSnapshot } from '../../../core/model/snapshot';
-import { isRunning } from '../../../core/model/unitHealth';
+import type { NodeSnapshot, ObservedUnit } from '../../../core/model/snapshot';
+import { healthOf, isRunning } from '../../../core/model/unitHealth';
 import { describePlatformTrouble } from './describePlatform';
-import type { Units } from './describeUnits';
+import type { Units } from '../../../core/ports/unitWatch';
 
-/** The worst problem of the units, in one short sentence. */
-export function describeTrouble(nodes: readonly NodeSnapshot[], units: Units): string | undefined {
-  const { failed, missingRows, starting, resting, platform } = units;
+/** The worst problem of the units, in one short sentence. `wanted`: the current instances of launched units. */
+export function describeTrouble(
+  nodes: readonly NodeSnapshot[],
+  units: Pick<Units, 'missingUnits' | 'missingRows' | 'platform' | 'isCurrent'>,
+  wanted: readonly ObservedUnit[],
+): string | undefined {
+  const { missingRows, platform } = units;
+  const [failed = [], starting = [], resting = []] = ['failed', 'starting', 'stopped'].map((health) =>
+    wanted.filter((row) => healthOf(row) === health),
+  );
   // Processes of apps move by themselves when their node fails.
   const missingUnits = units.missingUnits.filter((name) => !isAppUnit(name));
   if (!units.isCurrent) {
@@ -26,7 +33,9 @@ export function describeTrouble(nodes: readonly NodeSnapshot[], units: Units): s
   if (platformTrouble !== undefined) {
     return platformTrouble;
   }
-  const absent = missingRows.filter(({ node }) => nodes.some(({ name, state }) => name === node && state === 'ready'));
+  // Units on a node that is cut off are not reported separately.
+  const working = nodes.filter(({ state, lacksQuorum }) => state === 'ready' && lacksQuorum !== true);
+  const absent = missingRows.filter(({ node }) => working.some(({ name }) => name === node));
   if (absent.length > 0) {
     return absent.length === 1
       ? `${absent[0]?.name ?? ''} is missing on ${absent[0]?.node ?? ''}`

@@ -1,64 +1,31 @@
 import { isAppUnit } from '../../../core/model/apps';
 import { BUILDER } from '../model/platformUnits';
-import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
-import { healthOf, isRunning } from '../../../core/model/unitHealth';
+import type { NodeSnapshot, ObservedUnit } from '../../../core/model/snapshot';
+import { isRunning } from '../../../core/model/unitHealth';
 import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
-import { describePlatform, type PlatformPlan } from './describePlatform';
-import { isOutdated, type FleetSeen } from '../../../core/watch/observation';
+import { describePlatform } from './describePlatform';
 import { fits } from './unitSeen';
+import type { FleetSeen } from './fleetSeen';
+import type { Units, UnitView } from '../../../core/ports/unitWatch';
+import { describeTrouble } from './describeTrouble';
+import { describeLosses } from './describeLosses';
+import { isDeisUnit } from '../../../core/model/units';
 
-export interface MissingRow {
-  readonly name: string;
-  readonly machineId: string;
-  readonly node?: string;
-}
+const NOTHING: FleetSeen = { machines: [], units: [], instances: [] };
 
-export interface Units {
-  readonly rows: readonly ObservedUnit[];
-  /** Launched units without an instance. */
-  readonly missingUnits: readonly string[];
-  /** Global units without an instance on a machine where they should run. fleet does not report these. */
-  readonly missingRows: readonly MissingRow[];
-  /** Instances of launched units that have failed. */
-  readonly failed: readonly ObservedUnit[];
-  readonly starting: readonly ObservedUnit[];
-  /** Instances of launched units that are stopped on their machine, as after `systemctl stop`. */
-  readonly resting: readonly ObservedUnit[];
-  readonly platform?: PlatformSnapshot;
-  /** False if the rows are old. */
-  readonly isCurrent: boolean;
-}
-
-const NO_UNITS: Units = {
-  rows: [],
-  missingUnits: [],
-  missingRows: [],
-  failed: [],
-  starting: [],
-  resting: [],
-  isCurrent: false,
-};
-
-/** `isReliable` is false without quorum: fleet and etcd then report an old state as if it were current. */
-export function describeUnits(
-  fleet: FleetSeen | undefined,
-  nodes: readonly NodeSnapshot[],
-  { isReliable, cluster }: { readonly isReliable: boolean; readonly cluster: PlatformPlan },
-): Units {
-  if (fleet === undefined) {
-    return NO_UNITS;
-  }
+export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Units {
+  const { nodes, isCurrent } = view;
+  const fleet = seen ?? NOTHING;
   const nodeOf = new Map(
     nodes.flatMap((node) => (node.machineId === undefined ? [] : [[node.machineId, node] as const])),
   );
   const units = new Map(fleet.units.map((unit) => [unit.name, unit]));
-  const isOld = !isReliable || isOutdated(fleet);
   const rows = fleet.instances.map((instance): ObservedUnit => {
     const node = nodeOf.get(instance.machineId);
     const since = restartingSince(fleet.crashes ?? {}, instance);
     const isHealthy = isRunning(instance) && since === undefined;
-    const unavailable = instance.name === BUILDER && !isHealthy ? cluster.builderProblem : undefined;
+    const unavailable = instance.name === BUILDER && !isHealthy ? view.journal?.builderProblem : undefined;
     return {
       ...instance,
       ...(unavailable === undefined ? {} : { unavailable }),
@@ -68,9 +35,10 @@ export function describeUnits(
       ...(node === undefined ? {} : { node: node.name }),
       isGlobal: units.get(instance.name)?.isGlobal ?? false,
       // fleet lists the units of a dead node as running for up to 30 s.
-      isStale: isOld || (node !== undefined && node.state !== 'ready'),
+      isStale: !isCurrent || (node !== undefined && node.state !== 'ready'),
     };
   });
+  rows.sort((a, b) => compare(a.name, b.name) || compare(a.node ?? '', b.node ?? ''));
   // The state of an app says nothing about the cluster: its processes may crash, and the controller replaces them.
   const wanted = rows.filter(
     (row) =>
@@ -79,15 +47,17 @@ export function describeUnits(
       units.get(row.name)?.desiredState === 'launched' &&
       !isAppUnit(row.name),
   );
-  const platform = describePlatform(cluster, fleet);
-  return {
-    rows: rows.sort((a, b) => compare(a.name, b.name) || compare(a.node ?? '', b.node ?? '')),
+  const found = {
+    units: rows,
     ...findMissing(fleet, nodeOf),
-    failed: wanted.filter((row) => healthOf(row) === 'failed'),
-    starting: wanted.filter((row) => healthOf(row) === 'starting'),
-    resting: wanted.filter((row) => healthOf(row) === 'stopped'),
-    ...(platform === undefined ? {} : { platform }),
-    isCurrent: !isOld,
+    platform: seen && describePlatform(view, seen),
+    isCurrent,
+  };
+  return {
+    ...found,
+    isInstalled: seen?.units.some(({ name }) => isDeisUnit(name)) ?? view.spec.installPlatform,
+    trouble: describeTrouble(nodes, found, wanted),
+    ...describeLosses(view, fleet, found.platform, wanted),
   };
 }
 
@@ -105,7 +75,7 @@ function findMissing(
     .flatMap((unit) =>
       fleet.machines
         .filter((machine) => fits(unit, machine) && !rows.has(`${unit.name} ${machine.id}`))
-        .map(({ id: machineId }): MissingRow => {
+        .map(({ id: machineId }) => {
           const node = nodeOf.get(machineId)?.name;
           return { name: unit.name, machineId, ...(node === undefined ? {} : { node }) };
         }),

@@ -1,5 +1,5 @@
 import { isGlobal, type FleetMachine, type Unit } from '../model/units';
-import type { UnitSeen } from '../../../core/watch/observation';
+import type { UnitSeen } from './fleetSeen';
 
 /** Parses `"k=v" "k2=v2"` or `k=v`. All keys must match; several values of one key are alternatives (fleet's documentation). */
 function readRequirements(unit: Unit): Record<string, string[]> {

@@ -16,7 +16,7 @@ describe('Two windows with the same storage folder', () => {
     let seen: Promise<void> | undefined;
     const activities = new Set<string | undefined>();
     second.observer.onTrack = ({ activity }) => void activities.add(activity);
-    const { etcd } = harness.world.provider;
+    const { etcd } = harness.world.platform.clients;
     const listMembers = etcd.listMembers.bind(etcd);
     etcd.listMembers = async (...args) => {
       if (first.observer.ran.at(-1) === 'etcd') await (seen ??= second.operator.refresh());
@@ -70,7 +70,9 @@ describe('Closing a window', () => {
       }
     };
 
-    await assert.rejects(first.operator.clusters.create(BARE, { ...context(), report }, OWN_KEY), { name: 'AbortError' });
+    await assert.rejects(first.operator.clusters.create(BARE, { ...context(), report }, OWN_KEY), {
+      name: 'AbortError',
+    });
 
     const second = await harness.open();
     const [cluster] = second.operator.snapshots();

@@ -19,7 +19,7 @@ function tell(...states: readonly ClusterSnapshot[]): string[] {
     });
     const told = { ...after, nodes: Object.fromEntries(nodes) };
     scene = told;
-    return changes.map((change) => describeChange(change, { at: i * 10_000, isExact: true }, told));
+    return changes.map((change) => describeChange(change, { at: i * 10_000, isExact: true }, told, 'etcd'));
   });
 }
 
@@ -186,7 +186,12 @@ describe('The timeline of Show Quorum', () => {
     const change = { kind: 'unit', name: 'database', unit: 'a.service', from: 'deis-1', to: 'deis-3' } as const;
 
     assert.equal(
-      describeChange(change, { at: 34_000, isExact: true }, { ...scene, nodes: { ...scene.nodes, 'deis-1': lost } }),
+      describeChange(
+        change,
+        { at: 34_000, isExact: true },
+        { ...scene, nodes: { ...scene.nodes, 'deis-1': lost } },
+        'etcd',
+      ),
       'database moved to deis-3 after about 34 s',
     );
   });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Fault } from '../../../../practice/src/protocol';
 import type { DropletAction } from '../../../../src/core/model/cloud';
-import type { Run } from '../../../../src/core/ports/step';
 import { readMoment, type Moment } from '../../../../src/core/quorum/moments';
 import { toScene } from '../../../../src/core/quorum/scene';
 import { FakeTime } from '../watch/fakeTime';
 import { clusterOf, OFF } from './cluster';
+import type { PlatformRun } from '../../../../src/core/ports/platform';
 
 const MINUTE = 60_000;
 const clock = new FakeTime();
@@ -33,7 +33,7 @@ async function readOff(news: { actions?: readonly DropletAction[]; fault?: Fault
     log: { debug: (text: string) => assert.fail(text) },
   };
   const change = { kind: 'node', node: 'deis-2', from: 'up', to: 'off' } as const;
-  return await readMoment(run as unknown as Run, change, { scene, comparedAt: NOW - 5 * MINUTE });
+  return await readMoment(run as unknown as PlatformRun, change, { scene, comparedAt: NOW - 5 * MINUTE });
 }
 
 describe('The time of a line in the timeline', () => {

@@ -34,7 +34,7 @@ const node = fc.record(
     seenOn: number,
     failure: fc.constant('It is silent.'),
     machineId: number.map(machineId),
-    etcd: fc.record({
+    vote: fc.record({
       isUp: fc.boolean(),
       memberId: number.map(String),
       leaderId: number.map(String),
@@ -44,7 +44,7 @@ const node = fc.record(
   { requiredKeys: ['isAnswering'] },
 );
 const members = fc.array(
-  number.map((i) => ({ id: String(i), name: machineId(i), peerUrls: [`http://10.0.0.${i}:2380`], clientUrls: [] })),
+  number.map((i) => ({ id: String(i), machineId: machineId(i), addresses: [`10.0.0.${i}`], hasStarted: true })),
   { maxLength: 7 },
 );
 const fleet = fc.record({
@@ -68,8 +68,6 @@ const fleet = fc.record({
       hash: fc.constant(''),
     }),
   ),
-  seenAt: number,
-  missedLooks: number,
 });
 const observations: fc.Arbitrary<Observation> = fc.record(
   {
@@ -78,15 +76,17 @@ const observations: fc.Arbitrary<Observation> = fc.record(
     cloudProblem: fc.constant('No token.'),
     nodes: fc.dictionary(number.map(String), node),
     members,
-    fleet: fleet,
+    units: fleet,
+    unitsAt: number,
+    missedLooks: number,
     isRemembered: fc.boolean(),
   },
   { requiredKeys: ['droplets', 'nodes', 'members', 'isRemembered'] },
 );
 
 /** No two nodes have the same member. */
-const memberOn = (id: string, etcd: NodeSeen['etcd']): Pick<NodeSeen, 'etcd'> =>
-  etcd === undefined ? {} : { etcd: { ...etcd, memberId: id } };
+const memberOn = (id: string, vote: NodeSeen['vote']): Pick<NodeSeen, 'vote'> =>
+  vote === undefined ? {} : { vote: { ...vote, memberId: id } };
 
 describe('The snapshot of a cluster with random observations', () => {
   const world = new FakeWorld();
@@ -134,7 +134,7 @@ describe('The snapshot of a cluster with random observations', () => {
   it('a cluster has at most one leader', () => {
     fc.assert(
       fc.property(observations, (seen) => {
-        const ids = Object.entries(seen.nodes).map(([id, one]) => [id, { ...one, ...memberOn(id, one.etcd) }] as const);
+        const ids = Object.entries(seen.nodes).map(([id, one]) => [id, { ...one, ...memberOn(id, one.vote) }] as const);
         const { nodes } = describeCluster(cluster, { ...seen, nodes: Object.fromEntries(ids) }, 10);
         assert.ok(nodes.filter(({ etcd }) => etcd === 'leader').length <= 1);
       }),

@@ -179,7 +179,6 @@ export class FakeWorld {
       outside: { findImage: missing, findFile: missing, sha256: missing, urlForNodes: missing },
       discovery: { create: missing, readSize: missing, listMembers: missing },
       nodes: { connect: missing, forget: missing, dispose: () => undefined },
-      ...this.#clients(),
     };
   }
 

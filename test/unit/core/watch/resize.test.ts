@@ -27,7 +27,7 @@ function resize(size: typeof SMALL): void {
 async function costInNewWindow(): Promise<string> {
   const { world } = bench;
   const cache = createCache(bench.cacheFolder, silentLog);
-  const before = (await cache.load('c'))?.droplets ?? [];
+  const before = (await cache.load('c', world.cluster().platform.watch))?.droplets ?? [];
   const droplets = await readCloud(world.provider(), world.cluster(), before, new AbortController().signal);
   await cache.save('c', { ...NOTHING_SEEN, droplets });
   return formatCostSoFar(describeCost(droplets, world.time.now()));

@@ -6,10 +6,6 @@ export const SWAP_UNIT = 'swapon.service';
 /** Clusters of larger droplets may have no swap. */
 export const hasSwapUnit = ({ swapSizeMb }: { readonly swapSizeMb: number }): boolean => swapSizeMb > 0;
 
-/** Whether a node has the full swap size of its cluster. mkswap uses one page for its signature. */
-export const hasWholeSwap = ({ swapSizeMb }: { readonly swapSizeMb: number }, totalMb: number): boolean =>
-  totalMb >= swapSizeMb - 1;
-
 /** The space that must stay free for Ceph's journal and the images. */
 const MIN_FREE_MB = 1_024;
 

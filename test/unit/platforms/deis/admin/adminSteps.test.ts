@@ -122,7 +122,7 @@ describe('The administrator of a new cluster', () => {
   });
 
   it('A setup that was interrupted while it closed registration continues there', async () => {
-    const { etcd } = harness.world.provider;
+    const { etcd } = harness.world.platform.clients;
     const setKey = etcd.setKey.bind(etcd);
     etcd.setKey = () => Promise.reject(new ClusterError('refused', { code: 'quorumLost' }));
     await assert.rejects(create(), code('quorumLost'));

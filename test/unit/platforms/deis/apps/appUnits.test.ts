@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeisUnit } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../../../../../src/core/model/snapshot';
-import { describeTrouble } from '../../../../../src/platforms/deis/watch/describeTrouble';
 import { describeUnits } from '../../../../../src/platforms/deis/watch/describeUnits';
 import { PRACTICE_SPEC } from '../../../../samples';
 
@@ -13,8 +12,6 @@ const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };
 function troubleOf(states: Record<string, string | undefined>): string | undefined {
   const fleet = {
     machines: [],
-    seenAt: 0,
-    missedLooks: 0,
     units: Object.keys(states).map((name) => ({
       name,
       desiredState: 'launched' as const,
@@ -26,7 +23,7 @@ function troubleOf(states: Record<string, string | undefined>): string | undefin
       active === undefined ? [] : [{ name, machineId: 'm1', load: 'loaded', active, sub: active, hash: '' }],
     ),
   };
-  return describeTrouble(nodes, describeUnits(fleet, nodes, { isReliable: true, cluster: plan }));
+  return describeUnits(fleet, { ...plan, nodes, isCurrent: true, isRemembered: false }).trouble;
 }
 
 describe('Units of apps', () => {

@@ -14,7 +14,11 @@ describe('Platform commands', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   afterEach(() => harness.dispose());
 
@@ -82,7 +86,9 @@ describe('Platform commands', () => {
         controller.abort();
       }
     };
-    await assert.rejects(operator.installation.run(id, 'start', { signal: controller.signal, report }), { name: 'AbortError' });
+    await assert.rejects(operator.installation.run(id, 'start', { signal: controller.signal, report }), {
+      name: 'AbortError',
+    });
     assert.ok(running() > 0 && running() < 41);
 
     const other = await harness.open();
@@ -192,7 +198,7 @@ describe('Platform commands', () => {
   it("A second window can't run a command while the first one does", async () => {
     const other = await harness.open();
     let refused: Promise<unknown> | undefined;
-    const { fleet } = harness.world.provider;
+    const { fleet } = harness.world.platform.clients;
     const listUnits = fleet.listUnits.bind(fleet);
     fleet.listUnits = async (...args) => {
       await (refused ??= assert.rejects(other.operator.installation.run(id, 'stop', context()), code('locked')));

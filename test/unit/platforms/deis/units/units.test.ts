@@ -38,8 +38,8 @@ describe('One unit of a cluster', () => {
   });
 
   it('Start Unit starts a unit that was stopped with systemctl on its node, which fleet does not do', async () => {
-    const { cluster, provider } = harness.world;
-    const { fleet } = provider;
+    const { cluster, platform } = harness.world;
+    const { fleet } = platform.clients;
     const listInstances = fleet.listInstances.bind(fleet);
     const isStarted = (): boolean =>
       cluster.running().some(({ commands }) => commands.includes(`sudo systemctl start --no-block ${ROUTER}`));
@@ -59,7 +59,17 @@ describe('One unit of a cluster', () => {
     const { crashing, units } = harness.world.cluster;
     const journal = new JournalFile(harness.fileOf(id), await harness.journal(id));
     const { signal } = new AbortController();
-    const run = { clusterId: id, provider, platform: harness.world.platform, journal, secrets, log, signal, settings: SETTINGS, report: () => undefined };
+    const run = {
+      clusterId: id,
+      provider,
+      platform: harness.world.platform,
+      journal,
+      secrets,
+      log,
+      signal,
+      settings: SETTINGS,
+      report: () => undefined,
+    };
     const unit = units.get(ROUTER) ?? assert.fail('no unit');
     unit.desiredState = 'loaded';
     crashing.add(ROUTER);

@@ -1,0 +1,53 @@
+import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
+import type { Clients } from '../clients/clients';
+import { isPlatformUnit } from '../model/platformUnits';
+import { hasRoomForRouter, parseRouterCount, ROUTER_COUNT_KEY } from '../model/routerCount';
+import { findArrivals } from './arrivals';
+import { crashedOn, rememberCrashes, withUpTimes } from './crashes';
+import { describeUnits } from './describeUnits';
+import { fleetSeen, type FleetSeen } from './fleetSeen';
+import { toUnitSeen } from './unitSeen';
+import { readUnitStart, readUpTimes } from '../../../core/nodes/systemctl';
+
+export const createFleetWatch = (clients: Clients): UnitWatch<FleetSeen> => ({
+  schema: fleetSeen,
+  readCluster: (look) => readFleet(clients, look),
+  readNode: readCrashedUnits,
+  readStart: readUnitStart,
+  describe: describeUnits,
+});
+
+async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promise<void> {
+  const { connection, spec, signal } = look;
+  const [machines, units, listed] = await Promise.all([
+    fleet.listMachines(connection, signal),
+    fleet.listUnits(connection, signal),
+    fleet.listInstances(connection, signal),
+  ]);
+  // fleet's list has pages: an instance is on two of them if others appear between the calls.
+  const instances = [...new Map(listed.map((each) => [`${each.name} ${each.machineId}`, each])).values()];
+  const platform = units.map(({ name }) => name).filter(isPlatformUnit);
+  // Read after the units: a scale-down stores its number before it destroys routers.
+  const routerCount =
+    platform.length > 0 && hasRoomForRouter(spec, platform)
+      ? parseRouterCount(await etcd.getKey(connection, ROUTER_COUNT_KEY, signal))
+      : undefined;
+  look.update((before, arrival) => ({
+    machines,
+    units: units.map(toUnitSeen),
+    instances,
+    crashes: rememberCrashes(before, instances, arrival),
+    arrivals: findArrivals(before, { units, instances, ...arrival }),
+    ...(routerCount === undefined ? {} : { routerCount }),
+  }));
+}
+
+/** One report of fleet does not prove that a unit has recovered, so its node is asked how long it has been up. */
+async function readCrashedUnits(look: Look<FleetSeen>): Promise<void> {
+  const { before, connection, signal } = look;
+  const { machineId = '' } = look.node;
+  const names = crashedOn(before?.crashes ?? {}, machineId);
+  if (before === undefined || names.length === 0) return;
+  const upMs = await readUpTimes(connection, names, signal);
+  look.update((seen = before) => ({ ...seen, crashes: withUpTimes(seen.crashes ?? {}, machineId, upMs) }));
+}

@@ -34,6 +34,12 @@ export function blockOf(address: string): number | undefined {
 
 export const appPortOf = (block: number): number => FIRST_PORT + block * PORTS_OF_BLOCK;
 
+/** The port of `http://APP.localhost:PORT`, from the address of any node of the cluster. */
+export function appPortAt(address: string): number | undefined {
+  const block = blockOf(address);
+  return block === undefined ? undefined : appPortOf(block);
+}
+
 /** The port on 127.0.0.1 for each published port of the node. Empty for an address that is not a node's. */
 export function publishedPorts(address: string): Map<number, number> {
   const block = blockOf(address);

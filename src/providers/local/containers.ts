@@ -5,7 +5,7 @@ import { ClusterError } from '../../core/model/errors';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { checkEngine } from './engine';
-import { ensureFront, NODES_NAME } from './front';
+import { ensureFront, NODES_NAME, startFront } from './front';
 import type { NodeImage } from './image';
 import { label, LABELS, nameOf, valueOf, withLabel } from './labels';
 import { loginOf } from './login';
@@ -87,9 +87,10 @@ export class Containers {
         },
       );
     }
+    // First, so that a cluster with a node has it, however the create ends.
+    await ensureFront(this.docker, { tag, block, image: this.image.name }, signal);
     const createdAt = new Date().toISOString();
     const results = await Promise.allSettled([
-      ensureFront(this.docker, { tag, block, image: this.image.name }, signal),
       ...known
         .filter(({ status }) => status === 'new')
         .map(({ container }) => this.docker(['start', container], { signal })),
@@ -102,6 +103,16 @@ export class Containers {
     return (await this.list(tag, signal)).filter(({ name }) => names.includes(name));
   }
 
+  /**
+   * Starts a node whose create was cut off, as a cloud finishes one by itself. A node that can't start is off: a power-on then
+   * gives the reason.
+   */
+  async finishCreate(node: Container, signal?: AbortSignal): Promise<Container> {
+    if (node.status !== 'new') return node;
+    const started = await this.docker(['start', node.container], { signal }).catch(ignoring(/./));
+    return { ...node, status: started.length > 0 ? 'active' : 'off' };
+  }
+
   /** Resolves when it is done. Power off is a kill: nothing is told to the node. */
   async power(id: number, action: DropletActionType, signal?: AbortSignal): Promise<void> {
     const node = await this.get(id, signal);
@@ -109,6 +120,8 @@ export class Containers {
       throw new ClusterError(`The container of node ${id} is gone. Run Replace Node.`, { code: 'notFound' });
     for (const verb of POWER[action])
       await this.docker([verb, node.container], { signal }).catch(ignoring(/is not running/i));
+    // The user may have stopped all containers of the cluster by hand.
+    if (action === 'power_on') await startFront(this.docker, node.tag, signal);
   }
 
   /** Succeeds if the node is gone already. */

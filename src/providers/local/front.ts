@@ -42,7 +42,7 @@ export async function ensureFront(
   signal?: AbortSignal,
 ): Promise<void> {
   const { tag, block, image } = cluster;
-  const [known] = await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front')], { signal });
+  if (await startFront(docker, tag, signal)) return;
   const run = [
     ...['run', '--detach', '--pull=never', `--name=${nameOf(tag)}-front`, label('cluster', tag), label('front', 1)],
     ...[`--network=${nameOf(tag)}`, `--publish=${LOOPBACK}:${appPortOf(block)}:${PORT}`, '--restart=unless-stopped'],
@@ -50,5 +50,12 @@ export async function ensureFront(
     ...['--log-opt=max-size=1m', '--log-driver=local'],
     ...[image, 'sh', '-c', 'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg'],
   ];
-  await docker(known === undefined ? run : ['start', known], { signal, environment: { CONFIG } });
+  await docker(run, { signal, environment: { CONFIG } });
+}
+
+/** False if the cluster has none. */
+export async function startFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<boolean> {
+  const [known] = await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front')], { signal });
+  if (known !== undefined) await docker(['start', known], { signal });
+  return known !== undefined;
 }

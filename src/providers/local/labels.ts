@@ -15,8 +15,11 @@ export const LABELS = {
 
 export const label = (name: keyof typeof LABELS, value: string | number): string => `--label=${LABELS[name]}=${value}`;
 
-export const withLabel = (name: keyof typeof LABELS, value?: string): string =>
-  `--filter=label=${LABELS[name]}${value === undefined ? '' : `=${value}`}`;
+/** Without `value`, whatever has the label. */
+export function withLabel(name: keyof typeof LABELS, value?: string): string {
+  if (value === '') throw new TypeError(`An empty ${LABELS[name]} could select the things of other clusters.`);
+  return `--filter=label=${LABELS[name]}${value === undefined ? '' : `=${value}`}`;
+}
 
 /** For `asJson`. */
 export const valueOf = (name: keyof typeof LABELS): string => `.Label "${LABELS[name]}"`;

@@ -36,12 +36,12 @@ export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }:
   return cloudConfigText({
     disable_root: false,
     manage_etc_hosts: true,
-    groups: ['docker'],
     users: [
       'default',
       {
         name: 'core',
         shell: '/bin/bash',
+        // cloud-init makes the group docker, which the package then finds.
         groups: ['docker', 'systemd-journal'],
         sudo: 'ALL=(ALL) NOPASSWD:ALL',
         lock_passwd: true,

@@ -39,11 +39,9 @@ export function archivePrograms({ tree, standIns, archives }) {
   const programs = path.join(tree, 'usr/lib/etcd-of-debian');
   fs.mkdirSync(programs);
   for (const name of ['etcd', 'etcdctl']) fs.copyFileSync(find(name), path.join(programs, name));
-  // Nothing runs in the tree, and a package that cannot stop its service is not removed: this answer means "leave it".
-  const policy = path.join(tree, 'usr/sbin/policy-rc.d');
-  fs.writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
   inTree(tree, 'dpkg', '--purge', ...ARCHIVED_PACKAGES);
-  fs.rmSync(policy);
+  // Until here it has kept packages from starting and stopping their services.
+  fs.rmSync(path.join(tree, 'usr/sbin/policy-rc.d'));
   inTree(tree, 'groupdel', 'docker');
   // The engine starts its own, as the release does that has one in its archive.
   inTree(tree, 'systemctl', 'disable', 'containerd');

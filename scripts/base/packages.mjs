@@ -14,7 +14,6 @@ export function keepPackages(tree, standIns) {
     inTree(tree, 'apt-get', 'clean');
     inTree(tree, 'apt-get', 'install', '-y', '--download-only', '--no-install-recommends', ...names);
   };
-  inTree(tree, 'apt-get', 'update');
   download(TOOLS);
   for (const file of fs.readdirSync(path.join(tree, CACHE)).filter((name) => TOOLS.includes(name.split('_')[0])))
     inTree(tree, 'dpkg', '--extract', `${CACHE}/${file}`, '/opt/test');

@@ -1,23 +1,19 @@
-/** A Debian 13 as a cloud sells it, made once with debootstrap and kept in .cache/base. */
-import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+/** A Debian 13 as a cloud sells it, made once and kept in .cache/base. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { alone } from '../shared/lock.mjs';
 import { archivePrograms, ARCHIVED_PACKAGES } from './archives.mjs';
-import { contained } from './contained.mjs';
+import { minimalTree } from './bootstrap.mjs';
+import { cached, source } from './cache.mjs';
+import { runContained } from './contained.mjs';
 import { inTree } from './inTree.mjs';
-import { debianMirror, proxySettings } from './mirror.mjs';
 import { keepPackages } from './packages.mjs';
 
-const SUITE = 'trixie';
 /** What the image has, and what the user data installs on it. */
 const PACKAGES = [
   'systemd',
   'systemd-sysv',
   'dbus',
   'cloud-init',
-  'python3-cffi-backend', // cloud-init needs it by a virtual name, which debootstrap cannot resolve
   'openssh-server',
   'sudo',
   'iproute2',
@@ -31,30 +27,30 @@ const PACKAGES = [
 
 const OWN_SETTINGS = 'own-settings.service';
 
-/** Gives {tree, archives}: two folders that nobody may change. `standIns` has the programs that a container cannot have. */
-export function prepareTree(cache, standIns) {
-  const key = createHash('sha256');
-  for (const file of fs.readdirSync(standIns).sort())
-    key.update(file).update(fs.readFileSync(path.join(standIns, file)));
-  for (const name of ['tree.mjs', 'archives.mjs', 'packages.mjs'])
-    key.update(fs.readFileSync(new URL(name, import.meta.url)));
-  const folder = path.join(cache, `debian-${key.digest('hex').slice(0, 12)}`);
-  fs.mkdirSync(cache, { recursive: true });
-  alone(path.join(cache, 'debian.lock'), () => {
-    if (fs.existsSync(folder)) return;
-    for (const old of fs.readdirSync(cache).filter((name) => name.startsWith('debian-')))
-      fs.rmSync(path.join(cache, old), { recursive: true, force: true });
-    make(`${folder}.part`, standIns);
-    fs.renameSync(`${folder}.part`, folder);
-  });
+/** Arguments: the minimal Debian, packages. */
+const INSTALL = `cp -a "$1" tree; shift; mount -t proc proc tree/proc
+chroot tree apt-get update
+chroot tree apt-get install -y --no-install-recommends "$@"`;
+
+/** Gives {tree, archives}: two folders that must not be changed. `standIns` has the programs that a container cannot have. */
+export function prepareTree(standIns) {
+  const minimal = minimalTree();
+  const inputs = [
+    minimal,
+    ...fs
+      .readdirSync(standIns)
+      .sort()
+      .flatMap((file) => [file, fs.readFileSync(path.join(standIns, file))]),
+    ...['tree.mjs', 'archives.mjs', 'packages.mjs'].map((name) => source(new URL(name, import.meta.url))),
+  ];
+  const folder = cached('debian', inputs, (into) => make(into, minimal, standIns));
   return { tree: path.join(folder, 'tree'), archives: path.join(folder, 'archives') };
 }
 
-function make(folder, standIns) {
+function make(folder, minimal, standIns) {
   const tree = path.join(folder, 'tree');
-  console.log('Making a Debian 13 with debootstrap (a few minutes, once) …');
-  fs.mkdirSync(tree, { recursive: true });
-  bootstrap(tree, path.join(folder, 'debootstrap.log'));
+  console.log('Installing the packages of a Deis node (once) …');
+  runContained(folder, INSTALL, minimal, ...PACKAGES, ...ARCHIVED_PACKAGES);
   archivePrograms({ tree, standIns, archives: path.join(folder, 'archives') });
   keepPackages(tree, standIns);
   for (const name of ['apt-get', 'modprobe', 'swapon', 'update-grub'])
@@ -70,20 +66,4 @@ function make(folder, standIns) {
   // The last two came from this computer.
   for (const name of ['machine-id', 'hostname', 'resolv.conf']) fs.writeFileSync(path.join(tree, 'etc', name), '');
   fs.writeFileSync(path.join(tree, 'etc/cloud/cloud.cfg.d/90-source.cfg'), 'datasource_list: [NoCloud]\n');
-}
-
-function bootstrap(tree, logFile) {
-  const mirror = debianMirror();
-  const log = fs.openSync(logFile, 'w');
-  const include = [...PACKAGES, ...ARCHIVED_PACKAGES].join(',');
-  const command = ['debootstrap', '--variant=minbase', `--include=${include}`, SUITE, tree];
-  const [program, ...args] = [...contained(), ...command, ...(mirror === undefined ? [] : [mirror])];
-  try {
-    execFileSync(program, args, { stdio: ['ignore', log, log], env: { ...process.env, ...proxySettings() } });
-  } catch {
-    const lines = fs.readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-15).join('\n');
-    throw new Error(`debootstrap could not make a Debian 13:\n${lines}`);
-  } finally {
-    fs.closeSync(log);
-  }
 }

@@ -239,6 +239,7 @@ const TEST_FOLDERS = {
   unit: ['test/unit'],
   integration: ['test/integration'],
   base: ['test/base'],
+  cluster: ['test/cluster'],
   practice: ['practice/test/unit', 'practice/test/integration'],
   clients: ['practice/test/clients'],
 };

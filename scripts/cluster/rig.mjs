@@ -50,7 +50,7 @@ export async function withRig(work) {
     return await work({ pid: holder.pid, stage });
   } finally {
     // unshare ends after the last process of the rig.
-    if (holder?.child.exitCode === null) process.kill(holder.pid ?? holder.child.pid, 'SIGKILL');
+    if (holder?.child.exitCode === null) process.kill(...(holder.pid ? [holder.pid] : [holder.child.pid, 'SIGKILL']));
     await holder?.ended;
     await removeLeftovers(CACHE);
   }

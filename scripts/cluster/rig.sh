@@ -2,6 +2,7 @@
 # The first process in the rig's namespaces: a computer with Docker, and an Internet that has two registries and a name server.
 # rig.mjs sets the variables. All paths under /run are the rig's own. It prints "ready", and then only waits.
 set -euo pipefail
+trap exit TERM
 exec 3>&1 > "$FOLDER/rig.log" 2>&1
 here=$(dirname "$0")
 mount -t tmpfs -o mode=755 tmpfs /run

@@ -7,7 +7,6 @@ import { runToEnd } from '../shared/child.mjs';
 import { addUp, FAILED } from './results.mjs';
 import { ROOT } from '../shared/root.mjs';
 
-
 /** Files that `npm test` runs: the unit tests, one whole create, and what the window shows. */
 const QUICK_FILES = {
   unit: () => true,
@@ -65,10 +64,10 @@ const PARTS = {
   practice: () => runNode('practice'),
   clients: () => runNode('clients'),
   faults: async () => (await import('./faults.mjs')).runFaults({ short: true, isBuilt: true }),
-  host: () =>
-    inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
+  host: () => inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
+  cluster: async () => (await import('./cluster.mjs')).runClusterTests(selection, { isWanted, isBuilt: true }),
 };
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1)); // runs the exit handlers

@@ -4,7 +4,7 @@
  */
 
 /** The tests that start processes and windows. */
-const SLOW_SUITES = /^(test\/(integration|host|ui|base)|practice\/test\/integration)\//;
+const SLOW_SUITES = /^(test\/(integration|host|ui|base|cluster)|practice\/test\/integration)\//;
 const MAX_FAILURE_LENGTH = 1000;
 
 export const FAILED = { passed: 0, failed: 1, skipped: 0 };

@@ -5,9 +5,11 @@ import type { Container, Containers } from './containers';
 
 /** Containers as core knows machines. */
 export function createMachines(containers: Containers): Machines {
-  const show = async (node: Container, signal?: AbortSignal): Promise<Droplet> => asDroplet(await containers.finishCreate(node, signal));
+  const show = async (node: Container, signal?: AbortSignal): Promise<Droplet> =>
+    asDroplet(await containers.finishCreate(node, signal));
   return {
-    listDropletsByTag: async (tag, signal) => await Promise.all((await containers.list(tag, signal)).map((node) => show(node, signal))),
+    listDropletsByTag: async (tag, signal) =>
+      await Promise.all((await containers.list(tag, signal)).map((node) => show(node, signal))),
     async getDroplet(id, signal) {
       const node = await containers.get(id, signal);
       return node && (await show(node, signal));

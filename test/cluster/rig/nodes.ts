@@ -2,17 +2,12 @@ import { createClock } from '../../../src/adapters/net/clock';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { runCommand } from '../../../src/core/nodes/command';
 import { NODE_IMAGE } from '../../../src/platforms/swarm/setup/nodeImage';
-import { Containers, type Container } from '../../../src/providers/local/containers';
-import { createLocalDialer } from '../../../src/providers/local/dialer';
-import { createDocker } from '../../../src/providers/local/docker';
-import { NodeImage } from '../../../src/providers/local/image';
+import type { Container } from '../../../src/providers/local/containers';
+import { createLocal } from '../../../src/providers/local/local';
 import { userData, withLogin } from './login';
 
 /** The product's provider on the rig's Docker. */
-export const docker = createDocker();
-export const image = new NodeImage(docker, NODE_IMAGE);
-export const containers = new Containers(docker, image);
-export const dialer = createLocalDialer(createClock());
+export const { docker, image, containers, cloud, dialer, faults } = createLocal(createClock(), NODE_IMAGE);
 
 /**
  * Nodes `node-1`, `node-2`, … with their packages and nothing else, all on and open for a login. They stay for later test files that

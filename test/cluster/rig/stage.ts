@@ -21,3 +21,6 @@ export const PRIVATE_IMAGE = {
   user: 'ada',
   password: 'analytical engine',
 } as const;
+
+/** The rig's computer as droplets see it: their gateway, name server and Docker Hub. */
+export const INTERNET = '203.0.113.1';

@@ -20,9 +20,17 @@ function dockerThatRuns(test: TestContext, script?: string): Docker {
   return createDocker({ PATH: folder });
 }
 
-function engineWith({ client = 'Docker version 28.2.2', host = 'unix:///var/run/docker.sock', ...info }: Record<string, unknown>): Docker {
+function engineWith({
+  client = 'Docker version 28.2.2',
+  host = 'unix:///var/run/docker.sock',
+  ...info
+}: Record<string, unknown>): Docker {
   const usual = { id: 'a', version: '28.2.2', system: 'linux', memory: 2 ** 33, security: ['name=cgroupns'] };
-  const answers: Record<string, unknown> = { '--version': client, context: host, info: JSON.stringify({ ...usual, ...info }) };
+  const answers: Record<string, unknown> = {
+    '--version': client,
+    context: host,
+    info: JSON.stringify({ ...usual, ...info }),
+  };
   return ([command = '']) => Promise.resolve([String(answers[command])]);
 }
 
@@ -31,11 +39,17 @@ const withShell = { skip: process.platform === 'win32' };
 
 describe('The Docker of this computer', () => {
   it('says that it is not installed', async (test) => {
-    await assert.rejects(checkEngine(dockerThatRuns(test)), { code: 'cloudUnavailable', message: /was not found.*Install/ });
+    await assert.rejects(checkEngine(dockerThatRuns(test)), {
+      code: 'cloudUnavailable',
+      message: /was not found.*Install/,
+    });
   });
 
   it('says that the user may not use it', withShell, async (test) => {
-    const docker = dockerThatRuns(test, 'echo "permission denied while trying to connect to the Docker daemon socket" >&2; exit 1');
+    const docker = dockerThatRuns(
+      test,
+      'echo "permission denied while trying to connect to the Docker daemon socket" >&2; exit 1',
+    );
     await assert.rejects(checkEngine(docker), /usermod -aG docker/);
   });
 
@@ -60,7 +74,11 @@ describe('The Docker of this computer', () => {
   }
 
   it("is accepted at Docker Desktop's sockets and on the loopback", async () => {
-    for (const host of ['npipe:////./pipe/dockerDesktopLinuxEngine', 'unix:///Users/ann/.docker/run/docker.sock', 'tcp://127.0.0.1:2375']) {
+    for (const host of [
+      'npipe:////./pipe/dockerDesktopLinuxEngine',
+      'unix:///Users/ann/.docker/run/docker.sock',
+      'tcp://127.0.0.1:2375',
+    ]) {
       assert.equal((await checkEngine(engineWith({ host }))).memoryMb, 8192);
     }
   });
@@ -76,10 +94,14 @@ describe('The Docker of this computer', () => {
 describe('Nodes as containers', () => {
   it('never share a port, whatever their cluster', () => {
     const blocks = Array.from({ length: BLOCKS }, (_, block) => block);
-    const ports = blocks.flatMap((block) => [appPortOf(block), ...addressesOf(block).flatMap((node) => [...publishedPorts(node).values()])]);
+    const ports = blocks.flatMap((block) => [
+      appPortOf(block),
+      ...addressesOf(block).flatMap((node) => [...publishedPorts(node).values()]),
+    ]);
     assert.equal(new Set(ports).size, BLOCKS * 81);
     assert.ok(Math.max(...ports) < 32_768);
-    for (const address of ['127.0.0.1', '10.213.0.1', '10.213.100.10', '10.2130.0.10']) assert.equal(publishedPorts(address).size, 0);
+    for (const address of ['127.0.0.1', '10.213.0.1', '10.213.100.10', '10.2130.0.10'])
+      assert.equal(publishedPorts(address).size, 0);
   });
 
   it('start when their create was cut off, and are off if they cannot', async () => {
@@ -89,15 +111,21 @@ describe('Nodes as containers', () => {
     };
     const docker: Docker = ([command, container]) => {
       if (command === 'ps') return Promise.resolve([row(1), row(2)]);
-      return container === 'c1' ? Promise.resolve(['c1']) : Promise.reject(new ClusterError('port is allocated', { code: 'cloudRefused' }));
+      return container === 'c1'
+        ? Promise.resolve(['c1'])
+        : Promise.reject(new ClusterError('port is allocated', { code: 'cloudRefused' }));
     };
     const machines = createMachines(containersOf(docker));
-    assert.deepEqual((await machines.listDropletsByTag('tag')).map(({ status }) => status), ['active', 'off']);
+    assert.deepEqual(
+      (await machines.listDropletsByTag('tag')).map(({ status }) => status),
+      ['active', 'off'],
+    );
     await assert.rejects(machines.actOnDroplet(2, 'power_on'), /port is allocated/);
   });
 
   it('refuse an empty tag, and failures other than a lasting split of one cluster', async () => {
-    const docker: Docker = ([command]) => (command === 'ps' ? Promise.resolve([]) : assert.fail(`docker ${String(command)} was run`));
+    const docker: Docker = ([command]) =>
+      command === 'ps' ? Promise.resolve([]) : assert.fail(`docker ${String(command)} was run`);
     await assert.rejects(containersOf(docker).destroy(''), TypeError);
     const faults = createSplits(docker, containersOf(docker));
     await assert.rejects(faults.add({ kind: 'node-hangs', dropletId: 1 }), /only the network can be split/);

@@ -1,0 +1,125 @@
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Addressing } from '../../../practice/src/ports';
+import { run } from '../../base/program';
+import boot from './machine.sh';
+import { INTERNET, stage } from './stage';
+
+/** systemd-nspawn's exit code when the machine wants to boot again. */
+const REBOOT = 133;
+
+/** With cgroup v1, nspawn mounts the machine's own groups read-only, and then no container starts. */
+const WRITABLE_GROUPS = `[Service]
+ExecStartPre=/bin/sh -c 'for group in /sys/fs/cgroup/*/; do mount -o remount,bind,rw $$group 2> /dev/null || true; done'
+`;
+
+export interface MachineSpec {
+  readonly name: string;
+  readonly addressing: Addressing;
+  readonly userData: string;
+}
+
+/** A Debian 13 with cloud-init and the two cards of a droplet, under systemd-nspawn. It ends with the process of the test. */
+export class Machine {
+  readonly folder = mkdtempSync(path.join(stage.folder, 'machine-'));
+  boots = 0;
+  /** Called when the machine has ended by itself. */
+  onEnd: (wish: 'reboot' | 'poweroff') => void = () => undefined;
+  #running: { readonly child: ChildProcess; readonly port: string; isOrdered: boolean } | undefined;
+  #ended = Promise.resolve();
+
+  constructor(readonly spec: MachineSpec) {
+    const seed = 'var/lib/cloud/seed/nocloud';
+    const files = {
+      [`${seed}/user-data`]: spec.userData,
+      [`${seed}/meta-data`]: `instance-id: ${path.basename(this.folder)}\nlocal-hostname: ${spec.name}\n`,
+      [`${seed}/network-config`]: networkConfig(spec.addressing),
+      'etc/resolv.conf': `nameserver ${INTERNET}\n`,
+      'etc/systemd/system/containerd.service.d/rig.conf': WRITABLE_GROUPS,
+    };
+    for (const name of ['work', 'root', 'docker']) mkdirSync(path.join(this.folder, name));
+    for (const [name, text] of Object.entries(files)) {
+      const file = path.join(this.folder, 'disk', name);
+      mkdirSync(path.dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    }
+  }
+
+  /** Resolves when it has power, not when it has booted. */
+  async powerOn(): Promise<void> {
+    await this.#ended;
+    this.boots += 1;
+    const { name, addressing } = this.spec;
+    const port = `m${randomBytes(4).toString('hex')}`;
+    const groups = stage.groups.map((group) => path.join(group, port));
+    const contained = ['--pdeathsig=KILL', 'unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
+    const args = [
+      this.folder,
+      stage.dropletLayers,
+      name,
+      port,
+      addressing.public.mac,
+      addressing.private.mac,
+      ...groups,
+    ];
+    const screen = openSync(path.join(this.folder, 'console.log'), 'a');
+    const child = spawn('setpriv', [...contained, 'bash', '-euc', boot, 'bash', ...args], {
+      stdio: ['ignore', screen, screen],
+    });
+    const running = { child, port, isOrdered: false };
+    this.#running = running;
+    this.#ended = new Promise((resolve) => {
+      child.once('exit', (code) => {
+        this.#running = undefined;
+        resolve();
+        if (!running.isOrdered) this.onEnd(code === REBOOT ? 'reboot' : 'poweroff');
+      });
+    });
+  }
+
+  /** The plug is pulled: the links go first, so that no peer hears of it. */
+  async powerOff(): Promise<void> {
+    const port = this.#running?.port;
+    if (port !== undefined) for (const card of [0, 1]) spawnSync('ip', ['link', 'set', `${port}-${card}`, 'down']);
+    await this.#end('SIGKILL');
+  }
+
+  /** nspawn passes it on as the wish to stop all units. */
+  async shutDown(): Promise<void> {
+    await this.#end('SIGTERM');
+  }
+
+  async remove(): Promise<void> {
+    await this.powerOff();
+    await run('rm', '-rf', this.folder);
+  }
+
+  async #end(signal: NodeJS.Signals): Promise<void> {
+    if (this.#running !== undefined) {
+      const { child } = this.#running;
+      this.#running.isOrdered = true;
+      // unshare ends after the last process of the machine, when its disk is free again.
+      const nspawn = readFileSync(`/proc/${String(child.pid)}/task/${String(child.pid)}/children`, 'utf8');
+      if (nspawn === '') child.kill('SIGKILL');
+      else process.kill(Number(nspawn), signal);
+    }
+    await this.#ended;
+  }
+}
+
+/** As at DigitalOcean, the public card also has an anchor address, which is private but leads to no other node. */
+function networkConfig({ public: { v4: outer }, private: { v4: inner } }: Addressing): string {
+  const anchor = outer.address.replace(/^\d+\.\d+\.\d+/, '10.17.0');
+  return JSON.stringify({
+    version: 2,
+    ethernets: {
+      eth0: {
+        addresses: [`${outer.address}/${outer.bits}`, `${anchor}/16`],
+        routes: [{ to: '0.0.0.0/0', via: INTERNET }],
+      },
+      eth1: { addresses: [`${inner.address}/${inner.bits}`] },
+    },
+  });
+}

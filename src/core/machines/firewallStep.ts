@@ -51,7 +51,7 @@ type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRul
 const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => ({
   id: OPEN_PORTS,
   needs: 'firewalls',
-  title: `Open ports ${listPorts(ports)}`,
+  title: `Open ${listPorts(ports)}`,
 
   observe: async (run) => hasOpenedPorts(run.journal.data) || (await arePortsOpen(run, findMissing)),
 
@@ -70,7 +70,7 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
   async verify(run) {
     if (!(await arePortsOpen(run, findMissing))) {
       throw new ClusterError(
-        `The API accepted the firewall rules for ports ${listPorts(ports)} but did not add them. ${tryAgain(run)}`,
+        `The API accepted the firewall rules for ${listPorts(ports)} but did not add them. ${tryAgain(run)}`,
         { code: 'badReply', remedy: 'resumeSetup' },
       );
     }
@@ -88,7 +88,7 @@ export const reopenPortsStep = (ports: readonly number[]): Step => ({
   async observe(run) {
     if ((await findFirewall(run)) === undefined && (await findFirewallGaps(run)).length === 0) {
       throw new ClusterError(
-        `Your own cloud firewall protects this cluster. Open ports ${listPorts(ports)} there, in the control panel.`,
+        `Your own cloud firewall protects this cluster. Open ${listPorts(ports)} there, in the control panel.`,
         { code: 'invalidInput', remedy: 'refresh' },
       );
     }

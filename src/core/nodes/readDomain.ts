@@ -20,3 +20,13 @@ export function domainOf(run: Run): string {
   }
   return chosen;
 }
+
+/** Records the domain that the cluster has. One that the setup did not set is the owner's, and so are its DNS records. */
+export async function adoptDomain(run: Run, domain: string | undefined): Promise<void> {
+  if (domain === undefined || domain === run.journal.data.domain) return;
+  await run.journal.change((journal) => {
+    const isOwners = journal.domain !== undefined && !journal.dnsRecords?.some(({ name }) => name === domain);
+    if (isOwners) journal.ownersDomain = domain;
+    journal.domain = domain;
+  });
+}

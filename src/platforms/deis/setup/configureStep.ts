@@ -8,7 +8,7 @@ import { onNodeWithDeisctl } from './deisctlStep';
 import { areImagesSet, setImages } from './imageSettings';
 import { readPrivateKey } from '../../../core/keys/privateKey';
 import { readPlatformConfig, type PlatformConfig } from '../clients/storedConfig';
-import { domainOf } from '../../../core/nodes/readDomain';
+import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
 
 /**
  * Sets the domain and the SSH key with `deisctl config platform set` when they are missing. Existing values are kept.
@@ -23,14 +23,7 @@ export function createConfigureStep(changes: PlatformConfig): Step {
 
     async observe(run) {
       const found = await readPlatformConfig(run);
-      if (found.domain !== undefined && found.domain !== run.journal.data.domain) {
-        const { domain } = found;
-        await run.journal.change((journal) => {
-          const isOwners = journal.domain !== undefined && !journal.dnsRecords?.some(({ name }) => name === domain);
-          if (isOwners) journal.ownersDomain = domain;
-          journal.domain = domain;
-        });
-      }
+      await adoptDomain(run, found.domain);
       const isSet = (name: keyof PlatformConfig): boolean =>
         found[name] !== undefined && (changes[name] ?? found[name]) === found[name];
       return isSet('domain') && isSet('privateKey') && (await areImagesSet(run));

@@ -1,12 +1,9 @@
 import { cloudConfigText } from '../../../core/machines/cloudConfigText';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';
+import type { FirstLogin } from '../../../core/keys/firstLogin';
 
-export interface SwarmUserDataInput {
-  /** Generated before the node is created, so that the first login can verify it. */
-  readonly bootstrapHostKey: { readonly privateFile: string; readonly publicLine: string };
-  /** An OpenSSH line: the public key that may log in as `core`. */
-  readonly publicKey: string;
+export interface SwarmUserDataInput extends FirstLogin {
   /** 0: no swap. */
   readonly swapSizeMb: number;
 }

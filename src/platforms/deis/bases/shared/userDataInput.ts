@@ -1,10 +1,7 @@
 import type { SourceFile } from '../../model/sources';
+import type { FirstLogin } from '../../../../core/keys/firstLogin';
 
-export interface UserDataInput {
-  /** Generated before the droplet is created, so that the first login can verify it. */
-  readonly bootstrapHostKey: { readonly privateFile: string; readonly publicLine: string };
-  /** An OpenSSH line: the public key that may log in as `core`. */
-  readonly publicKey: string;
+export interface UserDataInput extends FirstLogin {
   /** Absent: etcd waits for the list of members, which is written over SSH. */
   readonly discoveryUrl?: string;
   readonly swapSizeMb: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { StartWatchdog } from '../../../../../src/platforms/deis/setup/startWatchdog';
+import { StartWatchdog } from '../../../../../src/platforms/deis/units/startWatchdog';
 import { FakeClock } from '../../../fakes/fakeClock';
 
 const MACHINES = ['a', 'b', 'c'].map((id) => ({ id, primaryIp: '', metadata: {} }));

@@ -1,0 +1,204 @@
+/** The way to the agent of a node. `src/agent/protocol.ts` is the contract. */
+import { Readable } from 'node:stream';
+import * as v from 'valibot';
+import {
+  CALL_PATH,
+  CALLS,
+  type CallName,
+  encodeRequest,
+  type ErrorCode as Reason,
+  type Input,
+  JOB_COMMAND,
+  JobEvent,
+  type JobName,
+  JOBS,
+  type NodeStatus,
+  type Result,
+  SOCKET_PATH,
+} from '../../agent/protocol';
+import { ClusterError, type ErrorFacts } from '../../core/model/errors';
+import { commandFailed } from '../../core/nodes/command';
+import { onAnyNode, withNode } from '../../core/nodes/nodes';
+import { badReply, parseReply } from '../../core/parse/reply';
+import { addSlowToRecover } from '../../core/plan/retry';
+import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
+import type { Run } from '../../core/ports/step';
+
+declare module '../../core/model/errors' {
+  interface PlatformErrorCodes {
+    /** This node's agent is down or reaches no leader. */
+    readonly swarmUnavailable: true;
+    readonly registryLoginRejected: true;
+  }
+}
+
+addSlowToRecover('swarmUnavailable');
+
+const FACTS: Readonly<Record<Reason, ErrorFacts>> = {
+  invalidInput: { code: 'invalidInput' },
+  notFound: { code: 'notFound', remedy: 'refresh' },
+  taken: { code: 'invalidInput' },
+  busy: { code: 'locked', remedy: 'refresh' },
+  noQuorum: { code: 'swarmUnavailable', remedy: 'refresh' },
+  notMember: { code: 'swarmUnavailable', remedy: 'refresh' },
+  agentDown: { code: 'swarmUnavailable', remedy: 'repairCluster' },
+  incompatible: { code: 'commandFailed', remedy: 'repairCluster' },
+  diskFull: { code: 'diskTooSmall' },
+  buildFailed: { code: 'buildFailed' },
+  pullFailed: { code: 'downloadFailed' },
+  loginRejected: { code: 'registryLoginRejected' },
+  releaseCommandFailed: { code: 'commandFailed' },
+  unhealthy: { code: 'unitFailed' },
+  interrupted: { code: 'commandFailed' },
+  failed: { code: 'commandFailed' },
+};
+
+/** `lines` are the last of the build, the command or the processes that failed. */
+export class AgentFailure extends ClusterError {
+  constructor(
+    readonly reason: Reason,
+    message: string,
+    readonly lines: readonly string[] = [],
+  ) {
+    super(message, FACTS[reason]);
+  }
+}
+
+export const failedWith = (error: unknown, ...reasons: Reason[]): error is AgentFailure =>
+  error instanceof AgentFailure && reasons.includes(error.reason);
+
+const MEMBERSHIP_MS = 130_000;
+/** The agent's own limits and some more. A short one for `status` lets another node be asked soon. */
+const TIMEOUTS_MS: Partial<Record<CallName, number>> = {
+  status: 10_000,
+  apps: 15_000,
+  init: MEMBERSHIP_MS,
+  join: MEMBERSHIP_MS,
+  removeMember: MEMBERSHIP_MS,
+  leave: MEMBERSHIP_MS,
+  recover: MEMBERSHIP_MS,
+};
+const CALL_MS = 40_000;
+/** The agent's longest line is an error with its last lines. */
+const MAX_LINE = 2 ** 22;
+
+const replyOf = (node: NodeConnection): string => `the reply of the agent on ${node.endpoint.name}`;
+
+/** The result in the last event of a call or a job. */
+function resultOf(node: NodeConnection, event: JobEvent, schema: v.GenericSchema): unknown {
+  if (event.event === 'error') throw new AgentFailure(event.code, event.message, event.lines);
+  const parsed = v.safeParse(schema, event.event === 'done' ? event.result : undefined);
+  if (parsed.success) return parsed.output;
+  // The value is left out: it may be a secret.
+  throw badReply(replyOf(node), `${v.getDotPath(parsed.issues[0]) ?? 'its result'} is not valid`);
+}
+
+/** Asks the agent of this node. */
+export async function callAgent<Name extends CallName>(
+  node: NodeConnection,
+  name: Name,
+  input: Input<Name>,
+  signal?: AbortSignal,
+): Promise<Result<Name>> {
+  const { body } = await node
+    .request({
+      target: { socketPath: SOCKET_PATH },
+      method: 'POST',
+      path: CALL_PATH,
+      body: { contentType: 'application/json', text: encodeRequest(name, input) },
+      timeoutMs: TIMEOUTS_MS[name] ?? CALL_MS,
+      ...(signal === undefined ? {} : { signal }),
+    })
+    .catch((error: unknown) => {
+      // Nothing listens on the socket, or the agent has stopped during the call.
+      if (!ClusterError.is(error, 'commandFailed', 'badReply')) throw error;
+      throw new AgentFailure('agentDown', `The agent on ${node.endpoint.name} does not answer. Run Repair Cluster.`);
+    });
+  return resultOf(node, parseReply(JobEvent, body, replyOf(node)), CALLS[name].result) as Result<Name>;
+}
+
+export const readStatus = (node: NodeConnection, signal?: AbortSignal): Promise<NodeStatus> =>
+  callAgent(node, 'status', {}, signal);
+
+/** Asks any node. The next is asked if one is down or has no quorum, so the call may take effect twice. */
+export const callCluster = <Name extends CallName>(run: Run, name: Name, input: Input<Name>): Promise<Result<Name>> =>
+  onAnyNode(run, (node) => callAgent(node, name, input, run.signal));
+
+/** The status of a node that has quorum. */
+export async function readStatusInQuorum(node: NodeConnection, signal?: AbortSignal): Promise<NodeStatus> {
+  const status = await readStatus(node, signal);
+  if (status.hasQuorum) return status;
+  throw new AgentFailure('noQuorum', `${node.endpoint.name} reaches no leader. Check the nodes, then try again.`);
+}
+
+/** Runs work once, on a node whose agent has just answered. For jobs, which must not run twice. */
+export async function onOneAgent<T>(
+  run: Run,
+  work: (node: NodeConnection, status: NodeStatus) => Promise<T>,
+  { needsQuorum = true } = {},
+): Promise<T> {
+  const read = needsQuorum ? readStatusInQuorum : readStatus;
+  const { name, status } = await onAnyNode(run, async (node, name) => ({ name, status: await read(node, run.signal) }));
+  return await withNode(run, name, (node) => work(node, status));
+}
+
+export type Progress = Exclude<JobEvent, { event: 'alive' | 'done' | 'error' }>;
+
+export interface JobOptions {
+  /** Cancels the job. */
+  readonly signal: AbortSignal;
+  /** For `deployArchive`. */
+  readonly archive?: Readable;
+  readonly onEvent?: (event: Progress) => void;
+}
+
+/** Runs a job on this node, without a time limit. */
+export async function runJob<Name extends JobName>(
+  node: NodeConnection,
+  name: Name,
+  input: Input<Name>,
+  { archive, ...options }: JobOptions,
+): Promise<Result<Name>> {
+  const request = encodeRequest(name, input);
+  async function* withArchive(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    yield Buffer.from(request);
+    yield* chunks;
+  }
+  const stdin =
+    archive === undefined ? { stdin: request } : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
+  try {
+    return (await runProgram(node, JOB_COMMAND, JOBS[name].result, { ...options, ...stdin, timeoutMs: Infinity })) as Result<Name>;
+  } finally {
+    archive?.destroy();
+  }
+}
+
+/** Runs a command of the agent that prints events. */
+export async function runProgram(
+  node: NodeConnection,
+  command: readonly string[],
+  result: v.GenericSchema,
+  { onEvent, ...options }: Omit<JobOptions, 'archive'> & ExecOptions,
+): Promise<unknown> {
+  const broken = new AbortController();
+  let last: JobEvent | undefined;
+  let rest = '';
+  const onStdout = (text: string): void => {
+    try {
+      const lines = (rest + text).split('\n');
+      rest = lines.pop() ?? '';
+      if (rest.length > MAX_LINE) throw badReply(replyOf(node), 'a line is too long');
+      for (const event of lines.map((line) => parseReply(JobEvent, line, replyOf(node)))) {
+        if (event.event === 'done' || event.event === 'error') last ??= event;
+        else if (event.event !== 'alive') onEvent?.(event);
+      }
+    } catch (error) {
+      // Thrown here, it would end up in the SSH library.
+      broken.abort(error);
+    }
+  };
+  const signal = AbortSignal.any([options.signal, broken.signal]);
+  const ended = await node.exec(command, { ...options, signal, onStdout }).finally(() => broken.signal.throwIfAborted());
+  if (last === undefined) throw commandFailed(node, command, ended);
+  return resultOf(node, last, result);
+}

@@ -1,0 +1,27 @@
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
+import type { Run, Step } from '../../../core/ports/step';
+import { callCluster, readStatusInQuorum } from '../client';
+
+/** A node without quorum may know an earlier one. */
+export const readCurrentDomain = async (run: Run): Promise<string | undefined> =>
+  (await onAnyNode(run, (node) => readStatusInQuorum(node, run.signal))).domain;
+
+/** Sets the domain under which apps answer. Without `wanted`, one that the cluster has stays. */
+export const domainStep = (wanted?: string): Step => ({
+  id: 'configure',
+  title: 'Set the domain',
+
+  async observe(run) {
+    const found = await readCurrentDomain(run);
+    await adoptDomain(run, found);
+    return found !== undefined && found === (wanted ?? found);
+  },
+
+  async apply(run) {
+    const domain = wanted ?? domainOf(run);
+    await callCluster(run, 'setClusterDomain', { domain });
+    // At once: an unknown domain would look like the owner's.
+    await run.journal.change((journal) => void (journal.domain = domain));
+  },
+});

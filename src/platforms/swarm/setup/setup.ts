@@ -1,0 +1,57 @@
+import { PORTS } from '../../../agent/protocol';
+import { readFirstLogin } from '../../../core/keys/firstLogin';
+import { READY, readStage, waitForFirstBoot } from '../../../core/machines/firstBoot';
+import type { PlatformPorts } from '../../../core/model/exposure';
+import { onEachNode, withNode } from '../../../core/nodes/nodes';
+import type { PlatformSetup } from '../../../core/ports/platformSetup';
+import { inScope, type Run, type Step } from '../../../core/ports/step';
+import { readStatus } from '../client';
+import { agentStep } from './agentStep';
+import { domainStep } from './domainStep';
+import { joinStep, swarmStep } from './swarmStep';
+import { renderSwarmUserData } from './userData';
+
+export const SWARM_PORTS: PlatformPorts = {
+  public: [PORTS.router],
+  private: [
+    { program: 'Swarm', ports: [PORTS.swarm, PORTS.gossip], isPlatform: false },
+    { program: 'registry', ports: [PORTS.images], isPlatform: false },
+    { program: 'agent', ports: [PORTS.peers], isPlatform: false },
+  ],
+  peer: PORTS.swarm,
+};
+
+const baseStep: Step = {
+  id: 'base',
+  title: 'Wait for the node setup',
+  observe: async (run) =>
+    (await onEachNode(run, (node) => readStage(run, node))).every((each) => 'value' in each && each.value === READY),
+  apply: (run) => waitForFirstBoot(run),
+};
+
+const statusOf = (run: Run, name: string) => withNode(run, name, (node) => readStatus(node, run.signal));
+
+export const swarmSetup: PlatformSetup = {
+  userData: async (run) =>
+    renderSwarmUserData({ ...(await readFirstLogin(run)), swapSizeMb: run.journal.data.spec.swapSizeMb }),
+  form: () => [baseStep, agentStep, swarmStep],
+  install: () => [domainStep()],
+  answeringPorts: () => Promise.resolve(SWARM_PORTS.public),
+  afterBoot: {
+    votes: {
+      id: 'manager',
+      title: (name) => `Wait for the manager on ${name}`,
+      holds: async (run, name) => (await statusOf(run, name)).hasQuorum,
+    },
+    withQuorum: [
+      {
+        id: 'parts',
+        title: (name) => `Wait for the router and the registry on ${name}`,
+        holds: async (run, name) => Object.values((await statusOf(run, name)).parts).every(Boolean),
+      },
+    ],
+  },
+};
+
+/** From the first login to a new machine until it is a manager. */
+export const joinSteps = (name: string): Step[] => [baseStep, agentStep, joinStep].map((step) => inScope([name], step));

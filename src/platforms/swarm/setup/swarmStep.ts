@@ -1,0 +1,89 @@
+import type { NodeStatus, Result } from '../../../agent/protocol';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { ClusterError } from '../../../core/model/errors';
+import { nodesInScope, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitForNone } from '../../../core/plan/waitForNone';
+import type { Run, Step } from '../../../core/ports/step';
+import { callAgent, callCluster, failedWith, readStatus } from '../client';
+
+/** A node that has rebooted needs up to a minute. */
+const TIMEOUT_MS = 3 * 60_000;
+
+/** The node votes, and knows the nodes of this run. Its firewall lets them in only then. */
+const isManager = (run: Run, { hasQuorum, members }: NodeStatus): boolean =>
+  hasQuorum &&
+  nodesInScope(run).every(({ privateAddress }) =>
+    members.some((member) => member.address === privateAddress && member.isManager && member.isReachable),
+  );
+
+async function findOutsiders(run: Run): Promise<string[]> {
+  const outcomes = await onEachNode(run, async (node) => isManager(run, await readStatus(node, run.signal)));
+  return outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
+}
+
+const waitForManagers = (run: Run): Promise<void> =>
+  waitForNone(run, noticeLostQuorum(run, () => findOutsiders(run)), {
+    timeoutMs: TIMEOUT_MS,
+    firstWaitMs: 100,
+    maxWaitMs: 500,
+    onTimeout: () => ({
+      message: `Not every node is a manager of the swarm after 3 minutes. Power on or replace the nodes that are down. ${tryAgain(run)}`,
+    }),
+  });
+
+/** Joins the nodes one at a time, as Swarm requires. The token goes only through the agents' sockets. */
+async function joinAll(run: Run, names: readonly string[], invitation: Result<'invite'>): Promise<void> {
+  for (const name of names) {
+    run.report(`${name} is joining`);
+    await withNode(run, name, (node) => callAgent(node, 'join', invitation, run.signal));
+  }
+}
+
+/** Always the same node, so that a resumed setup never founds a second swarm. */
+async function found(run: Run): Promise<void> {
+  const [first = '', ...others] = run.journal.data.nodes.map(({ name }) => name);
+  const invitation = await withNode(run, first, async (node) => {
+ await callAgent(node, 'init', {}, run.signal);
+ return await callAgent(node, 'invite', {}, run.signal);
+});
+  await joinAll(run, others, invitation).catch((error: unknown) => {
+    throw failedWith(error, 'taken') ? mixedUp() : error;
+  });
+  const { members } = await callCluster(run, 'status', {});
+  if (members.length > run.journal.data.nodes.length) throw mixedUp();
+}
+
+const mixedUp = (): ClusterError =>
+  new ClusterError('A machine was deleted while the swarm was being formed. Destroy the cluster and create a new one.', {
+    code: 'commandFailed',
+    remedy: 'destroyCluster',
+  });
+
+/** Every node is a manager: five of them keep the quorum when any two die. */
+export const swarmStep: Step = {
+  id: 'swarm',
+  title: 'Form the swarm',
+
+  observe: async (run) => run.journal.data.isFormed === true && (await findOutsiders(run)).length === 0,
+
+  async apply(run) {
+    // Later, a node joins only by Add Node or Replace Node, which remove its old vote first.
+    if (run.journal.data.isFormed !== true) await found(run);
+    await waitForManagers(run);
+    await run.journal.change((journal) => void (journal.isFormed = true));
+  },
+};
+
+/** Makes the nodes in scope managers of the swarm that runs. */
+export const joinStep: Step = {
+  id: 'join',
+  title: 'Join the swarm',
+
+  observe: async (run) => (await findOutsiders(run)).length === 0,
+
+  async apply(run) {
+    await joinAll(run, nodesInScope(run).map(({ name }) => name), await callCluster(run, 'invite', {}));
+    await waitForManagers(run);
+  },
+};

@@ -9,6 +9,8 @@ import type { EngineOptions } from './core/ports/engine';
 import type { Operator } from './core/operator';
 import { createObserver } from './core/watch/observer';
 import { createDeisPlatform } from './platforms/deis/platform';
+import { swarmPlatform } from './platforms/swarm/platform';
+import { platformNameOf } from './core/model/cluster';
 
 /**
  * Combines adapters and core into a bundle without vscode, loaded when first needed. Resolves when the journals are
@@ -17,7 +19,7 @@ import { createDeisPlatform } from './platforms/deis/platform';
 export async function createEngine(options: EngineOptions): Promise<Operator> {
   const { log, secrets, storagePath } = options;
   const providers = createProviders(options);
-  const deis = createDeisPlatform();
+  const platforms = { deis: createDeisPlatform(), swarm: swarmPlatform };
   const observer = createObserver({
     providers: async (name) => await providers.open(name),
     log,
@@ -25,7 +27,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
   });
   return await createOperator({
     openProvider: async (name) => await providers.open(name),
-    platformOf: () => deis,
+    platformOf: (spec) => platforms[platformNameOf(spec)],
     speedOf: (name) => providers.speedOf(name),
     accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
     readOpenSshKey,

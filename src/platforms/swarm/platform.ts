@@ -1,6 +1,4 @@
-import { domainOf } from '../../core/nodes/readDomain';
 import type { Platform } from '../../core/ports/platform';
-import { domainStep, readCurrentDomain } from './setup/domainStep';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 
 const members = {
@@ -18,11 +16,6 @@ const members = {
   // Apps
 
   // Manage the platform itself
-  settings: {
-    read: async (run) => ({ domain: (await readCurrentDomain(run)) ?? domainOf(run) }),
-    steps: ({ domain }) => [domainStep(domain)],
-    hasKey: false,
-  },
 } satisfies Partial<Platform>;
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */

@@ -19,19 +19,21 @@ type ReadStage = (run: Run, node: NodeConnection) => Promise<string>;
 
 /** Waits for Debian nodes, which install software when they first boot and report their stage in a file. */
 export async function waitForFirstBoot(run: Run, read: ReadStage = readStage): Promise<void> {
-    const stages = new Map(nodesInScope(run).map(({ name }) => [name, 'booting']));
-    // The first failure ends the waiting for the other nodes.
-    const stop = new AbortController();
-    const stoppable = { ...run, signal: AbortSignal.any([run.signal, stop.signal]) };
-    const show = (name: string, stage: string): void => {
-      stages.set(name, stage);
-      run.report(describeStages(stages));
-    };
-    try {
-      await Promise.all([...stages.keys()].map((name) => waitForSetup(stoppable, name, read, (stage) => show(name, stage))));
-    } finally {
-      stop.abort();
-    }
+  const stages = new Map(nodesInScope(run).map(({ name }) => [name, 'booting']));
+  // The first failure ends the waiting for the other nodes.
+  const stop = new AbortController();
+  const stoppable = { ...run, signal: AbortSignal.any([run.signal, stop.signal]) };
+  const show = (name: string, stage: string): void => {
+    stages.set(name, stage);
+    run.report(describeStages(stages));
+  };
+  try {
+    await Promise.all(
+      [...stages.keys()].map((name) => waitForSetup(stoppable, name, read, (stage) => show(name, stage))),
+    );
+  } finally {
+    stop.abort();
+  }
 }
 
 /** Replace Node needs a cluster that has formed. During a change of nodes, that change comes first. */
@@ -108,4 +110,3 @@ function describeStages(stages: ReadonlyMap<string, string>): string {
     ...[...byStage].map(([stage, names]) => `${stage}: ${names.join(', ')}`),
   ].join('; ');
 }
-

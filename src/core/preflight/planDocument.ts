@@ -13,7 +13,7 @@ interface PlanFacts {
   readonly obstacles: readonly Obstacle[];
   readonly verdicts: readonly Verdict[];
   readonly texts: PlanTexts;
-  /** The public ports: "80 and 443". */
+  /** The public ports: "ports 80 and 443". */
   readonly ports: string;
   /** Undefined when the API did not return the account. */
   readonly account: Account | undefined;
@@ -153,9 +153,7 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
       : []),
     `POST /v2/droplets: create ${spec.instances} droplets with user data`,
     ...texts.calls,
-    ...(spec.openPorts && spec.installPlatform
-      ? [`POST /v2/firewalls/…/rules: allow ports ${ports} from anywhere`]
-      : []),
+    ...(spec.openPorts && spec.installPlatform ? [`POST /v2/firewalls/…/rules: allow ${ports} from anywhere`] : []),
     ...(spec.dnsZone !== undefined && spec.installPlatform
       ? [`POST /v2/domains/${spec.dnsZone}/records: create an A record for each node with a router, and a wildcard`]
       : []),
@@ -168,9 +166,11 @@ function renderSteps(steps: readonly string[]): string {
 }
 
 function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string {
+  const [are, stay] = ports.startsWith('ports') ? ['are', 'stay'] : ['is', 'stays'];
+  const subject = ports.replace('port', 'Port');
   const firewall = spec.openPorts
-    ? `Ports ${ports} are open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
-    : `Ports ${ports} stay closed until you run **Open Router Ports**.`;
+    ? `${subject} ${are} open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
+    : `${subject} ${stay} closed until you run **Open Router Ports**.`;
   return [
     '## After the setup',
     bullets([

@@ -165,9 +165,15 @@ export async function runJob<Name extends JobName>(
     yield* chunks;
   }
   const stdin =
-    archive === undefined ? { stdin: request } : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
+    archive === undefined
+      ? { stdin: request }
+      : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
   try {
-    return (await runProgram(node, JOB_COMMAND, JOBS[name].result, { ...options, ...stdin, timeoutMs: Infinity })) as Result<Name>;
+    return (await runProgram(node, JOB_COMMAND, JOBS[name].result, {
+      ...options,
+      ...stdin,
+      timeoutMs: Infinity,
+    })) as Result<Name>;
   } finally {
     archive?.destroy();
   }
@@ -198,7 +204,9 @@ export async function runProgram(
     }
   };
   const signal = AbortSignal.any([options.signal, broken.signal]);
-  const ended = await node.exec(command, { ...options, signal, onStdout }).finally(() => broken.signal.throwIfAborted());
+  const ended = await node
+    .exec(command, { ...options, signal, onStdout })
+    .finally(() => broken.signal.throwIfAborted());
   if (last === undefined) throw commandFailed(node, command, ended);
   return resultOf(node, last, result);
 }

@@ -19,7 +19,11 @@ const readAgent = (): Promise<string> => readFile(path.join(__dirname, 'agent.cj
 
 /** Whether a node runs another agent than this extension's. That of a newer extension stays. */
 export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
-  agent.version <= VERSION && agent.sha256 !== createHash('sha256').update(await readAgent()).digest('hex');
+  agent.version <= VERSION &&
+  agent.sha256 !==
+    createHash('sha256')
+      .update(await readAgent())
+      .digest('hex');
 
 /** Installs or updates the agent, and starts the parts of the node that are stopped. Ends when they all answer. */
 export async function installAgent(run: Run, name: string): Promise<void> {
@@ -42,7 +46,9 @@ export async function installAgent(run: Run, name: string): Promise<void> {
 async function findNodesToInstall(run: Run): Promise<string[]> {
   const outcomes = await onEachNode(run, async (node) => {
     const status = await readStatus(node, run.signal);
-    return status.agent.version > VERSION || (!(await isOutdated(status)) && Object.values(status.parts).every(Boolean));
+    return (
+      status.agent.version > VERSION || (!(await isOutdated(status)) && Object.values(status.parts).every(Boolean))
+    );
   });
   return outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
 }

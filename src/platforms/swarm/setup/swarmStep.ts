@@ -23,14 +23,18 @@ async function findOutsiders(run: Run): Promise<string[]> {
 }
 
 const waitForManagers = (run: Run): Promise<void> =>
-  waitForNone(run, noticeLostQuorum(run, () => findOutsiders(run)), {
-    timeoutMs: TIMEOUT_MS,
-    firstWaitMs: 100,
-    maxWaitMs: 500,
-    onTimeout: () => ({
-      message: `Not every node is a manager of the swarm after 3 minutes. Power on or replace the nodes that are down. ${tryAgain(run)}`,
-    }),
-  });
+  waitForNone(
+    run,
+    noticeLostQuorum(run, () => findOutsiders(run)),
+    {
+      timeoutMs: TIMEOUT_MS,
+      firstWaitMs: 100,
+      maxWaitMs: 500,
+      onTimeout: () => ({
+        message: `Not every node is a manager of the swarm after 3 minutes. Power on or replace the nodes that are down. ${tryAgain(run)}`,
+      }),
+    },
+  );
 
 /** Joins the nodes one at a time, as Swarm requires. The token goes only through the agents' sockets. */
 async function joinAll(run: Run, names: readonly string[], invitation: Result<'invite'>): Promise<void> {
@@ -44,9 +48,9 @@ async function joinAll(run: Run, names: readonly string[], invitation: Result<'i
 async function found(run: Run): Promise<void> {
   const [first = '', ...others] = run.journal.data.nodes.map(({ name }) => name);
   const invitation = await withNode(run, first, async (node) => {
- await callAgent(node, 'init', {}, run.signal);
- return await callAgent(node, 'invite', {}, run.signal);
-});
+    await callAgent(node, 'init', {}, run.signal);
+    return await callAgent(node, 'invite', {}, run.signal);
+  });
   await joinAll(run, others, invitation).catch((error: unknown) => {
     throw failedWith(error, 'taken') ? mixedUp() : error;
   });
@@ -55,10 +59,13 @@ async function found(run: Run): Promise<void> {
 }
 
 const mixedUp = (): ClusterError =>
-  new ClusterError('A machine was deleted while the swarm was being formed. Destroy the cluster and create a new one.', {
-    code: 'commandFailed',
-    remedy: 'destroyCluster',
-  });
+  new ClusterError(
+    'A machine was deleted while the swarm was being formed. Destroy the cluster and create a new one.',
+    {
+      code: 'commandFailed',
+      remedy: 'destroyCluster',
+    },
+  );
 
 /** Every node is a manager: five of them keep the quorum when any two die. */
 export const swarmStep: Step = {
@@ -83,7 +90,11 @@ export const joinStep: Step = {
   observe: async (run) => (await findOutsiders(run)).length === 0,
 
   async apply(run) {
-    await joinAll(run, nodesInScope(run).map(({ name }) => name), await callCluster(run, 'invite', {}));
+    await joinAll(
+      run,
+      nodesInScope(run).map(({ name }) => name),
+      await callCluster(run, 'invite', {}),
+    );
     await waitForManagers(run);
   },
 };

@@ -38,9 +38,10 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   // Each file has a runner of its own, so that a failure outside any test has a file too.
   const results = [];
   // Large files tend to take long. Started last, one of them would run alone at the end.
-  const bySize = tests.toSorted((a, b) => statSync(b.source).size - statSync(a.source).size);
+  const sizeOf = ({ source, bundle }) => statSync(source ?? bundle).size;
+  const bySize = tests.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   await inLanes(lanes === 1 ? tests : bySize, lanes, async (test) => {
-    const [file, started] = [relativePath(test.source), performance.now()];
+    const [file, started] = [relativePath(test.source ?? test.bundle), performance.now()];
     const counts = await runBundles([test], { ...options, lanes: 1, isLive: lanes === 1 || tests.length === 1 });
     console.log(`-- ${file}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
     results.push({ ...counts, files: [file] });
@@ -50,6 +51,13 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
 
 async function findBundles(kind, isSelected) {
   if (kind === 'unit') return await buildShards(kind, isSelected, UNIT_SHARDS);
+  if (kind === 'practice') {
+    const isUnit = (name) => relativePath(name).startsWith('practice/test/unit/');
+    return [
+      ...(await buildShards(kind, (name) => isSelected(name) && isUnit(name), UNIT_SHARDS)),
+      ...(await buildTests(kind, (name) => isSelected(name) && !isUnit(name))),
+    ];
+  }
   if (kind !== 'ui') return await buildTests(kind, isSelected);
   const files = globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name));
   return files.map((source) => ({ source, bundle: source }));

@@ -33,6 +33,8 @@ export async function initSwarm(address: string): Promise<void> {
       ...addresses(address),
       // The default, 10.0.0.0/8, is where clouds have their private networks.
       DefaultAddrPool: ['198.18.0.0/16'],
+      // Without it Swarm's allocator does not start, and no task gets its port.
+      SubnetSize: 24,
       Spec: {
         // An old task, its failed successor with its log, and the next try.
         Orchestration: { TaskHistoryRetentionLimit: 3 },

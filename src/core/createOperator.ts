@@ -2,7 +2,7 @@ import { createAccess } from './access/access';
 import { UnknownClusters } from './access/unknownClusters';
 import { ClusterError } from './model/errors';
 import { ClusterStore } from './cluster/clusterStore';
-import { createAdminOperations } from '../platforms/deis/admin/adminOperations';
+import { createAdminOperations } from './manage/adminOperations';
 import { createAppOperations } from './apps/appOperations';
 import { createDeployOperations } from './apps/deployOperations';
 import { createDnsOperations } from './dns/dnsOperations';
@@ -15,20 +15,20 @@ import { createRecoveryOperations } from './members/recoverQuorum';
 import type { ClusterSnapshot } from './model/snapshot';
 import type { Operator } from './operator';
 import type { OperatorDeps, OperatorParts } from './cluster/operatorParts';
-import { createPlatformConfigOperations } from '../platforms/deis/setup/platformConfig';
+import { createPlatformConfigOperations } from './manage/platformConfig';
 import { Operations } from './plan/operations';
 import { createQuorumOperations } from './quorum/quorumOperations';
 import { createRepairOperations } from './repair/repairOperations';
 import { tokenSecret } from './model/secretKeys';
 import { createSpeedOperations } from './practice/speedOperations';
 import { FaultWatch } from './practice/faultWatch';
-import { createUnitOperations } from '../platforms/deis/units/unitOperations';
+import { createUnitOperations } from './manage/unitOperations';
 import { realTime } from './watch/pollInterval';
 import { createClusterOperations } from './cluster/clusterOperations';
 import { createNodeOperations } from './cluster/nodeOperations';
 import { createAccountOperations } from './access/accountOperations';
 import { createFaultOperations, withFaults } from './practice/faultOperations';
-import { createInstallationOperations } from '../platforms/deis/setup/installationOperations';
+import { createInstallationOperations } from './manage/installationOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {

@@ -1,5 +1,5 @@
 import type { AccessOperations } from './access/access';
-import type { AdminOperations } from '../platforms/deis/admin/adminOperations';
+import type { AdminOperations } from './manage/adminOperations';
 import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './apps/deployOperations';
 import type { DnsOperations } from './dns/dnsOperations';
@@ -8,19 +8,19 @@ import type { HistoryOperations } from './history/historyOperations';
 import type { LessonOperations } from './lesson/lessonOperations';
 import type { ClusterSnapshot } from './model/snapshot';
 import type { MemberOperations } from './members/memberOperations';
-import type { PlatformConfigOperations } from '../platforms/deis/setup/platformConfig';
+import type { PlatformConfigOperations } from './manage/platformConfig';
 import type { QuorumOperations } from './quorum/quorumOperations';
 import type { RecoveryOperations } from './members/recoverQuorum';
 import type { Disposable } from './ports/disposable';
 import type { RepairOperations } from './repair/repairOperations';
 import type { SpeedOperations } from './practice/speedOperations';
-import type { UnitOperations } from '../platforms/deis/units/unitOperations';
+import type { UnitOperations } from './manage/unitOperations';
 import type { EngineOptions } from './ports/engine';
 import type { ClusterOperations } from './cluster/clusterOperations';
 import type { NodeOperations } from './cluster/nodeOperations';
 import type { AccountOperations } from './access/accountOperations';
 import type { FaultOperations } from './practice/faultOperations';
-import type { InstallationOperations } from '../platforms/deis/setup/installationOperations';
+import type { InstallationOperations } from './manage/installationOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,

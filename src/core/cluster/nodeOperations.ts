@@ -17,6 +17,8 @@ export interface NodeOperations {
     decision?: PowerDecision,
   ): Promise<void>;
   connect(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
+  /** The same for a user's shell. */
+  connectForShell(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
   /** What another SSH client needs to log in. Write the private key only to a file that the user alone can read. */
   readAccess(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeAccess>;
 }
@@ -30,6 +32,14 @@ export function createNodeOperations(parts: OperatorParts): NodeOperations {
       await parts.deps.observer.refresh(clusterId);
     },
     connect: (clusterId, nodeName, signal) => parts.clusterStore.connect(clusterId, nodeName, signal),
+    async connectForShell(clusterId, nodeName, signal) {
+      const connection = await parts.clusterStore.connect(clusterId, nodeName, signal);
+      const platform = parts.deps.platformOf(parts.clusterStore.get(clusterId)?.spec ?? {});
+      platform.prepareShell?.(connection).catch((error: unknown) => {
+        parts.deps.log.debug(`Could not prepare the shell on ${nodeName}: ${String(error)}`);
+      });
+      return connection;
+    },
     readAccess: (clusterId, nodeName, signal) => readNodeAccess(parts, clusterId, nodeName, signal),
   };
 }

@@ -2,6 +2,11 @@ import type { PlatformSetup } from './platformSetup';
 import type { Deployer } from './deployer';
 import type { PlatformApps } from './platformApps';
 import type { PlatformTraits } from './platformTraits';
+import type { Settings } from './settings';
+import type { Installation } from './installation';
+import type { Units } from './units';
+import type { Users } from './users';
+import type { NodeConnection } from './nodeConnection';
 import type { DrillSupport } from './drillSupport';
 import type { Membership } from './membership';
 import type { Recovery } from './recovery';
@@ -36,6 +41,16 @@ export interface Platform extends PlatformTraits {
   readonly deployer: Deployer;
 
   // Manage the platform itself
+  /** Its domain. */
+  readonly settings?: Settings;
+  /** Install, start, stop and uninstall it. */
+  readonly installation?: Installation;
+  /** Start, stop and read single units. */
+  readonly units?: Units;
+  /** Its administrator and users. */
+  readonly users?: Users;
+  /** Called when a user opens a shell on a node. The shell does not wait for it. */
+  prepareShell?(node: NodeConnection): Promise<void>;
 }
 
 /** A run with the whole platform. */

@@ -3,6 +3,10 @@ import { deisApps } from './apps/deisApps';
 import { createRouting } from './apps/routing';
 import { deployer } from './deploy/deployer';
 import { type Clients, createClients } from './clients/clients';
+import { installation, settings } from './setup/installation';
+import { fleetUnits } from './units/fleetUnits';
+import { users } from './admin/users';
+import { correctDeisctl } from './bases/deisctl/correctDeisctl';
 import { DEIS_PORTS } from './model/ports';
 import { deisSetup } from './setup/setup';
 import { UNIT_NAMES } from './model/platformUnits';
@@ -55,4 +59,9 @@ export const createDeisPlatform = (clients = createClients()): Platform & { read
   routing: createRouting(clients),
 
   // Manage the platform itself
+  settings,
+  installation,
+  units: fleetUnits,
+  users,
+  prepareShell: correctDeisctl,
 });

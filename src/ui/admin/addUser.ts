@@ -1,5 +1,5 @@
-import type { UserRequest } from '../../platforms/deis/admin/adminOperations';
-import { parseEmail, parseNewPassword, parseUsername } from '../../platforms/deis/admin/credentials';
+import type { UserRequest } from '../../core/ports/users';
+import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/credentials';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/command';
 import { ask, askFor, pick, runSteps, type Outcome } from '../create/wizard';

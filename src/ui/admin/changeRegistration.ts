@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { REGISTRATION_MODES, type RegistrationMode } from '../../platforms/deis/admin/registrationModes';
+import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/registrationModes';
 import { choose } from '../choose';
 import type { Command } from '../calls/command';
 import { withProgress } from '../progress';

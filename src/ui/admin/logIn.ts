@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { parsePassword, parseUsername } from '../../platforms/deis/admin/credentials';
-import type { Login } from '../../platforms/deis/admin/adminOperations';
+import { parsePassword, parseUsername } from '../../core/model/credentials';
+import type { Login } from '../../core/ports/users';
 import type { Command } from '../calls/command';
 import { askFor, runSteps } from '../create/wizard';
 import { withProgress } from '../progress';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Invitation } from '../../platforms/deis/admin/adminOperations';
+import type { Invitation } from '../../core/ports/users';
 
 /** Offers to copy the login of a new user. A notification could close unseen, and nothing else knows the password. */
 export async function offerLogin(cluster: string, invitation: Invitation): Promise<void> {

@@ -1,4 +1,4 @@
-import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
+import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { canBeChanged } from '../calls/canBeChanged';
 import type { TargetOptions } from '../target';

@@ -21,6 +21,7 @@ import type { Services } from '../calls/services';
 import type { Command } from '../calls/command';
 import { confirmLoss, confirmSplit } from './confirmLoss';
 import { hasDroplet } from '../calls/nodes';
+import { readSetting } from '../settings';
 
 /** Starts a simulated failure in the practice cloud. */
 export const breakSomething: Command = async (services, call) => {
@@ -63,12 +64,16 @@ async function askForCloudFault(
 ): Promise<FaultRequest | undefined> {
   const provider = await findPracticeCloud(operator, call);
   if (provider === undefined) return undefined;
-  const fault = isOutsideFault(kind) ? await askForOutsideWithDuration(kind) : await askForApiFault(kind);
+  const fault = isOutsideFault(kind) ? await askForOutsideWithDuration(operator, kind) : await askForApiFault(kind);
   return fault && { provider, fault };
 }
 
-async function askForOutsideWithDuration(kind: OutsideFault['kind']): Promise<Fault | undefined> {
-  const fault = await askForOutsideFault(kind);
+async function askForOutsideWithDuration(
+  operator: Services['operator'],
+  kind: OutsideFault['kind'],
+): Promise<Fault | undefined> {
+  const { installation } = await operator.get();
+  const fault = await askForOutsideFault(kind, installation.parts(readSetting('deisctl.release')));
   return fault && (await askForDuration(fault));
 }
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { PlatformChanges } from '../../platforms/deis/setup/platformConfig';
+import type { PlatformChanges } from '../../core/manage/platformConfig';
 import type { Arguments } from '../arguments';
 import { readDns, type DnsManager } from '../create/readSpec';
 import { askForPlatform } from '../create/askForPlatform';

@@ -1,6 +1,6 @@
 import type { Operator } from '../../core/operator';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { PlatformChanges, PlatformSettings } from '../../platforms/deis/setup/platformConfig';
+import type { PlatformChanges, PlatformSettings } from '../../core/manage/platformConfig';
 import { askForDomain, type DomainAnswer } from './askForDomain';
 import { askForKeyFile } from './askForKeyFile';
 import { pick, runSteps, type Choice, type Outcome, type StepInfo } from './wizard';
@@ -18,7 +18,8 @@ export async function askForPlatform(
   { id: clusterId, name, provider }: Pick<ClusterSnapshot, 'id' | 'name' | 'provider'>,
   { domain, dnsZone, automaticDomain, key: currentKey }: PlatformSettings,
 ): Promise<PlatformChanges | undefined> {
-  const stepInfo = (step: number): StepInfo => ({ title: `Configure the Platform of ${name}`, step, totalSteps: 2 });
+  const totalSteps = currentKey === undefined ? 1 : 2;
+  const stepInfo = (step: number): StepInfo => ({ title: `Configure the Platform of ${name}`, step, totalSteps });
   const current = { domain, ...(dnsZone === undefined ? {} : { dnsZone }) };
   const answers = await runSteps<State>({ name: current }, [
     async ({ name: before }) => {
@@ -27,6 +28,7 @@ export async function askForPlatform(
       return typeof answer === 'object' ? { value: { name: answer.value } } : answer;
     },
     async (before) => {
+      if (currentKey === undefined) return { value: before };
       const answer = await askForPlatformKey(operator, currentKey, stepInfo(2));
       return typeof answer === 'object' ? { value: { ...before, ...answer.value } } : answer;
     },

@@ -1,9 +1,6 @@
 import type * as vscode from 'vscode';
 import { choose } from '../choose';
-import { DOCKER, ETCD, FLEET } from '../../platforms/deis/model/sources';
-import { platformImages } from '../../platforms/deis/model/platformImages';
-import { platformUnits } from '../../platforms/deis/model/platformUnits';
-import { readSetting } from '../settings';
+import type { InstalledParts } from '../../core/ports/installation';
 import type { Fault, OutsideFault, RegistryName } from '../../../practice/src/protocol';
 
 /** Questions and texts for failures of registries, downloads and units. */
@@ -45,10 +42,13 @@ export function detailOf(fault: OutsideFault): string | undefined {
 const REGISTRIES: Readonly<Record<RegistryName, string>> = { 'docker.io': 'Docker Hub', 'quay.io': 'quay.io' };
 
 /** Asks for the parameters of the fault. Undefined: the user cancelled. */
-export async function askForOutsideFault(kind: OutsideFault['kind']): Promise<OutsideFault | undefined> {
-  if (kind === 'image-missing') return await askForImage();
-  if (kind === 'download-changes') return await askForFile();
-  if (kind === 'unit-fails') return await askForUnit();
+export async function askForOutsideFault(
+  kind: OutsideFault['kind'],
+  parts: InstalledParts,
+): Promise<OutsideFault | undefined> {
+  if (kind === 'image-missing') return await askForImage(parts);
+  if (kind === 'download-changes') return await askForFile(parts);
+  if (kind === 'unit-fails') return await askForUnit(parts);
   return { kind };
 }
 
@@ -57,8 +57,7 @@ const REGISTRY_ITEMS: readonly (vscode.QuickPickItem & { readonly registry: Regi
   { label: 'All registries', registry: undefined },
 ];
 
-async function askForImage(): Promise<OutsideFault | undefined> {
-  const images = platformImages(readSetting('deisctl.release')).map(({ name }) => name);
+async function askForImage({ images }: InstalledParts): Promise<OutsideFault | undefined> {
   const image = await choose(images, { title: 'Which image is missing?' });
   if (image === undefined) return undefined;
   const choice = await choose(REGISTRY_ITEMS, {
@@ -69,16 +68,15 @@ async function askForImage(): Promise<OutsideFault | undefined> {
   );
 }
 
-async function askForFile(): Promise<OutsideFault | undefined> {
-  const files = [DOCKER, ETCD, FLEET].map(({ url }) => ({ label: fileName(url), description: new URL(url).host, url }));
+async function askForFile({ urls }: InstalledParts): Promise<OutsideFault | undefined> {
+  const files = urls.map((url) => ({ label: fileName(url), description: new URL(url).host, url }));
   const title = 'Which file has a wrong checksum?';
   const file = await choose(files, { title });
   return file && { kind: 'download-changes', url: file.url };
 }
 
-async function askForUnit(): Promise<OutsideFault | undefined> {
-  const names = platformUnits(1).map(({ name }) => name);
-  const unit = await choose(names, { title: 'Which unit crashes?' });
+async function askForUnit({ units }: InstalledParts): Promise<OutsideFault | undefined> {
+  const unit = await choose(units, { title: 'Which unit crashes?' });
   return unit === undefined ? undefined : { kind: 'unit-fails', unit };
 }
 

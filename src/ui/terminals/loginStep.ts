@@ -7,7 +7,7 @@ export const withLoginStep = (
   snapshots: () => operator.snapshots(),
   onDidChange: (listener) => operator.onDidChange(listener),
   async connect(...request) {
-    const connection = await operator.nodes.connect(...request);
+    const connection = await operator.nodes.connectForShell(...request);
     operator.lessons.reach('terminal');
     return connection;
   },

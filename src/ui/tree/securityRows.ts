@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import type { SecuritySeen } from '../../platforms/deis/admin/adminOperations';
+import type { SecuritySeen } from '../../core/manage/securityFiles';
 import { hasControlPanel, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
-import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
+import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';

@@ -4,27 +4,11 @@ import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { generatePassword, parseEmail, parseNewPassword, parseUsername } from './credentials';
+import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
 import { readRegistrationMode } from './registration';
 import { clientsOf } from '../clients/clients';
 import { readPlatformConfig } from '../clients/storedConfig';
-
-export interface UserRequest {
-  readonly username: string;
-  readonly email: string;
-  /** Absent: generated. */
-  readonly password?: string;
-}
-
-/** What a new user needs to log in. */
-export interface Invitation {
-  readonly username: string;
-  readonly password: string;
-  /** `http://deis.example.com`. Absent while the platform has no domain. */
-  readonly address?: string;
-  /** For a terminal. It asks for the password. */
-  readonly command?: string;
-}
+import type { Invitation, UserRequest } from '../../../core/ports/users';
 
 /** Registers a user as the administrator. */
 export async function addUser(run: Run, request: UserRequest): Promise<Invitation> {

@@ -8,7 +8,7 @@ import { tryAgain } from '../../../core/plan/tryAgain';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { generatePassword } from './credentials';
+import { generatePassword } from '../../../core/model/credentials';
 import { isAdministrator } from './isAdministrator';
 import { clientsOf } from '../clients/clients';
 

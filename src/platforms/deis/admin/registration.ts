@@ -6,7 +6,7 @@ import { waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { logIn } from './registerAdmin';
-import type { RegistrationMode } from './registrationModes';
+import type { RegistrationMode } from '../../../core/model/registrationModes';
 import { clientsOf } from '../clients/clients';
 
 const MODE_KEY = '/deis/controller/registrationMode';

@@ -13,6 +13,7 @@ import type { Clock } from '../../../core/ports/clock';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { startStopped, type StoppedUnit } from './startStopped';
 import { clientsOf } from '../clients/clients';
+import type { UnitVerb } from '../../../core/ports/units';
 import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 
@@ -20,8 +21,6 @@ import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
 const START_MS = 20 * 60_000;
 const STOP_MS = 5 * 60_000;
 const ADVICE = 'Run Show Journal on the unit.';
-
-export type UnitVerb = 'start' | 'stop' | 'restart';
 
 /** A unit and, for a restart, the nodes on which it runs. */
 interface Subject {

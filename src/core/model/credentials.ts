@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 
-/** The limits of the Deis controller, which uses the users of Django 1.6. */
+/** The limits of the users of Django 1.6. */
 const MAX_USERNAME = 30;
 const MAX_PASSWORD = 128;
 const MAX_EMAIL = 75;
-/** The controller accepts a password of one character. Anyone may try passwords once port 80 is open. */
+/** Anyone may try passwords once port 80 is open. */
 const MIN_PASSWORD = 8;
 
 type Parsed = { readonly value: string } | { readonly problem: string };

@@ -1,15 +1,13 @@
-import { readAdminAccount } from '../apps/adminAccount';
-import { withController } from '../apps/withController';
-import { ClusterError } from '../../../core/model/errors';
-import { withNode } from '../../../core/nodes/nodes';
-import type { ClusterSnapshot } from '../../../core/model/snapshot';
-import type { OperatorParts } from '../../../core/cluster/operatorParts';
-import type { Disposable } from '../../../core/ports/disposable';
-import type { Run } from '../../../core/ports/step';
-import { ClusterPoller } from '../../../core/watch/clusterPoller';
-import { realTime } from '../../../core/watch/pollInterval';
-import { readRegistrationMode } from './registration';
+import { ClusterError } from '../model/errors';
+import { withNode } from '../nodes/nodes';
+import type { ClusterSnapshot } from '../model/snapshot';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
+import type { Run } from '../ports/step';
+import { realTime } from '../watch/pollInterval';
+import { ClusterPoller } from '../watch/clusterPoller';
 import { SecurityFiles, type SecuritySeen } from './securityFiles';
+import type { UsersSeen } from '../ports/users';
 
 /** Users and registration rarely change. A reading takes two calls over the open SSH connections. */
 const INTERVAL_MS = 60_000;
@@ -52,16 +50,17 @@ export class SecurityWatch extends ClusterPoller {
     const signal = AbortSignal.any([lifetime, AbortSignal.timeout(MAX_READ_MS)]);
     try {
       const run = await this.parts.jobs.open(cluster.id, signal);
-      const [account, platform, changedHostKeys] = await Promise.all([
-        readAdminAccount(run),
-        canAnswer(cluster) ? readPlatform(run) : NO_ANSWER,
+      const { users } = run.platform;
+      const [admin, platform, changedHostKeys] = await Promise.all([
+        users?.readAdmin(run),
+        canAnswer(cluster) ? (users?.observe(run) ?? NO_USERS) : NO_ANSWER,
         findChangedHostKeys(run, cluster),
       ]);
       if (lifetime.aborted) return;
       const { seenAt, userCount, registration, isLoginValid } = { ...before, ...platform };
       this.#seen.set(cluster.id, {
-        ...(account === undefined ? {} : { admin: account.username }),
-        ...(account === undefined || isLoginValid === undefined ? {} : { isLoginValid }),
+        ...(admin === undefined ? {} : { admin }),
+        ...(admin === undefined || isLoginValid === undefined ? {} : { isLoginValid }),
         ...(userCount === undefined ? {} : { userCount }),
         ...(registration === undefined ? {} : { registration }),
         changedHostKeys,
@@ -99,26 +98,8 @@ const canAnswer = ({ state }: ClusterSnapshot): boolean => state !== 'noQuorum' 
 const differ = (before: SecuritySeen | undefined, after: SecuritySeen): boolean =>
   JSON.stringify({ ...before, seenAt: 0 }) !== JSON.stringify({ ...after, seenAt: 0 });
 
-interface PlatformSeen extends Pick<SecuritySeen, 'registration' | 'userCount' | 'isLoginValid'> {
-  /** Everything has answered. */
-  readonly isComplete: boolean;
-}
-
-const NO_ANSWER: PlatformSeen = { isComplete: false };
-
-async function readPlatform(run: Run): Promise<PlatformSeen> {
-  const [mode, users] = await Promise.allSettled([
-    readRegistrationMode(run),
-    withController(run, (controller) => controller.listUsers()),
-  ]);
-  const isRejected = users.status === 'rejected' && ClusterError.is(users.reason, 'loginRejected', 'controllerRefused');
-  return {
-    ...(mode.status === 'fulfilled' ? { registration: mode.value } : {}),
-    ...(users.status === 'fulfilled' ? { userCount: users.value.length } : {}),
-    ...(users.status === 'fulfilled' || isRejected ? { isLoginValid: !isRejected } : {}),
-    isComplete: mode.status === 'fulfilled' && (users.status === 'fulfilled' || isRejected),
-  };
-}
+const NO_ANSWER: UsersSeen = { isComplete: false };
+const NO_USERS: UsersSeen = { isComplete: true };
 
 /** Nodes that answer have shown the known key. Of the others, one may have another. */
 async function findChangedHostKeys(run: Run, { nodes }: ClusterSnapshot): Promise<string[]> {

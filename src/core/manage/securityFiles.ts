@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as v from 'valibot';
-import { ClusterFiles } from '../../../core/plan/clusterFiles';
+import { ClusterFiles } from '../plan/clusterFiles';
 
 const schema = v.object({
   admin: v.exactOptional(v.string()),

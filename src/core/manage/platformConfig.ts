@@ -1,29 +1,26 @@
-import type { OperatorParts } from '../../../core/cluster/operatorParts';
-import { dnsChoiceOf } from '../../../core/dns/dnsChoice';
-import { chooseZoneStep } from '../../../core/dns/records/chooseZone';
-import { dnsRecordsStep } from '../../../core/dns/records/dnsSteps';
-import { refuseTaken } from '../../../core/dns/records/syncRecords';
-import { ClusterError } from '../../../core/model/errors';
-import { explained } from '../../../core/machines/explain';
-import { createConfigureStep } from './configureStep';
-import { deisctlStep } from './deisctlStep';
-import { parseDomain } from '../../../core/model/domain';
-import { wildcardDomain } from '../../../core/model/names';
-import { convertPrivateKey, readPrivateKey } from '../../../core/keys/privateKey';
-import { PLATFORM_COMMANDS } from '../../../core/plan/tryAgain';
-import type { OperationContext, OwnKey } from '../../../core/model/requests';
-import { readPlatformConfig } from '../clients/storedConfig';
-import { domainOf } from '../../../core/nodes/readDomain';
+import type { OperatorParts } from '../cluster/operatorParts';
+import { dnsChoiceOf } from '../dns/dnsChoice';
+import { chooseZoneStep } from '../dns/records/chooseZone';
+import { dnsRecordsStep } from '../dns/records/dnsSteps';
+import { refuseTaken } from '../dns/records/syncRecords';
+import { ClusterError } from '../model/errors';
+import { explained } from '../machines/explain';
+import { parseDomain } from '../model/domain';
+import { wildcardDomain } from '../model/names';
+import { convertPrivateKey, readPrivateKey } from '../keys/privateKey';
+import { PLATFORM_COMMANDS } from '../plan/tryAgain';
+import type { OperationContext, OwnKey } from '../model/requests';
+import { required } from './required';
 
 export interface PlatformSettings {
-  /** The domain in etcd. If none is set, the one that Configure Platform would set. */
+  /** If the cluster has none, the one that Configure Platform would set. */
   readonly domain: string;
   /** The domain of the DigitalOcean account in which the extension manages the DNS records. Absent: it manages none. */
   readonly dnsZone?: string;
   /** A name that needs no DNS records: the sslip.io name of a node. Absent while no node has an address. */
   readonly automaticDomain?: string;
-  /** Which SSH key is in etcd: the cluster's own, another one, or none. */
-  readonly key: 'cluster' | 'other' | 'none';
+  /** The platform's SSH key: the cluster's own, another one, or none. Absent: it needs none. */
+  readonly key?: 'cluster' | 'other' | 'none';
 }
 
 /** Omitted values stay unchanged; missing ones are filled in. */
@@ -47,15 +44,16 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
   return {
     async read(clusterId, signal) {
       const run = await jobs.open(clusterId, signal);
-      const { domain: found, privateKey } = await explained(run, readPlatformConfig(run));
-      const domain = found ?? domainOf(run);
+      const settings = required(run.platform, 'settings');
+      const { domain, privateKey } = await explained(run, settings.read(run));
+      const key = privateKey === undefined ? 'none' : privateKey === (await readPrivateKey(run)) ? 'cluster' : 'other';
       const choice = dnsChoiceOf(run.journal.data, domain);
       const address = run.journal.data.nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
       return {
         domain,
         ...(choice.kind === 'digitalocean' ? { dnsZone: choice.zone } : {}),
         ...(address === undefined ? {} : { automaticDomain: wildcardDomain(address) }),
-        key: privateKey === undefined ? 'none' : privateKey === (await readPrivateKey(run)) ? 'cluster' : 'other',
+        ...(settings.hasKey ? { key } : {}),
       };
     },
 
@@ -68,12 +66,6 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
       const privateKey = key === 'cluster' ? await readPrivateKey({ clusterId, secrets: deps.secrets }) : ownKey;
       const changes = { ...parsed, ...(privateKey === undefined ? {} : { privateKey }) };
       const name = parsed === undefined ? undefined : { ...parsed, dnsZone };
-      const steps = [
-        deisctlStep,
-        createConfigureStep(changes),
-        ...(name === undefined ? [] : [chooseZoneStep(name)]),
-        dnsRecordsStep,
-      ];
       await jobs.run({
         clusterId,
         activity: 'working',
@@ -84,7 +76,11 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
           // Checked before the platform gets the new domain.
           if (name?.dnsZone != null) await refuseTaken(run, { domain: name.domain, zone: name.dnsZone });
         },
-        steps: () => steps,
+        steps(_, platform) {
+ const settings = required(platform, 'settings');
+ if (key !== undefined && !settings.hasKey) throw new ClusterError(`${platform.title} needs no SSH key. Leave it out.`, { code: 'invalidInput' });
+ return [...settings.steps(changes), ...(name === undefined ? [] : [chooseZoneStep(name)]), dnsRecordsStep];
+},
       });
       await deps.observer.refresh(clusterId);
     },

@@ -1,0 +1,35 @@
+import { ensureQuorum } from '../../../core/machines/explain';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import type { Units } from '../../../core/ports/units';
+import { clientsOf } from '../clients/clients';
+import { onHealthyMember } from '../clients/onHealthyMember';
+import type { UnitOption } from '../model/units';
+import { unitPlan, unknownUnit } from './unitSteps';
+
+export const fleetUnits: Units = {
+  // A unit that restarts reads its settings from etcd: without quorum, one that still serves would be lost.
+  async check(run) {
+    // One healthy member is enough, and asking all of them takes ten seconds while a node is off.
+    await onHealthyMember(run, () => Promise.resolve()).catch(() => ensureQuorum(run));
+  },
+  steps: unitPlan,
+  async readFile(run, name) {
+    const unit = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
+    if (unit === undefined) throw unknownUnit(name);
+    return renderUnitFile(unit.options);
+  },
+};
+
+/** Writes the options in fleet's order. A section that appears again gets a new heading. */
+function renderUnitFile(options: readonly UnitOption[]): string {
+  const lines: string[] = [];
+  let section: string | undefined;
+  for (const option of options) {
+    if (option.section !== section) {
+      lines.push(...(section === undefined ? [] : ['']), `[${option.section}]`);
+      section = option.section;
+    }
+    lines.push(`${option.name}=${option.value}`);
+  }
+  return `${lines.join('\n')}\n`;
+}

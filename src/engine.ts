@@ -11,6 +11,7 @@ import { createObserver } from './core/watch/observer';
 import { createDeisPlatform } from './platforms/deis/platform';
 import { swarmPlatform } from './platforms/swarm/platform';
 import { platformNameOf } from './core/model/cluster';
+import { NODE_IMAGE } from './platforms/swarm/setup/nodeImage';
 
 /**
  * Combines adapters and core into a bundle without vscode, loaded when first needed. Resolves when the journals are
@@ -18,7 +19,7 @@ import { platformNameOf } from './core/model/cluster';
  */
 export async function createEngine(options: EngineOptions): Promise<Operator> {
   const { log, secrets, storagePath } = options;
-  const providers = createProviders(options);
+  const providers = createProviders(options, NODE_IMAGE);
   const platforms = { deis: createDeisPlatform(), swarm: swarmPlatform };
   const observer = createObserver({
     providers: async (name) => await providers.open(name),
@@ -28,6 +29,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
   return await createOperator({
     openProvider: async (name) => await providers.open(name),
     platformOf: (spec) => platforms[platformNameOf(spec)],
+    mayHaveClusters: (name) => providers.mayHaveClusters(name),
     speedOf: (name) => providers.speedOf(name),
     accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
     readOpenSshKey,

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { EngineOptions } from '../core/ports/engine';
 import { ClusterError } from '../core/model/errors';
@@ -20,10 +22,14 @@ import { FoundPractice } from './practice/foundPractice';
 import type { PracticeAddress } from './practice/get';
 import { PracticeCloud } from './practice/practiceCloud';
 import { createPracticeProvider } from './practice/provider';
+import { createComputer } from './local/computer';
+import { createLocal } from './local/local';
 
 export interface Providers extends Disposable {
   /** Opens a provider with the current settings. Call it for each operation. @throws ClusterError practiceUnavailable */
   open(name: ProviderName): Promise<Provider>;
+  /** The user's Docker is not searched for clusters until the user has chosen it once. */
+  mayHaveClusters(name: ProviderName): boolean;
   /** The speed of a practice cloud, which is not opened for it. */
   speedOf(name: ProviderName): SpeedApi | undefined;
   /** DigitalOcean with a token that is not stored. */
@@ -40,17 +46,23 @@ interface Opener extends Disposable {
   open(): Promise<Provider>;
 }
 
-export function createProviders(options: EngineOptions): Providers {
+/** `nodeImage`: the build context of the nodes on this computer. */
+export function createProviders(options: EngineOptions, nodeImage: Readonly<Record<string, string>> = {}): Providers {
+  const usedFolder = path.join(options.storagePath, 'local');
+  const create = (name: ProviderName): Opener => {
+    if (name === 'local') return local(options, nodeImage, usedFolder);
+    return name === 'digitalocean' ? digitalOcean(options) : practice(options, name);
+  };
   const openers = new Map<ProviderName, Opener>();
   const openerOf = (name: ProviderName): Opener => {
-    if (name === 'local') throw new ClusterError('Clusters on this computer are not available.', { code: 'notFound' });
-    const known = openers.get(name) ?? (name === 'digitalocean' ? digitalOcean(options) : practice(options, name));
+    const known = openers.get(name) ?? create(name);
     openers.set(name, known);
     return known;
   };
   const clock = createClock();
   return {
     open: async (name) => await openerOf(name).open(),
+    mayHaveClusters: (name) => name !== 'local' || existsSync(usedFolder),
     speedOf: (name) => openerOf(name).speed,
     cloudWithToken: (token) =>
       createCloudApi({ clock, endpoint: async () => await digitalOceanEndpoint(options, token) }),
@@ -94,17 +106,36 @@ function digitalOcean(options: EngineOptions): Opener {
 
 function directProvider(options: EngineOptions, endpoint: () => Promise<Endpoint>): Provider {
   const clock = createClock();
+  // The endpoint is read for each request, so that a new token or address is used at once.
+  const parts = { cloud: createCloudApi({ clock, endpoint }), dialer: createDialer(clock), resolve: resolveOnSystem };
+  return assemble({ clock, ...parts, ...internet(options) }, () => KEEPALIVE_MS);
+}
+
+/** Containers on the user's Docker. */
+function local(options: EngineOptions, nodeImage: Readonly<Record<string, string>>, usedFolder: string): Opener {
+  const clock = createClock();
+  const parts = createLocal(clock, nodeImage);
+  const { cloud, dialer, faults, resolve } = parts;
+  const provider = {
+    ...assemble({ clock, cloud, dialer, faults, resolve, ...internet(options) }, () => KEEPALIVE_MS),
+    computer: createComputer(parts),
+  };
+  let marking: Promise<unknown> | undefined;
+  return {
+    async open() {
+      await (marking ??= mkdir(usedFolder, { recursive: true }).catch(() => undefined));
+      return provider;
+    },
+    dispose: () => provider.nodes.dispose(),
+  };
+}
+
+function internet(options: EngineOptions): Pick<Provider, 'discovery' | 'outside'> {
   const mirror = (): string => options.settings().mirrorUrl;
-  const parts = {
-    clock,
-    // Read for each request, so that a new token or address is used at once.
-    cloud: createCloudApi({ clock, endpoint }),
+  return {
     discovery: createDiscoveryApi({ serviceUrl: () => Promise.resolve(options.settings().discoveryUrl) }),
     outside: createOutsideApi({ ask: askInternet(mirror), urlForNodes: (url) => mirrored(mirror(), url) }),
-    dialer: createDialer(clock),
-    resolve: resolveOnSystem,
   };
-  return assemble(parts, () => KEEPALIVE_MS);
 }
 
 /** The extension's own practice cloud, in a process that is started when needed. */

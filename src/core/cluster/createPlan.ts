@@ -9,12 +9,14 @@ import { tagStep } from '../machines/tagStep';
 import type { ClusterSpec } from '../model/cluster';
 import type { Platform } from '../ports/platform';
 import { startAlongside, type Step } from '../ports/step';
+import { nodeImageStep } from '../machines/nodeImageStep';
 
 /** The steps of a setup. The firewall comes before the droplets, the public ports come last. */
 export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[] {
   const portCheck = createPortCheck(setup);
   return [
     ...(setup.first?.(spec) ?? []),
+    nodeImageStep,
     sshKeyStep,
     tagStep,
     firewallStep,

@@ -58,7 +58,15 @@ export async function destroyCluster(parts: Parts, clusterId: string, context: O
 
 /** A destroy that can't begin must not cancel the running operation. That operation owns the journal, so this only reads. */
 async function openOwnAccount({ deps, clusterStore }: Parts, journal: Journal, signal: AbortSignal): Promise<Cloud> {
-  const { cloud } = await deps.openProvider(journal.spec.provider);
+  const { cloud, computer } = await deps.openProvider(journal.spec.provider);
+  // In another engine, the containers would look deleted.
+  if (computer !== undefined && (await computer.check(0, signal)).id !== journal.accountUuid) {
+    throw new ClusterError(
+      `Cluster ${journal.id} was created in another Docker engine. Nothing was changed. Switch to it with "docker context use", ` +
+        `then try again. If that engine was reset or removed, delete the file ${clusterStore.folder.fileOf(journal.id)}.`,
+      { code: 'wrongAccount', remedy: 'showLog' },
+    );
+  }
   const account = await cloud.getAccount?.(signal);
   if (account !== undefined && compareOwner(journal, account) === 'another') {
     throw wrongOwner(journal.id, account, {

@@ -16,6 +16,8 @@ import { clusterSecrets } from '../model/secretKeys';
 
 export interface DestroyDeps {
   openProvider(name: ProviderName): Promise<Provider>;
+  /** False for a provider that can't have clusters, because it was never used here. */
+  mayHaveClusters?(name: ProviderName): boolean;
   readonly secrets: SecretStore;
   readonly log: Log;
 }
@@ -54,7 +56,7 @@ export async function destroyDamaged(
   const searched: string[] = [];
   /** Why an account that may have billed droplets could not be read. */
   let unread: Error | undefined;
-  for (const name of PROVIDER_NAMES) {
+  for (const name of PROVIDER_NAMES.filter((each) => deps.mayHaveClusters?.(each) !== false)) {
     const found = await open(deps, name, context.signal);
     if ('failure' in found) {
       if (isBilled({ provider: name }) && !ClusterError.is(found.failure, 'tokenMissing')) unread = found.failure;
@@ -107,7 +109,8 @@ async function open(
   try {
     const provider = await deps.openProvider(name);
     const account = await provider.cloud.getAccount?.(signal);
-    return { provider, owner: account === undefined ? 'this computer' : ownerName(account) };
+    const engine = await provider.computer?.check(0, signal);
+    return { provider, owner: account === undefined ? (engine?.title ?? name) : ownerName(account) };
   } catch (error) {
     signal.throwIfAborted();
     const failure = error instanceof Error ? error : new Error(String(error));
@@ -119,7 +122,7 @@ async function open(
 /** True if the account had resources of the cluster, which are deleted. */
 async function destroyFound(
   name: ProviderName,
-  { cloud, clock }: Provider,
+  { cloud, clock, computer }: Provider,
   lost: Lost,
   context: OperationContext & { readonly log: Log },
 ): Promise<boolean> {
@@ -128,7 +131,7 @@ async function destroyFound(
   const droplets = await findDroplets(cloud, lost, signal);
   const firewall = (await cloud.listFirewalls?.(signal))?.find(({ name }) => name === firewallName(lost.id));
   // The tag is deleted last, so it may be all that an interrupted destroy has left.
-  const hasTag = (await cloud.hasTag?.(tag, signal)) === true;
+  const hasTag = (await (cloud.hasTag?.(tag, signal) ?? computer?.has(tag, signal))) === true;
   if (droplets.length === 0 && firewall === undefined && !hasTag) {
     return false;
   }
@@ -156,6 +159,7 @@ async function destroyFound(
     await cloud.deleteFirewall?.(firewall.id, signal);
   }
   await cloud.deleteTag?.(tag, signal);
+  await computer?.removeAll(tag, signal);
   const addresses = droplets.map(({ publicAddress }) => publicAddress);
   await noteDangling(lost.id, addresses, { cloud, log: context.log, signal });
   return true;

@@ -18,6 +18,8 @@ export interface OperatorDeps {
   /** Opens the provider with the current settings. Rejects with tokenMissing, for example. */
   openProvider(name: ProviderName): Promise<Provider>;
   platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
+  /** False for a provider that can't have clusters, because it was never used here. */
+  mayHaveClusters?(name: ProviderName): boolean;
   /** The speed of a practice cloud, which is not opened for it. Undefined: the provider's time is real. */
   speedOf?(name: ProviderName): SpeedApi | undefined;
   /** Reads the account of a token that is not stored. */

@@ -35,7 +35,7 @@ export async function prepareCluster(
     ownKey === undefined ? generatePrivateKey() : convertPrivateKey(ownKey, deps.readOpenSshKey),
     generateHostKey(),
   ]);
-  const owner = ownerFor(preflight, spec);
+  const owner = ownerFor(preflight, spec) ?? { accountUuid: (await provider.computer?.check(0, context.signal))?.id ?? '' };
   context.signal.throwIfAborted();
   const id = newClusterId(spec.prefix);
   await deps.secrets.store(privateKeySecret(id), privateKey);
@@ -50,8 +50,8 @@ export async function prepareCluster(
   return id;
 }
 
-/** The account that will own the droplets. Throws if the preflight found a problem or the account can't be read. */
-function ownerFor({ survey, obstacles }: Preflight, spec: ClusterSpec): ReturnType<typeof ownerOf> {
+/** The account that will own the droplets, if the provider has accounts. Throws if the preflight found a problem or the account can't be read. */
+function ownerFor({ survey, obstacles }: Preflight, spec: ClusterSpec): ReturnType<typeof ownerOf> | undefined {
   const account = survey?.account;
   if (account !== undefined && 'failure' in account && lacksToken(account)) {
     throw account.failure;
@@ -64,7 +64,7 @@ function ownerFor({ survey, obstacles }: Preflight, spec: ClusterSpec): ReturnTy
       remedy: remedy ?? (isBilled(spec) ? 'tryPractice' : 'showLog'),
     });
   }
-  if (account === undefined) return { accountUuid: spec.provider };
+  if (account === undefined) return undefined;
   if ('failure' in account) {
     throw new ClusterError("Can't read the account. Nothing was created. Try again.", {
       code: 'cloudUnavailable',

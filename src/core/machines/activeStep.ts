@@ -36,8 +36,6 @@ export const activeStep: Step = {
       },
     });
   },
-
-  verify: () => Promise.resolve(),
 };
 
 async function findInactive(run: Run): Promise<string[]> {

@@ -3,7 +3,7 @@ import { clusterTag, isBilled } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import type { Droplet } from '../model/cloud';
 import { waitUntil } from '../plan/poll';
-import type { Run, Step } from '../ports/step';
+import { unverified, type Run, type Step } from '../ports/step';
 import { clusterSecrets } from '../model/secretKeys';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
@@ -127,7 +127,6 @@ const deleteFirewall = (deletions: Deletions): Step => ({
       await deletions.effect(run, (signal) => partOf(run.provider, 'firewalls').deleteFirewall(firewall.id, signal));
     }
   },
-  verify: () => Promise.resolve(),
 });
 
 const deleteTag = (deletions: Deletions): Step => ({
@@ -138,7 +137,6 @@ const deleteTag = (deletions: Deletions): Step => ({
     await isGone(run, await partOf(run.provider, 'tags').hasTag(clusterTag(run.clusterId), run.signal)),
   apply: (run) =>
     deletions.effect(run, (signal) => partOf(run.provider, 'tags').deleteTag(clusterTag(run.clusterId), signal)),
-  verify: () => Promise.resolve(),
 });
 
 const deleteSshKey = (deletions: Deletions): Step => ({
@@ -163,7 +161,15 @@ const deleteSshKey = (deletions: Deletions): Step => ({
       await deletions.effect(run, (signal) => partOf(run.provider, 'sshKeys').deleteSshKey(key.id, signal));
     }
   },
-  verify: () => Promise.resolve(),
+});
+
+const deleteNetwork = (deletions: Deletions): Step => ({
+  id: 'deleteNetwork',
+  title: 'Delete the network and the volumes',
+  needs: 'computer',
+  observe: async ({ provider, clusterId, signal }) => (await provider.computer?.has(clusterTag(clusterId), signal)) !== true,
+  apply: (run) =>
+    deletions.make(run, async (signal) => await run.provider.computer?.removeAll(clusterTag(run.clusterId), signal)),
 });
 
 const deleteSecrets: Step = {
@@ -175,7 +181,7 @@ const deleteSecrets: Step = {
       await run.secrets.delete(key);
     }
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // SecretStorage rejects if it can't delete.
 };
 
 /**
@@ -184,6 +190,7 @@ const deleteSecrets: Step = {
  */
 export const destroyPlan = (deletions: Deletions, addresses: Set<string>): Step[] => [
   deleteDroplets(deletions, addresses),
+  deleteNetwork(deletions),
   deleteFirewall(deletions),
   deleteTag(deletions),
   ...deleteDnsSteps(deletions),

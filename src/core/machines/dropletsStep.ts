@@ -6,7 +6,6 @@ import { effect } from './account';
 import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
 import type { PlatformSetup } from '../ports/platformSetup';
-import { describeKey, readPrivateKey } from '../keys/privateKey';
 import { offers } from '../ports/cloud';
 
 const POLL_MS = 2_000;
@@ -64,9 +63,7 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     regionSlug: spec.regionSlug,
     sizeSlug: spec.sizeSlug,
     image: spec.image,
-    ...(sshKey?.id === undefined
-      ? { sshKeyIds: [], publicKey: describeKey(await readPrivateKey(run)).publicLine }
-      : { sshKeyIds: [sshKey.id] }),
+    sshKeyIds: sshKey?.id === undefined ? [] : [sshKey.id],
     tags: [clusterTag(run.clusterId)],
     userData,
     ...(vpcUuid === undefined ? {} : { vpcUuid }),

@@ -1,4 +1,4 @@
-import type { Run, Step } from '../ports/step';
+import { unverified, type Run, type Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 import { SSH_PORT } from '../model/portNumbers';
 import { probePorts, waitUntilClosed } from '../nodes/portProbe';
@@ -52,7 +52,7 @@ export function createPortCheck(setup: PlatformSetup): PortCheck {
         }
       },
 
-      verify: () => Promise.resolve(),
+      verify: unverified, // A failed check is the cluster's problem, not the setup's.
     },
   };
 }

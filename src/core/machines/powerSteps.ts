@@ -3,7 +3,7 @@ import type { DropletActionType } from '../model/cloud';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
 import { waitUntil } from '../plan/poll';
-import type { Run, Step } from '../ports/step';
+import { unverified, type Run, type Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports/nodeConnection';
 import { effect } from './account';
@@ -13,6 +13,7 @@ import { nodeNamed, withNode } from '../nodes/nodes';
 import { noticeLostQuorum } from './noticeLostQuorum';
 import type { PlatformSetup } from '../ports/platformSetup';
 import { offers } from '../ports/cloud';
+import { canPowerOn } from '../model/cluster';
 
 const ACTION_MS = 5 * 60_000;
 /** Includes booting, sshd, the vote, and a scheduler that may need another minute after that. */
@@ -68,6 +69,9 @@ const verbOf = (type: DropletActionType): string => type.replaceAll('_', ' ');
 async function performAction(run: Run, nodeName: string, type: DropletActionType): Promise<void> {
   const { cloud, clock, nodes } = run.provider;
   const dropletId = dropletIdOf(run, nodeName);
+  if (type === 'power_on' && !canPowerOn(run.journal.data.spec)) {
+    throw new ClusterError(`${nodeName} can't be powered on from here. Start it yourself.`, { code: 'invalidInput' });
+  }
   const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(nodeName, error) : error;
   });
@@ -138,7 +142,7 @@ export const actionStep = (nodeName: string, type: keyof typeof STATUS, guard?: 
     await guard?.(run);
     await setPower(run, nodeName, type);
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // `setPower` has waited for the status, which another window may change at once.
 });
 
 const readBootId = async (run: Run, node: NodeConnection): Promise<string> =>
@@ -248,5 +252,5 @@ const waitStep = (
       }),
     });
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` has waited for the condition.
 });

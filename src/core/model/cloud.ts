@@ -82,8 +82,6 @@ export interface DropletRequest {
   readonly sizeSlug: string;
   readonly image: ImageRef;
   readonly sshKeyIds: readonly number[];
-  /** The line for `authorized_keys`, for a provider that keeps no SSH keys. */
-  readonly publicKey?: string;
   readonly tags: readonly string[];
   /** Plain text, at most 64 KiB. */
   readonly userData: string;

@@ -20,13 +20,13 @@ export const MAX_NODES = 9;
 export const GUIDE_NODES = 5;
 
 /** Separate facts about a provider. None follows from another. */
-type Fact = 'billed' | 'simulated' | 'disposable' | 'public' | 'controlPanel' | 'powerOn' | 'split';
+type Fact = 'billed' | 'simulated' | 'disposable' | 'public' | 'controlPanel' | 'powerOn' | 'split' | 'containers';
 
 const FACTS: Record<ProviderName, readonly Fact[]> = {
   digitalocean: ['billed', 'public', 'controlPanel', 'powerOn'],
   practice: ['simulated', 'disposable', 'powerOn', 'split'],
   'practice-today': ['simulated', 'disposable', 'powerOn', 'split'],
-  local: ['powerOn', 'split'],
+  local: ['powerOn', 'split', 'containers'],
 };
 
 const has =
@@ -44,6 +44,12 @@ export const isPublic = has('public');
 export const hasControlPanel = has('controlPanel');
 export const canPowerOn = has('powerOn');
 export const canSplitNetwork = has('split');
+
+export const isOnComputer = has('containers');
+
+/** What a node runs on. */
+export const machineWord = (spec: { readonly provider: ProviderName }): string =>
+  isOnComputer(spec) ? 'container' : 'droplet';
 
 /** The end of a sentence that advises to destroy a cluster. */
 export const billedNote = (spec: { readonly provider: ProviderName }): string =>

@@ -1,9 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { clusterTag, type ClusterSpec } from './cluster';
 
-/** Where etcd has the platform's domain, which `deisctl config platform set` may change at any time. */
-export const DOMAIN_KEY = '/deis/platform/domain';
-
 const TAG_PREFIX = clusterTag('');
 
 /** The cluster id in a tag; undefined for other tags. */

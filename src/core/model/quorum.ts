@@ -10,7 +10,7 @@ export const failureTolerance = (members: number): number => Math.max(0, Math.ce
 export const remainingTolerance = (members: number, up: number): number => up - quorumSize(members);
 
 /** `5 etcd members need 3 for a majority, so 2 may fail`. */
-export function describeMajority(members: number, consensus = 'etcd'): string {
+export function describeMajority(members: number, consensus: string): string {
   const tolerance = failureTolerance(members);
   const may = tolerance === 0 ? 'none' : String(tolerance);
   return `${members} ${consensus} members need ${quorumSize(members)} for a majority, so ${may} may fail`;

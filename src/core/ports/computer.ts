@@ -1,11 +1,15 @@
 /** The container engine of this computer, on which the nodes run. */
 export interface Computer {
-  /** Resolves with the engine's name and what keeps it from running that many nodes. Rejects with what is missing. */
-  check(nodes: number, signal?: AbortSignal): Promise<{ readonly title: string; readonly problem: string | undefined }>;
+  /** Rejects with what is missing. `problem`: why the engine can't hold that many nodes. A computer may have several engines. */
+  check(nodes: number, signal?: AbortSignal): Promise<{ id: string; title: string; problem: string | undefined }>;
   /** What the user must know before that many nodes are created, a sentence each. */
   describe(nodes: number): readonly string[];
   /** The port on 127.0.0.1 at which the apps of the node's cluster answer. It never changes. */
   appPort(nodeAddress: string): number | undefined;
+  /** Whether anything with the cluster's tag is left. */
+  has(tag: string, signal?: AbortSignal): Promise<boolean>;
+  /** Removes all that has the tag, and nothing else. */
+  removeAll(tag: string, signal?: AbortSignal): Promise<void>;
   /** The one image of all nodes. */
   readonly image: {
     isBuilt(signal?: AbortSignal): Promise<boolean>;

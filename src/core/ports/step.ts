@@ -48,7 +48,7 @@ export interface Step {
   readonly id: string;
   readonly title: string;
   /** The step is left out if the provider lacks this part. */
-  readonly needs?: CloudPart;
+  readonly needs?: CloudPart | 'computer';
   /** Whether the step is already done. Changes nothing but the journal, where it may store ids and addresses. */
   observe(run: Run): Promise<boolean>;
   apply(run: Run): Promise<void>;
@@ -59,8 +59,11 @@ export interface Step {
 /** The `verify` of a step whose result `observe` can't tell. Each use says why. */
 export const unverified = (): Promise<void> => Promise.resolve();
 
-export const stepsFor = ({ cloud }: Provider, steps: readonly Step[]): Step[] =>
-  steps.filter(({ needs }) => needs === undefined || offers(cloud, needs));
+/** The steps that apply to the provider, in its words. */
+export const stepsFor = ({ cloud, computer }: Provider, steps: readonly Step[]): Step[] =>
+  steps
+    .filter(({ needs }) => needs === undefined || (needs === 'computer' ? computer !== undefined : offers(cloud, needs)))
+    .map((step) => (computer === undefined ? step : { ...step, title: step.title.replace('droplet', 'container') }));
 
 export async function verifyStep(step: Step, run: Run): Promise<void> {
   if (step.verify !== undefined) {

@@ -1,11 +1,13 @@
 import type { Platform } from '../../core/ports/platform';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
+import { swarmPlanning } from './preflight/planning';
 
 const members = {
   name: 'swarm',
   title: 'Docker Swarm',
   consensus: 'Swarm',
   // Create
+  planning: swarmPlanning,
   ports: SWARM_PORTS,
   setup: swarmSetup,
 

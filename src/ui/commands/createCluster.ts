@@ -1,8 +1,11 @@
-import { askForSpec } from '../create/askForSpec';
+import { askForSpec, type Answers } from '../create/askForSpec';
 import { readSpec } from '../create/readSpec';
 import { review } from '../create/review';
 import { runSetup } from '../create/runSetup';
 import type { Command } from '../calls/command';
+import type { Operator } from '../../core/operator';
+import type { Place } from '../create/items';
+import type { PlanDocuments } from '../planDocument';
 
 /** Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation. */
 export const createCluster: Command = async (services, call) => {
@@ -15,14 +18,22 @@ export const createCluster: Command = async (services, call) => {
       run: (context) => operator.clusters.create(spec, context),
     });
   }
-  const answers = await askForSpec(operator);
-  const spec = answers && (await review(operator, services.documents, answers.spec));
-  if (spec === undefined) {
+  const answers = await askAndReview(operator, services.documents);
+  if (answers === undefined) {
     return undefined;
   }
+  const { spec, ownKey } = answers;
   return await runSetup(services, {
     title: `Creating ${spec.prefix}`,
     isInteractive: true,
-    run: (context) => operator.clusters.create(spec, context, answers?.ownKey),
+    run: (context) => operator.clusters.create(spec, context, ownKey),
   });
 };
+
+async function askAndReview(operator: Operator, documents: PlanDocuments, place?: Place): Promise<Answers | undefined> {
+  const answers = await askForSpec(operator, place);
+  if (answers === undefined) return undefined;
+  const spec = await review(operator, documents, answers.spec);
+  if (spec !== 'swarm') return spec && { ...answers, spec };
+  return await askAndReview(operator, documents, { provider: answers.spec.provider, platform: spec });
+}

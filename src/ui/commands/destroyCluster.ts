@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { choose } from '../choose';
-import { isBilled, isSimulated } from '../../core/model/cluster';
+import { isBilled, isOnComputer, isSimulated, machineWord } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -11,13 +11,15 @@ import { clusterItem, resolveTarget, Target } from '../target';
 import { count } from '../words';
 import type { Command } from '../calls/command';
 import { confirmByTyping } from './confirmLoss';
+import { reportError } from '../reportError';
 
 const QUESTION = 'Which cluster do you want to destroy?';
 
-export const destroyCluster: Command = async ({ operator }, call) => {
+export const destroyCluster: Command = async ({ operator, log }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed').confirmed('Destroying a cluster');
+    call.args.allow('cluster', 'confirmed', 'removeImage').confirmed('Destroying a cluster');
   }
+  const removesImage = call.by === 'program' && call.args.boolean('removeImage', false);
   const core = await operator.get();
   const isInteractive = call.by === 'user';
   if (isInteractive && call.target === undefined) {
@@ -39,8 +41,26 @@ export const destroyCluster: Command = async ({ operator }, call) => {
   }
   const { cluster } = found;
   await withProgress(`Destroying ${cluster.name}`, (context) => core.clusters.destroy(cluster.id, context));
-  if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
+  if (!isOnComputer(cluster)) {
+    if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
+  } else if (isInteractive) {
+    offerToRemoveImage(core, cluster).catch((error: unknown) => reportError(error, log));
+  } else if (removesImage) {
+    await (await core.clusters.unusedImages(cluster.provider))?.remove();
+  }
 };
+
+async function offerToRemoveImage(core: Operator, { name, provider }: ClusterSnapshot): Promise<void> {
+  const done = `${name} is destroyed. Its containers, volumes and network are removed.`;
+  const images = await core.clusters.unusedImages(provider);
+  if (images === undefined) {
+    void vscode.window.showInformationMessage(done);
+    return;
+  }
+  const kept = 'The image of the nodes is kept, so the next cluster starts faster.';
+  if ((await vscode.window.showInformationMessage(`${done} ${kept}`, 'Remove Image')) === undefined) return;
+  await withProgress('Removing the image of the nodes', ({ signal }) => images.remove(signal));
+}
 
 /** Refreshes first: the account is not polled while the tree is hidden. */
 async function findUnknown(core: Operator): Promise<readonly UnknownCluster[]> {
@@ -90,7 +110,7 @@ function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const { name, nodes } = cluster;
-  const kind = isSimulated(cluster) ? 'simulated droplet' : 'droplet';
+  const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
   const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const prompt = `This permanently deletes ${droplets}. ${describeSavings(cluster)} Type ${name} to confirm.`;
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);

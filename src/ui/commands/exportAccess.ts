@@ -1,7 +1,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { isPublic } from '../../core/model/cluster';
+import { isOnComputer, isPublic } from '../../core/model/cluster';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
@@ -17,7 +17,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to export access to?',
     cluster: isPublic,
-    none: "Practice clusters exist only on this computer, so their access can't be exported.",
+    none: `${operator.snapshots().some(isOnComputer) ? 'Local and practice' : 'Practice'} clusters exist only on this computer, so their access can't be exported.`,
   });
   if (found === undefined) {
     return;

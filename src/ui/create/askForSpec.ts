@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, isCancelled } from '../../core/model/errors';
 import { freePrefix } from '../../core/model/names';
-import type { ClusterSpec, ProviderName } from '../../core/model/cluster';
+import { isOnComputer, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Choices, OwnKey, Suggestion, Preferences } from '../../core/model/requests';
 import { withProgress } from '../progress';
@@ -10,7 +10,7 @@ import { askForDomain, type DomainAnswer } from './askForDomain';
 import { askForKey } from './askForKey';
 import { askForPrefix, renameButton } from './askForPrefix';
 import { defaultSpec, takenNames, preferencesFromSettings } from './defaults';
-import { instanceItems, providerItems, regionItems, sizeItems } from './items';
+import { instanceItems, placeItems, regionItems, sizeItems, type Place } from './items';
 import { pick, runSteps, type Outcome, type StepInfo } from './wizard';
 
 export interface Answers {
@@ -19,7 +19,7 @@ export interface Answers {
 }
 
 interface State {
-  readonly provider: ProviderName;
+  readonly place: Place;
   readonly instances: number;
   readonly choices?: Choices;
   /** The answers so far. The rest is chosen from what the provider offers. */
@@ -31,48 +31,56 @@ interface State {
   readonly ownKey?: OwnKey | undefined;
 }
 
-const TOTAL_STEPS = 6;
+/** Nodes on this computer have no region, size or domain, and need no key of the user. */
+const countSteps = ({ place }: State): number => (isOnComputer(place) ? 2 : 6);
 
 /** Asks up to six questions. The guide's answer is preselected, or the closest one that is available today. */
-export async function askForSpec(operator: Operator): Promise<Answers | undefined> {
+export async function askForSpec(
+  operator: Operator,
+  place: Place = { provider: 'practice' },
+): Promise<Answers | undefined> {
   const defaults = defaultSpec();
   const taken = ({ choices }: State): string[] => takenNames(operator.snapshots(), choices);
   const prefixOf = (state: State): string => freePrefix(state.prefix ?? defaults.prefix, taken(state));
-  const suggest = ({ provider, choices, preferences }: State): Suggestion | undefined =>
-    choices && operator.clusters.suggest(provider, choices, { ...preferencesFromSettings(provider), ...preferences });
+  const suggest = ({ place, choices, preferences }: State): Suggestion | undefined =>
+    choices &&
+    operator.clusters.suggest(place.provider, choices, { ...preferencesFromSettings(place), ...preferences }, place.platform);
   const stepInfo = (step: number, state: State): StepInfo => {
     const base = suggest(state)?.baseTitle;
-    if (base === undefined || step === 1) return { title: 'Create Cheap Cluster', step, totalSteps: TOTAL_STEPS };
+    const totalSteps = countSteps(state);
+    if (base === undefined || step === 1) return { title: 'Create Cheap Cluster', step, totalSteps };
     const prefix = prefixOf(state);
-    const title = `Create Cheap Cluster "${prefix}" on ${base}`;
-    return { title, step, totalSteps: TOTAL_STEPS, extraButton: renameButton(prefix) };
+    return { title: `Create Cheap Cluster "${prefix}" on ${base}`, step, totalSteps, extraButton: renameButton(prefix) };
   };
   const rename = async (state: State): Promise<State> => {
     const info = { title: 'Name of the New Cluster', step: 1, totalSteps: 1 };
     const answer = await askForPrefix(prefixOf(state), taken(state), info);
     return typeof answer === 'object' ? { ...state, prefix: answer.value } : state;
   };
-  const start: State = { provider: 'practice', instances: defaults.instances, preferences: {} };
+  const start: State = { place, instances: defaults.instances, preferences: {} };
   const steps: ((state: State) => Promise<Outcome<State>>)[] = [
-    async (state) => await askForProvider(operator, state, stepInfo(1, state)),
-    async (state) => await askForRegion(state, suggest(state), stepInfo(2, state)),
-    async (state) => await askForSize(state, suggest(state), stepInfo(3, state)),
-    async (state) => await askForInstances(state, suggest(state), stepInfo(4, state)),
-    async (state) => {
-      const question = { provider: state.provider, dns: operator.dns, before: state.name ?? {} };
-      return withAnswer(state, await askForDomain(question, stepInfo(5, state)), (name) => ({ name }));
-    },
-    async (state) => withAnswer(state, await askForKey(operator, stepInfo(6, state)), (ownKey) => ({ ownKey })),
+    async (state) => await askForPlace(operator, state, stepInfo(1, state)),
+    async (state) =>
+      await (isOnComputer(state.place) ? askForInstances : askForRegion)(state, suggest(state), stepInfo(2, state)),
+    ...[
+      async (state: State) => await askForSize(state, suggest(state), stepInfo(3, state)),
+      async (state: State) => await askForInstances(state, suggest(state), stepInfo(4, state)),
+      async (state: State) => {
+        const question = { provider: state.place.provider, dns: operator.dns, before: state.name ?? {} };
+        return withAnswer(state, await askForDomain(question, stepInfo(5, state)), (name) => ({ name }));
+      },
+      async (state: State) => withAnswer(state, await askForKey(operator, stepInfo(6, state)), (ownKey) => ({ ownKey })),
+    ].map((ask) => async (state: State) => (isOnComputer(state.place) ? { value: state } : await ask(state))),
   ];
   const state = await runSteps(start, steps, rename);
   const suggestion = state && suggest(state);
   if (state === undefined || suggestion === undefined) return undefined;
-  const { provider, instances, name, ownKey } = state;
+  const { instances, name, ownKey } = state;
   return {
     spec: {
-      ...defaultSpec(instances),
+      ...defaultSpec(instances, state.place),
       ...suggestion.chosen,
-      provider,
+      ...state.place,
       prefix: prefixOf(state),
       ...name,
     },
@@ -85,27 +93,37 @@ function withAnswer<T>(state: State, outcome: Outcome<T>, change: (value: T) => 
   return typeof outcome === 'object' ? { value: { ...state, ...change(outcome.value) } } : outcome;
 }
 
-async function askForProvider(operator: Operator, state: State, info: StepInfo): Promise<Outcome<State>> {
-  const outcome = await pick<ProviderName>({
+async function askForPlace(operator: Operator, state: State, info: StepInfo, problem?: string): Promise<Outcome<State>> {
+  const isSame = ({ provider, platform }: Place): boolean =>
+    provider === state.place.provider && platform === state.place.platform;
+  const outcome = await pick<Place>({
     ...info,
     placeholder: 'Where do you want to create the cluster?',
-    items: providerItems(readSetting('practice.catalogue')),
-    active: (provider) => provider === state.provider,
+    items: placeItems(readSetting('practice.catalogue'), problem),
+    active: isSame,
   });
   if (typeof outcome !== 'object') {
     return outcome;
   }
-  const provider = outcome.value;
-  const choices = await findChoices(operator, provider);
+  const place = outcome.value;
   // Regions, sizes and domains differ between providers.
-  const { preferences, name } = provider === state.provider ? state : { preferences: {}, name: {} };
-  return choices && { value: { ...state, provider, choices, preferences, name: name ?? {} } };
+  const next = isSame(place) ? state : { ...state, place, preferences: {}, name: {} };
+  try {
+    const choices = await findChoices(operator, place);
+    return choices && { value: { ...next, choices } };
+  } catch (error) {
+    if (!isOnComputer(place) || !ClusterError.is(error) || isCancelled(error)) throw error;
+    // The list cuts off a long text. The user may start Docker and choose it again.
+    void vscode.window.showWarningMessage(error.message);
+    return await askForPlace(operator, next, info, error.message);
+  }
 }
 
 /** Loads the available regions and sizes. Asks for the token if it is missing; undefined if the user enters none. */
-async function findChoices(operator: Operator, provider: ProviderName): Promise<Choices | undefined> {
+async function findChoices(operator: Operator, place: Place): Promise<Choices | undefined> {
+  const title = isOnComputer(place) ? 'Checking Docker' : 'Loading regions and sizes';
   const read = (): Promise<Choices> =>
-    withProgress('Loading regions and sizes', ({ signal }) => operator.clusters.choices(provider, signal));
+    withProgress(title, ({ signal }) => operator.clusters.choices(place.provider, signal, place.platform));
   try {
     return await read();
   } catch (error) {

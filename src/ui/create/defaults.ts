@@ -1,16 +1,19 @@
-import { GUIDE_NODES, type ClusterSpec, type ProviderName } from '../../core/model/cluster';
+import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Choices, Preferences } from '../../core/model/requests';
 import { readSetting } from '../settings';
 import { toImageRef } from './imageRef';
 
+/** The settings for routers, image and bootstrap are those of the guide's platform. */
+export const hasSettings = (place: Pick<ClusterSpec, 'platform'>): boolean => platformNameOf(place) === 'deis';
+
 /** The defaults that don't depend on the provider. The prefix may be taken. */
-export function defaultSpec(instances = GUIDE_NODES): Omit<ClusterSpec, 'provider' | keyof Preferences> {
+export function defaultSpec(instances = GUIDE_NODES, place: Pick<ClusterSpec, 'platform'> = {}): Omit<ClusterSpec, 'provider' | keyof Preferences> {
   return {
     prefix: readSetting('prefix'),
     instances,
     // A node runs at most one router.
-    routerMeshSize: Math.min(readSetting('routerMeshSize'), instances),
+    routerMeshSize: hasSettings(place) ? Math.min(readSetting('routerMeshSize'), instances) : instances,
     swapSizeMb: readSetting('swapSizeMb'),
     release: readSetting('deisctl.release'),
     installPlatform: true,
@@ -26,7 +29,8 @@ export const takenNames = (clusters: readonly ClusterSnapshot[], choices?: Choic
 ];
 
 /** The user's settings for image and bootstrap method. The image setting applies to DigitalOcean only. */
-export function preferencesFromSettings(provider: ProviderName): Preferences {
+export function preferencesFromSettings({ provider, ...place }: Pick<ClusterSpec, 'provider' | 'platform'>): Preferences {
+  if (!hasSettings(place)) return {};
   const image = readSetting('image');
   const method = readSetting('bootstrap.method');
   return {

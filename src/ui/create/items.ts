@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { EngineSettings } from '../../core/ports/engine';
 import { formatMoney } from '../../core/model/cost';
 import type { Size } from '../../core/model/cloud';
-import type { ProviderName } from '../../core/model/cluster';
+import type { ClusterSpec, ProviderName } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
 import { count, PROVIDER_NAMES } from '../words';
@@ -33,6 +33,35 @@ export function providerItems(practiceCatalogue: EngineSettings['practiceCatalog
     },
     { ...today, value: 'practice-today' },
     digitalOcean,
+  ];
+}
+
+/** Where a cluster runs, and on which platform. */
+export type Place = Pick<ClusterSpec, 'provider' | 'platform'>;
+
+/** The guide's platform comes first. `dockerProblem`: what this computer lacked when it was chosen. */
+export function placeItems(
+  practiceCatalogue: EngineSettings['practiceCatalogue'],
+  dockerProblem?: string,
+): (Choice<Place> | vscode.QuickPickItem)[] {
+  return [
+    ...providerItems(practiceCatalogue).map((item) => ({ ...item, value: { provider: item.value } })),
+    { label: 'Docker Swarm', kind: vscode.QuickPickItemKind.Separator },
+    {
+      label: `$(vm) ${PROVIDER_NAMES.local}`,
+      description: dockerProblem === undefined ? 'free, needs Docker' : 'not available',
+      detail:
+        dockerProblem === undefined
+          ? 'Real Debian 13 nodes as containers. Your own code runs on them.'
+          : `$(warning) ${dockerProblem}`,
+      value: { provider: 'local', platform: 'swarm' },
+    },
+    {
+      label: `$(cloud) ${PROVIDER_NAMES.digitalocean} with Docker Swarm`,
+      description: 'billed',
+      detail: "Real droplets with Debian 13's own packages, which Debian still patches.",
+      value: { provider: 'digitalocean', platform: 'swarm' },
+    },
   ];
 }
 

@@ -2,15 +2,17 @@ import { ClusterError } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
 import { freePrefix } from '../../core/model/names';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
-import { GUIDE_NODES, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
+import { GUIDE_NODES, isOnComputer, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Preferences } from '../../core/model/requests';
 import type { Arguments } from '../arguments';
-import { defaultSpec, takenNames, preferencesFromSettings } from './defaults';
+import { defaultSpec, hasSettings, takenNames, preferencesFromSettings } from './defaults';
 import { toImageRef } from './imageRef';
+import type { Place } from './items';
 
 const ARGUMENTS = [
   'provider',
+  'platform',
   'prefix',
   'region',
   'size',
@@ -27,16 +29,19 @@ const ARGUMENTS = [
   'confirmed',
 ];
 
+const ONLY_DEIS = ['bootstrap', 'routerMeshSize', 'release', 'installPlatform'];
+const ONLY_DROPLETS = ['region', 'size', 'image', 'domain', 'dns', 'swapSizeMb', 'openPorts'];
+
 /** Reads the argument object of `deis.cluster.create`. Missing arguments get the preselected answers of the questions. */
 export async function readSpec(args: Arguments, operator: Operator): Promise<ClusterSpec> {
   args.allow(...ARGUMENTS).confirmed('Creating a cluster');
+  const place = readPlace(args);
   const dns = readDns(args);
-  const provider = args.oneOf('provider', ['practice', 'digitalocean', 'practice-today'], 'practice');
-  const preferences: Preferences = { ...preferencesFromSettings(provider), ...readPreferences(args) };
+  const preferences: Preferences = { ...preferencesFromSettings(place), ...readPreferences(args) };
   const instances = args.integer('instances', { min: MIN_NODES, max: MAX_NODES, fallback: GUIDE_NODES });
-  const fallback = defaultSpec(instances);
+  const fallback = defaultSpec(instances, place);
   const draft: ClusterSpec = {
-    provider,
+    ...place,
     prefix: args.string('prefix', fallback.prefix),
     instances,
     ...(args.has('domain') ? { domain: args.string('domain') } : {}),
@@ -56,11 +61,27 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   if (errors.length > 0) {
     throw new ClusterError(errors.map(({ message }) => message).join(' '), { code: 'invalidInput' });
   }
-  const spec = await complete(operator, draft, { preferences, isNamed: args.has('prefix') });
+  const completed = await complete(operator, draft, { preferences, isNamed: args.has('prefix') });
+  const spec = args.has('swapSizeMb') ? { ...completed, swapSizeMb: draft.swapSizeMb } : completed;
   const parsed = parseDomain(draft.domain ?? '');
   return dns === 'digitalocean' && 'domain' in parsed
-    ? { ...spec, ...parsed, dnsZone: await operator.dns.zoneOf(provider, parsed.domain) }
+    ? { ...spec, ...parsed, dnsZone: await operator.dns.zoneOf(place.provider, parsed.domain) }
     : spec;
+}
+
+/** Refuses arguments that would have no effect there. */
+function readPlace(args: Arguments): Place {
+  const provider = args.oneOf('provider', ['practice', 'digitalocean', 'practice-today', 'local'], 'practice');
+  const platform = args.oneOf('platform', PLATFORM_NAMES, isOnComputer({ provider }) ? 'swarm' : 'deis');
+  const refuse = (names: readonly string[], where: string): void => {
+    const given = names.filter((name) => args.has(name)).map((name) => `"${name}"`);
+    if (given.length === 0) return;
+    throw new ClusterError(`A cluster ${where} has no ${given.join(', ')}. Leave it out.`, { code: 'invalidInput' });
+  };
+  if (isOnComputer({ provider })) refuse(ONLY_DROPLETS, 'on this computer');
+  if (hasSettings({ platform })) return { provider };
+  refuse(ONLY_DEIS, `with the platform ${platform}`);
+  return { provider, platform };
 }
 
 /** Who manages the DNS records: the extension at DigitalOcean, or the user. */
@@ -102,7 +123,7 @@ async function complete(
 ): Promise<ClusterSpec> {
   const { image, regionSlug, sizeSlug, bootstrap } = preferences;
   if (isNamed && [image, regionSlug, sizeSlug, bootstrap].every((wish) => wish !== undefined)) return draft;
-  const choices = await operator.clusters.choices(draft.provider);
+  const choices = await operator.clusters.choices(draft.provider, undefined, draft.platform);
   const prefix = isNamed ? draft.prefix : freePrefix(draft.prefix, takenNames(operator.snapshots(), choices));
-  return { ...draft, ...operator.clusters.suggest(draft.provider, choices, preferences).chosen, prefix };
+  return { ...draft, ...operator.clusters.suggest(draft.provider, choices, preferences, draft.platform).chosen, prefix };
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
 import { hasFinished } from '../../core/cluster/finishedSetup';
-import { isPlatformInstalled } from '../../platforms/deis/model/platformUnits';
+import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
 import type { Services } from '../calls/services';
@@ -11,7 +11,7 @@ import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { describeCancelled } from './describeCancelled';
-import { isSimulated } from '../../core/model/cluster';
+import { isOnComputer, isSimulated } from '../../core/model/cluster';
 
 interface Setup {
   readonly title: string;
@@ -95,12 +95,13 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
   const builder = hasNoBuilder
     ? "deis-builder can't start, so git push does not work. Deploy apps from Docker images instead."
     : undefined;
-  const needsRecords = (await operator.get()).dns.choiceOf(cluster.id)?.kind === 'own' && isPlatformInstalled(cluster);
+  const isOwnDomain = !isOnComputer(cluster) && (await operator.get()).dns.choiceOf(cluster.id)?.kind === 'own';
+  const needsRecords = isOwnDomain && isInstalled(cluster);
   const records = needsRecords ? `Create the DNS records for ${cluster.domain ?? 'your domain'}.` : undefined;
   const sentences = [describeResult(cluster), builder, cluster.problem, records, describeNext(cluster)];
   const buttons = [
     ...(needsRecords ? [COPY_RECORDS] : []),
-    ...(isPlatformInstalled(cluster) ? [DEPLOY] : []),
+    ...(isInstalled(cluster) ? [DEPLOY] : []),
     TERMINAL,
   ];
   const message = sentences.filter((sentence) => sentence !== undefined).join(' ');
@@ -115,11 +116,16 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
 
 /** The setup has verified every node and unit. The snapshot may be slightly older, so their states are not used here. */
 function describeResult(cluster: ClusterSnapshot): string {
-  const platform = isPlatformInstalled(cluster) ? 'platform running' : 'platform not installed';
+  const platform = isInstalled(cluster) ? 'platform running' : 'platform not installed';
   return `${cluster.name} is up: ${count(machinesOf(cluster).length, 'node')}, ${platform}.`;
 }
 
+/** A platform without an installation of its own is there when its nodes are. */
+const isInstalled = (cluster: ClusterSnapshot): boolean =>
+  cluster.software.lacks.includes('installation') || isPlatformInstalled(cluster);
+
 function describeNext(cluster: ClusterSnapshot): string {
+  if (cluster.software.lacks.includes('users')) return 'Next: run Deploy App on a folder with a Dockerfile.';
   return !isSimulated(cluster) && isPlatformInstalled(cluster)
     ? 'You are the administrator of its platform. Next: run Deploy App, or run Add User to add a colleague.'
     : 'Next: open a terminal and run fleetctl list-machines, or power off a node and watch its units move.';

@@ -1,9 +1,9 @@
 import { parseProcessUnit } from '../../../core/model/apps';
-import { DOMAIN_KEY } from '../../../core/model/names';
 import { isStarted } from '../../../core/model/routers';
 import type { Routing } from '../../../core/ports/routing';
 import type { Clients } from '../clients/clients';
 import { isRouter } from '../model/platformUnits';
+import { DOMAIN_KEY } from '../clients/storedConfig';
 
 export const createRouting = (clients: Clients): Routing => ({
   async readDomain(node, signal) {

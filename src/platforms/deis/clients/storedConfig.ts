@@ -1,7 +1,10 @@
-import { DOMAIN_KEY } from '../../../core/model/names';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from './clients';
+
+/** Where etcd has the platform's domain, which `deisctl config platform set` may change at any time. */
+export const DOMAIN_KEY = '/deis/platform/domain';
+
 
 const SSH_KEY_KEY = '/deis/platform/sshPrivateKey';
 

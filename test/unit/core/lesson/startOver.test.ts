@@ -44,6 +44,17 @@ describe('A Start Over that was cancelled after the destroy', () => {
     assert.deepEqual(await startOver.unfinished(), PRACTICE_SPEC);
   });
 
+  for (const provider of ['local', 'digitalocean'] as const) {
+    it(`Start Over never destroys a cluster at the provider ${provider}, billed or not`, async () => {
+      clusters = [{ id: 'mine-a', spec: { ...PRACTICE_SPEC, provider, platform: 'swarm' } }];
+
+      await assert.rejects(startOver.run('mine-a', context()), /only replaces practice clusters/);
+
+      assert.equal(clusters.length, 1);
+      assert.equal(await startOver.unfinished(), undefined);
+    });
+  }
+
   it('A cancelled Start Over is forgotten when the user has created another practice cluster, which the next one replaces', async () => {
     await assert.rejects(startOver.run('deis-a', context()), /cancelled/);
     assert.deepEqual(await startOver.unfinished(), PRACTICE_SPEC);

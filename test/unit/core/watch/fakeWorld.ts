@@ -1,6 +1,5 @@
 import { ClusterError } from '../../../../src/core/model/errors';
 import { firewallSpec } from '../../../../src/core/machines/firewall';
-import { DOMAIN_KEY } from '../../../../src/core/model/names';
 import type { Account, Droplet, DropletAction, Firewall, Size } from '../../../../src/core/model/cloud';
 import type { FleetMachine, Unit, UnitInstance } from '../../../../src/platforms/deis/model/units';
 import type { Log } from '../../../../src/core/ports/log';
@@ -13,6 +12,7 @@ import { FakeTime } from './fakeTime';
 import { PRACTICE_SPEC } from '../../../samples';
 import { createClients, type Clients } from '../../../../src/platforms/deis/clients/clients';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
+import { DOMAIN_KEY } from '../../../../src/platforms/deis/clients/storedConfig';
 
 export const machineId = (i: number): string => String(i).repeat(32);
 /** Of the member on a node: `deis-3` has 3333333333333333. */

@@ -1,0 +1,24 @@
+import type { Step } from '../ports/step';
+
+const MAX_LINE = 80;
+
+/** Builds the image of the nodes, which all clusters on this computer share. */
+export const nodeImageStep: Step = {
+  id: 'nodeImage',
+  title: 'Build the image of the nodes',
+  needs: 'computer',
+
+  observe: async ({ provider, signal }) => (await provider.computer?.image.isBuilt(signal)) === true,
+
+  async apply(run) {
+    await run.provider.computer?.image.build({
+      signal: run.signal,
+      onLine(line) {
+        run.log.debug(`${run.clusterId}: ${line}`);
+        // BuildKit begins a line with its step and time: "#6 12.3 Unpacking haproxy".
+        const text = line.replace(/^#\d+ (?:[\d.]+ )?/, '').trim();
+        if (text !== '') run.report(text.slice(0, MAX_LINE));
+      },
+    });
+  },
+};

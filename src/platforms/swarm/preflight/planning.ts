@@ -1,0 +1,64 @@
+import type { Image, Size } from '../../../core/model/cloud';
+import { isOnComputer, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
+import { obstacle, type Obstacle } from '../../../core/model/obstacles';
+import type { Planning, PlanTexts } from '../../../core/ports/planning';
+import { swapSizeMbFor } from '../setup/userData';
+
+/** The size of a new cluster's droplets: $4 a month. */
+const DEFAULT_SIZE = 's-1vcpu-512mb-10gb';
+
+const IMAGE = 'debian-13-x64';
+const BASE_TITLE = 'Debian 13';
+const MIN_DISK_GB = 10;
+/** The system with its packages takes 3 GB. The rest is for a few images, each packed and unpacked. */
+const RESERVED_DISK_GB = 7;
+
+export const swarmPlanning: Planning = {
+  images: [IMAGE],
+  sizeSlug: DEFAULT_SIZE,
+  minDiskGb: MIN_DISK_GB,
+  suggest: (provider, _image, size) => ({
+    baseTitle: BASE_TITLE,
+    bootstrap: 'static',
+    // Containers use the swap of the computer.
+    swapSizeMb: isOnComputer({ provider }) ? 0 : swapSizeMbFor(size?.diskGb ?? MIN_DISK_GB),
+  }),
+  checkValues: (spec) =>
+    isSimulated(spec)
+      ? [obstacle('The practice cloud does not simulate Docker Swarm. Choose the provider local or digitalocean.')]
+      : [],
+  checkSize,
+  checkImage,
+  describe,
+};
+
+function checkSize({ diskGb }: Size, { swapSizeMb }: ClusterSpec): Obstacle[] {
+  const maxSwapMb = (diskGb - RESERVED_DISK_GB) * 1024;
+  const message = `${swapSizeMb} MB of swap do not fit on a disk of ${diskGb} GB: the system and the images need ${RESERVED_DISK_GB} GB. Use at most ${maxSwapMb} MB.`;
+  return swapSizeMb > maxSwapMb ? [obstacle(message)] : [];
+}
+
+function checkImage({ slug, name }: Image, advice: string): Obstacle[] {
+  return slug === IMAGE ? [] : [obstacle(`Nodes of Docker Swarm can't run ${slug ?? name}. ${advice}`)];
+}
+
+function describe(spec: ClusterSpec): PlanTexts {
+  const swap = spec.swapSizeMb === 0 ? 'none' : `${spec.swapSizeMb} MB on every node`;
+  return {
+    caveat: 'Apps are stateless: what a process writes is lost when it moves. Keep data in a database outside the cluster.',
+    baseTitle: BASE_TITLE,
+    diskUse: 'the system, swap and the images',
+    resources: [
+      ['Platform', "Docker Swarm, HAProxy and a registry on every node, all from Debian's packages"],
+      ...(isOnComputer(spec) ? [] : [['Swap', swap] as const]),
+    ],
+    voters: 'managers',
+    failures: [
+      'Every node has a router and the images of all apps. A new app has three processes, each on another node.',
+      'Swarm starts the processes of a dead node on other nodes, usually within a minute. Until then the others serve.',
+    ],
+    calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
+    portUse: { inPlan: 'apps', inQuestion: 'For apps.' },
+    afterwards: ['Run **Deploy App** on a folder with a Dockerfile.'],
+  };
+}

@@ -9,7 +9,7 @@ import type { Disposable } from '../core/ports/disposable';
 import type { Provider } from '../core/ports/provider';
 import type { SpeedApi } from '../core/ports/speed';
 import { tokenSecret } from '../core/model/secretKeys';
-import { assemble, KEEPALIVE_MS } from './assemble';
+import { assemble, KEEPALIVE_MS } from '../adapters/assembleProvider';
 import { createCloudApi } from './digitalocean/cloudApi';
 import { resolveOnSystem } from '../adapters/dns/systemResolver';
 import { createClock } from '../adapters/net/clock';

@@ -35,7 +35,9 @@ export async function prepareCluster(
     ownKey === undefined ? generatePrivateKey() : convertPrivateKey(ownKey, deps.readOpenSshKey),
     generateHostKey(),
   ]);
-  const owner = ownerFor(preflight, spec) ?? { accountUuid: (await provider.computer?.check(0, context.signal))?.id ?? '' };
+  const owner = ownerFor(preflight, spec) ?? {
+    accountUuid: (await provider.computer?.check(0, context.signal))?.id ?? '',
+  };
   context.signal.throwIfAborted();
   const id = newClusterId(spec.prefix);
   await deps.secrets.store(privateKeySecret(id), privateKey);

@@ -167,7 +167,8 @@ const deleteNetwork = (deletions: Deletions): Step => ({
   id: 'deleteNetwork',
   title: 'Delete the network and the volumes',
   needs: 'computer',
-  observe: async ({ provider, clusterId, signal }) => (await provider.computer?.has(clusterTag(clusterId), signal)) !== true,
+  observe: async ({ provider, clusterId, signal }) =>
+    (await provider.computer?.has(clusterTag(clusterId), signal)) !== true,
   apply: (run) =>
     deletions.make(run, async (signal) => await run.provider.computer?.removeAll(clusterTag(run.clusterId), signal)),
 });

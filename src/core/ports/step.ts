@@ -62,7 +62,9 @@ export const unverified = (): Promise<void> => Promise.resolve();
 /** The steps that apply to the provider, in its words. */
 export const stepsFor = ({ cloud, computer }: Provider, steps: readonly Step[]): Step[] =>
   steps
-    .filter(({ needs }) => needs === undefined || (needs === 'computer' ? computer !== undefined : offers(cloud, needs)))
+    .filter(
+      ({ needs }) => needs === undefined || (needs === 'computer' ? computer !== undefined : offers(cloud, needs)),
+    )
     .map((step) => (computer === undefined ? step : { ...step, title: step.title.replace('droplet', 'container') }));
 
 export async function verifyStep(step: Step, run: Run): Promise<void> {

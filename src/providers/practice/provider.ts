@@ -5,7 +5,7 @@ import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { Provider } from '../../core/ports/provider';
 import type { SpeedApi } from '../../core/ports/speed';
-import { assemble, KEEPALIVE_MS } from '../assemble';
+import { assemble, KEEPALIVE_MS } from '../../adapters/assembleProvider';
 import { createCloudApi } from '../digitalocean/cloudApi';
 import { createAccountResolver } from '../../adapters/dns/accountResolver';
 import { createDiscoveryApi } from '../../adapters/net/discovery';

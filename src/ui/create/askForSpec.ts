@@ -44,13 +44,23 @@ export async function askForSpec(
   const prefixOf = (state: State): string => freePrefix(state.prefix ?? defaults.prefix, taken(state));
   const suggest = ({ place, choices, preferences }: State): Suggestion | undefined =>
     choices &&
-    operator.clusters.suggest(place.provider, choices, { ...preferencesFromSettings(place), ...preferences }, place.platform);
+    operator.clusters.suggest(
+      place.provider,
+      choices,
+      { ...preferencesFromSettings(place), ...preferences },
+      place.platform,
+    );
   const stepInfo = (step: number, state: State): StepInfo => {
     const base = suggest(state)?.baseTitle;
     const totalSteps = countSteps(state);
     if (base === undefined || step === 1) return { title: 'Create Cheap Cluster', step, totalSteps };
     const prefix = prefixOf(state);
-    return { title: `Create Cheap Cluster "${prefix}" on ${base}`, step, totalSteps, extraButton: renameButton(prefix) };
+    return {
+      title: `Create Cheap Cluster "${prefix}" on ${base}`,
+      step,
+      totalSteps,
+      extraButton: renameButton(prefix),
+    };
   };
   const rename = async (state: State): Promise<State> => {
     const info = { title: 'Name of the New Cluster', step: 1, totalSteps: 1 };
@@ -69,7 +79,8 @@ export async function askForSpec(
         const question = { provider: state.place.provider, dns: operator.dns, before: state.name ?? {} };
         return withAnswer(state, await askForDomain(question, stepInfo(5, state)), (name) => ({ name }));
       },
-      async (state: State) => withAnswer(state, await askForKey(operator, stepInfo(6, state)), (ownKey) => ({ ownKey })),
+      async (state: State) =>
+        withAnswer(state, await askForKey(operator, stepInfo(6, state)), (ownKey) => ({ ownKey })),
     ].map((ask) => async (state: State) => (isOnComputer(state.place) ? { value: state } : await ask(state))),
   ];
   const state = await runSteps(start, steps, rename);
@@ -93,7 +104,12 @@ function withAnswer<T>(state: State, outcome: Outcome<T>, change: (value: T) => 
   return typeof outcome === 'object' ? { value: { ...state, ...change(outcome.value) } } : outcome;
 }
 
-async function askForPlace(operator: Operator, state: State, info: StepInfo, problem?: string): Promise<Outcome<State>> {
+async function askForPlace(
+  operator: Operator,
+  state: State,
+  info: StepInfo,
+  problem?: string,
+): Promise<Outcome<State>> {
   const isSame = ({ provider, platform }: Place): boolean =>
     provider === state.place.provider && platform === state.place.platform;
   const outcome = await pick<Place>({

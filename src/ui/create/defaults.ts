@@ -8,7 +8,10 @@ import { toImageRef } from './imageRef';
 export const hasSettings = (place: Pick<ClusterSpec, 'platform'>): boolean => platformNameOf(place) === 'deis';
 
 /** The defaults that don't depend on the provider. The prefix may be taken. */
-export function defaultSpec(instances = GUIDE_NODES, place: Pick<ClusterSpec, 'platform'> = {}): Omit<ClusterSpec, 'provider' | keyof Preferences> {
+export function defaultSpec(
+  instances = GUIDE_NODES,
+  place: Pick<ClusterSpec, 'platform'> = {},
+): Omit<ClusterSpec, 'provider' | keyof Preferences> {
   return {
     prefix: readSetting('prefix'),
     instances,
@@ -29,7 +32,10 @@ export const takenNames = (clusters: readonly ClusterSnapshot[], choices?: Choic
 ];
 
 /** The user's settings for image and bootstrap method. The image setting applies to DigitalOcean only. */
-export function preferencesFromSettings({ provider, ...place }: Pick<ClusterSpec, 'provider' | 'platform'>): Preferences {
+export function preferencesFromSettings({
+  provider,
+  ...place
+}: Pick<ClusterSpec, 'provider' | 'platform'>): Preferences {
   if (!hasSettings(place)) return {};
   const image = readSetting('image');
   const method = readSetting('bootstrap.method');

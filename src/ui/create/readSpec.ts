@@ -2,7 +2,14 @@ import { ClusterError } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
 import { freePrefix } from '../../core/model/names';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
-import { GUIDE_NODES, isOnComputer, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster';
+import {
+  GUIDE_NODES,
+  isOnComputer,
+  MAX_NODES,
+  MIN_NODES,
+  PLATFORM_NAMES,
+  type ClusterSpec,
+} from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Preferences } from '../../core/model/requests';
 import type { Arguments } from '../arguments';
@@ -125,5 +132,9 @@ async function complete(
   if (isNamed && [image, regionSlug, sizeSlug, bootstrap].every((wish) => wish !== undefined)) return draft;
   const choices = await operator.clusters.choices(draft.provider, undefined, draft.platform);
   const prefix = isNamed ? draft.prefix : freePrefix(draft.prefix, takenNames(operator.snapshots(), choices));
-  return { ...draft, ...operator.clusters.suggest(draft.provider, choices, preferences, draft.platform).chosen, prefix };
+  return {
+    ...draft,
+    ...operator.clusters.suggest(draft.provider, choices, preferences, draft.platform).chosen,
+    prefix,
+  };
 }

@@ -37,7 +37,11 @@ export async function review(
  * Shows all problems in one dialog, with their remedies. Problems with real droplets also offer the practice cloud. Resolves with
  * the chosen button.
  */
-async function showObstacles(spec: ClusterSpec, obstacles: readonly Obstacle[], offersSwarm: boolean): Promise<string | undefined> {
+async function showObstacles(
+  spec: ClusterSpec,
+  obstacles: readonly Obstacle[],
+  offersSwarm: boolean,
+): Promise<string | undefined> {
   const title = `Can't create "${spec.prefix}": ${count(obstacles.length, 'problem')}`;
   const detail = obstacles.map((obstacle) => `•  ${obstacle.message}`).join('\n\n');
   const specific = obstacles.flatMap(({ remedy }) => remedy ?? []).filter((each) => each !== 'showLog');

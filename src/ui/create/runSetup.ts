@@ -99,11 +99,7 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
   const needsRecords = isOwnDomain && isInstalled(cluster);
   const records = needsRecords ? `Create the DNS records for ${cluster.domain ?? 'your domain'}.` : undefined;
   const sentences = [describeResult(cluster), builder, cluster.problem, records, describeNext(cluster)];
-  const buttons = [
-    ...(needsRecords ? [COPY_RECORDS] : []),
-    ...(isInstalled(cluster) ? [DEPLOY] : []),
-    TERMINAL,
-  ];
+  const buttons = [...(needsRecords ? [COPY_RECORDS] : []), ...(isInstalled(cluster) ? [DEPLOY] : []), TERMINAL];
   const message = sentences.filter((sentence) => sentence !== undefined).join(' ');
   const chosen = await show(message, ...buttons.slice(0, MAX_BUTTONS));
   const first = cluster.nodes[0];

@@ -5,7 +5,6 @@ import { clientsOf } from './clients';
 /** Where etcd has the platform's domain, which `deisctl config platform set` may change at any time. */
 export const DOMAIN_KEY = '/deis/platform/domain';
 
-
 const SSH_KEY_KEY = '/deis/platform/sshPrivateKey';
 
 /** The platform's settings in etcd. Absent: not set. */

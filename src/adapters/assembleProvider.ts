@@ -5,8 +5,8 @@ import type { DiscoveryApi } from '../core/ports/discovery';
 import type { FaultApi } from '../core/ports/faults';
 import type { OutsideApi } from '../core/ports/outside';
 import type { Provider } from '../core/ports/provider';
-import { createNameApi } from '../adapters/dns/nameApi';
-import { createNodeGateway } from '../adapters/ssh/gateway';
+import { createNameApi } from './dns/nameApi';
+import { createNodeGateway } from './ssh/gateway';
 
 /** Interval of SSH keepalives, in real milliseconds. */
 export const KEEPALIVE_MS = 10_000;

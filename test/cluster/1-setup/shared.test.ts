@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, describe, it } from 'node:test';
+import { AGENT_PATH, UNITS } from '../../../src/agent/protocol';
+import { run } from '../../base/program';
+import { eventually } from '../rig/eventually';
+import { context, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
+import { assertFormed, namesOf } from './formed';
+
+const NAMES = namesOf('shared', 5);
+
+describe('A Swarm cluster on this computer', () => {
+  let cluster: OpenCluster;
+  before(async () => (cluster = await sharedCluster()));
+  after(() => cluster.operator.dispose());
+
+  const readPids = (...units: string[]): Promise<string[]> =>
+    Promise.all(NAMES.map((name) => cluster.onNode(name, 'systemctl', 'show', '-p', 'MainPID', ...units)));
+
+  it('has five managers and the domain localhost', async () => {
+    await eventually(() => assertFormed(cluster, NAMES), 30_000);
+    assert.equal((await cluster.look()).domain, 'localhost');
+  });
+
+  it('keeps the join token out of its files and of the logs of the nodes', async () => {
+    const token = await cluster.onNode('shared-1', 'docker', 'swarm', 'join-token', '--quiet', 'manager');
+    assert.match(token, /^SWMTKN-/);
+    const files = await run('sh', '-c', 'find "$1" -type f -exec cat {} +', 'sh', storageOf('shared'));
+    assert.match(files, /Form the swarm/);
+    assert.ok(!files.includes(token));
+    assert.ok(!(await cluster.onNode('shared-2', 'sudo', 'journalctl', '--no-pager')).includes(token));
+  });
+
+  it('restarts nothing when the setup is resumed', async () => {
+    const pids = await readPids(...Object.values(UNITS));
+    await cluster.operator.clusters.resume(cluster.id, context);
+    assert.deepEqual(await readPids(...Object.values(UNITS)), pids);
+  });
+
+  it('gets a new agent one node at a time, while Docker and the routers go on', async () => {
+    const [first, second] = ['shared-2', 'shared-4'];
+    const pids = await readPids(UNITS.docker, UNITS.router);
+    for (const name of [first, second])
+      await cluster.onNode(name, 'sudo', 'sh', '-c', `echo // older >> ${AGENT_PATH} && systemctl restart ${UNITS.agent}`);
+    await cluster.operator.clusters.resume(cluster.id, context);
+
+    const agent = readFileSync('dist/agent.cjs', 'utf8').trim();
+    for (const name of [first, second]) assert.ok((await cluster.onNode(name, 'cat', AGENT_PATH)) === agent, name);
+    // The nodes share this computer's clock.
+    const changedAt = async (name: string, file: string) => Number(await cluster.onNode(name, 'sudo', 'stat', '-c', '%.3Z', file));
+    assert.ok((await changedAt(first, '/run/deis/agent.sock')) < (await changedAt(second, '/usr/local/lib/deis/upload.cjs')));
+    assert.deepEqual(await readPids(UNITS.docker, UNITS.router), pids);
+  });
+});

@@ -1,6 +1,8 @@
 import type { Platform } from '../../core/ports/platform';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
+import { domainOf } from '../../core/nodes/readDomain';
+import { domainStep, readCurrentDomain } from './setup/domainStep';
 
 const members = {
   name: 'swarm',
@@ -18,6 +20,11 @@ const members = {
   // Apps
 
   // Manage the platform itself
+  settings: {
+    read: async (run) => ({ domain: (await readCurrentDomain(run)) ?? domainOf(run) }),
+    steps: ({ domain }) => [domainStep(domain)],
+    hasKey: false,
+  },
 } satisfies Partial<Platform>;
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */

@@ -13,18 +13,27 @@ const NAMES = namesOf('ocean', 3);
 it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (story) => {
   const rig = await startDigitalOcean();
   story.after(() => rig.close());
-  const api = createCloudApi({ clock: createClock(), endpoint: () => Promise.resolve({ origin: rig.apiUrl, token: rig.token }) });
+  const api = createCloudApi({
+    clock: createClock(),
+    endpoint: () => Promise.resolve({ origin: rig.apiUrl, token: rig.token }),
+  });
   await secretsOf('ocean').store(tokenSecret('digitalocean'), rig.token);
   const operator = await openOperator('ocean', rig.apiUrl);
   story.after(() => operator.dispose());
 
   const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb' } as const;
-  const { id, nodes } = await operator.clusters.create(swarmSpec('ocean', { ...place, instances: 3, swapSizeMb: 1024 }), context);
+  const { id, nodes } = await operator.clusters.create(
+    swarmSpec('ocean', { ...place, instances: 3, swapSizeMb: 1024 }),
+    context,
+  );
   const cluster = openCluster(operator, id);
 
   await story.test('is formed without a reboot', async () => {
     await eventually(() => assertFormed(cluster, NAMES), 30_000);
-    assert.deepEqual([...rig.machines.values()].map(({ boots }) => boots), [1, 1, 1]);
+    assert.deepEqual(
+      [...rig.machines.values()].map(({ boots }) => boots),
+      [1, 1, 1],
+    );
   });
 
   await story.test('has only SSH and the routers open, and a domain that needs no DNS setup', async () => {

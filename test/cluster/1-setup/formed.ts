@@ -6,13 +6,19 @@ export async function assertFormed(cluster: OpenCluster, names: readonly string[
   for (const name of names) {
     const format = '--format={{.Hostname}} {{.Status}} {{.ManagerStatus}}';
     const rows = (await cluster.onNode(name, 'docker', 'node', 'ls', format)).replace('Leader', 'Reachable');
-    assert.deepEqual(rows.split('\n'), names.map((each) => `${each} Ready Reachable`));
+    assert.deepEqual(
+      rows.split('\n'),
+      names.map((each) => `${each} Ready Reachable`),
+    );
     assert.equal(await cluster.onNode(name, 'systemctl', 'is-active', 'haproxy'), 'active');
   }
   const { state, summary, steps, problem } = await cluster.look();
   assert.equal(state, 'healthy', summary);
   assert.equal(problem, undefined);
-  assert.deepEqual(steps.filter((step) => step.state !== 'done'), []);
+  assert.deepEqual(
+    steps.filter((step) => step.state !== 'done'),
+    [],
+  );
 }
 
 export const namesOf = (prefix: string, count: number): string[] =>

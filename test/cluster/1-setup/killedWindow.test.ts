@@ -22,7 +22,8 @@ const KILLS = [
   ['configure', 200],
 ] as const;
 
-const fraction = (index: number): number => createHash('sha256').update(`${SEED}/${index}`).digest().readUInt32BE() / 2 ** 32;
+const fraction = (index: number): number =>
+  createHash('sha256').update(`${SEED}/${index}`).digest().readUInt32BE() / 2 ** 32;
 
 /** Creates the cluster or resumes its setup, and kills this process during `step`. */
 async function beWindow(step: string, delayMs: number): Promise<void> {
@@ -58,7 +59,9 @@ if (role === 'window') {
     const [{ id } = assert.fail('There is no cluster.'), ...others] = operator.snapshots();
     assert.deepEqual(others, []);
     const count = async (...listing: string[]): Promise<number> =>
-      (await run('docker', ...listing, '--quiet', `--filter=label=deis.cluster=deis-cluster:${id}`)).split('\n').filter(Boolean).length;
+      (await run('docker', ...listing, '--quiet', `--filter=label=deis.cluster=deis-cluster:${id}`))
+        .split('\n')
+        .filter(Boolean).length;
     try {
       await operator.clusters.resume(id, context);
       await eventually(() => assertFormed(openCluster(operator, id), namesOf(USER, 3)), 30_000);
@@ -66,6 +69,9 @@ if (role === 'window') {
     } finally {
       await operator.clusters.destroy(id, context);
     }
-    assert.deepEqual([await count('ps', '--all'), await count('volume', 'ls'), await count('network', 'ls')], [0, 0, 0]);
+    assert.deepEqual(
+      [await count('ps', '--all'), await count('volume', 'ls'), await count('network', 'ls')],
+      [0, 0, 0],
+    );
   });
 }

@@ -41,14 +41,23 @@ describe('A Swarm cluster on this computer', () => {
     const [first, second] = ['shared-2', 'shared-4'];
     const pids = await readPids(UNITS.docker, UNITS.router);
     for (const name of [first, second])
-      await cluster.onNode(name, 'sudo', 'sh', '-c', `echo // older >> ${AGENT_PATH} && systemctl restart ${UNITS.agent}`);
+      await cluster.onNode(
+        name,
+        'sudo',
+        'sh',
+        '-c',
+        `echo // older >> ${AGENT_PATH} && systemctl restart ${UNITS.agent}`,
+      );
     await cluster.operator.clusters.resume(cluster.id, context);
 
     const agent = readFileSync('dist/agent.cjs', 'utf8').trim();
     for (const name of [first, second]) assert.ok((await cluster.onNode(name, 'cat', AGENT_PATH)) === agent, name);
     // The nodes share this computer's clock.
-    const changedAt = async (name: string, file: string) => Number(await cluster.onNode(name, 'sudo', 'stat', '-c', '%.3Z', file));
-    assert.ok((await changedAt(first, '/run/deis/agent.sock')) < (await changedAt(second, '/usr/local/lib/deis/upload.cjs')));
+    const changedAt = async (name: string, file: string) =>
+      Number(await cluster.onNode(name, 'sudo', 'stat', '-c', '%.3Z', file));
+    assert.ok(
+      (await changedAt(first, '/run/deis/agent.sock')) < (await changedAt(second, '/usr/local/lib/deis/upload.cjs')),
+    );
     assert.deepEqual(await readPids(UNITS.docker, UNITS.router), pids);
   });
 });

@@ -39,13 +39,22 @@ export function secretsOf(user: string): SecretStore {
 
 /** Opens a window. Those of one user, in any process of the rig, see the same clusters. Dispose it. */
 export async function openOperator(user: string, apiUrl = 'http://127.0.0.1:9'): Promise<Operator> {
-  const { createEngine } = createRequire(import.meta.url)(path.resolve('dist/engine.js')) as { createEngine: CreateEngine };
+  const { createEngine } = createRequire(import.meta.url)(path.resolve('dist/engine.js')) as {
+    createEngine: CreateEngine;
+  };
   const write = (message: string): void =>
     appendFileSync(path.join(storageOf(user), 'engine.log'), `${new Date().toISOString()} ${message}\n`);
   return await createEngine({
     storagePath: storageOf(user),
     practiceMain: path.resolve('dist/practice/main.mjs'),
-    settings: () => ({ apiUrl, discoveryUrl: '', installerUrl: '', mirrorUrl: '', practiceSpeed: 1, practiceCatalogue: 'today' }),
+    settings: () => ({
+      apiUrl,
+      discoveryUrl: '',
+      installerUrl: '',
+      mirrorUrl: '',
+      practiceSpeed: 1,
+      practiceCatalogue: 'today',
+    }),
     secrets: secretsOf(user),
     log: { debug: write, info: write, warn: write, error: write },
   });
@@ -87,7 +96,8 @@ export async function sharedCluster(): Promise<OpenCluster> {
   const operator = await openOperator('shared');
   try {
     const [known] = operator.snapshots();
-    if (known === undefined) return openCluster(operator, (await operator.clusters.create(swarmSpec('shared'), context)).id);
+    if (known === undefined)
+      return openCluster(operator, (await operator.clusters.create(swarmSpec('shared'), context)).id);
     const cluster = openCluster(operator, known.id);
     const off = (await cluster.look()).nodes.filter(({ state }) => state === 'off');
     await Promise.all(off.map(({ name }) => operator.nodes.power(known.id, name, 'power_on', context)));

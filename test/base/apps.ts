@@ -49,7 +49,7 @@ export const APPS: Readonly<Record<string, App>> = {
     files: { 'package.json': 'express', 'server.js': serve('3000', '$(cat node_modules/installed) as $(whoami)') },
     page: 'express as node',
   },
-  // Its user may listen on port 80 in Debian's Docker, but not in 17.03.
+  // It listens on port 80 as user 1000.
   'rails-new': {
     files: {
       Gemfile: 'rails',

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, utimesSync, writeFileSync } from 
 import path from 'node:path';
 import { before, it } from 'node:test';
 import { folderReader } from '../../src/adapters/folder/folderReader';
+import { allowLowPorts, DOCKER_WRAPPER } from '../../src/platforms/deis/bases/debian/lowPorts';
 import { buildImage } from '../../src/platforms/deis/deploy/buildImage';
 import { folderRecipe, imageRecipe, type Recipe } from '../../src/platforms/deis/deploy/chooseBuilder';
 import { runCommand } from '../../src/core/nodes/command';
@@ -25,6 +26,13 @@ const OPEN_GROUPS = `cd /sys/fs/cgroup; ! mountpoint -q memory || umount memory;
   for group in $(findmnt -rn -t cgroup -o TARGET); do mount -o remount,bind,rw $group; done
   systemctl daemon-reexec; systemctl restart docker`;
 
+/** Docker 17.03 leaves the kernel's rule for low ports as it is. Debian's Docker lifts it, unless an option sets it. The last option counts. */
+const AS_OLD_DOCKER = `mv /usr/bin/docker /usr/bin/docker.real; cat > /usr/bin/docker <<'END'; chmod 755 /usr/bin/docker
+#!/bin/sh
+[ "$1" != run ] || { shift; set -- run --sysctl net.ipv4.ip_unprivileged_port_start=1024 "$@"; }
+exec /usr/bin/docker.real "$@"
+END`;
+
 interface Watching {
   readonly signal?: AbortSignal;
   readonly write?: (text: string) => void;
@@ -38,6 +46,7 @@ export function deployTests(cluster: () => Cluster): void {
 
   before(async () => {
     await Promise.all([BUILDER, RUNNER].map((name) => on(name, ['sudo', 'sh', '-ec', OPEN_GROUPS])));
+    await on(RUNNER, ['sudo', 'sh', '-ec', AS_OLD_DOCKER]);
     await startRegistries();
     await Promise.all(Object.entries(BASE_IMAGES).map(([name, image]) => publish(name, image)));
     const folder = '/etc/containers/registries.conf.d';
@@ -78,9 +87,17 @@ export function deployTests(cluster: () => Cluster): void {
     return image;
   }
 
-  /** Starts the image on another node as Deis does, and asks at its one port. */
+  let started = 0;
+  /** On another node, as the units of the Deis controller do it. */
+  const start = (image: string, option: string): Promise<string> =>
+    on(RUNNER, [
+      ...['sudo', 'systemd-run', '--quiet', '--collect', '--pipe', '/bin/sh', '-c'],
+      `docker run --name shop_v2.cmd.${++started} ${option} -P ${image}`,
+    ]);
+
+  /** Starts the image, and asks at its one port. */
   async function pageOf(image: string): Promise<string> {
-    const container = await on(RUNNER, ['docker', 'run', '-d', '-P', image]);
+    const container = await start(image, '-d');
     const published = (await on(RUNNER, ['docker', 'port', container])).match(/(?<=0\.0\.0\.0:)\d+/g) ?? [];
     assert.equal(published.length, 1);
     const retry = ['--retry', '30', '--retry-delay', '1', '--retry-all-errors'];
@@ -111,6 +128,14 @@ export function deployTests(cluster: () => Cluster): void {
       assert.equal(await pageOf(await build(await recipeOf(dockerfileOf(name), app))), app.page);
     });
   }
+
+  it('A node from an earlier version lets user 1000 listen on port 80 after the next deploy', async () => {
+    const image = await build(await recipeOf(dockerfileOf('rails-new'), APPS['rails-new']));
+    await on(RUNNER, ['sudo', 'rm', DOCKER_WRAPPER.path]);
+    await assert.rejects(start(image, '--rm'), /bind: Permission denied/);
+    await allowLowPorts(cluster().run);
+    assert.equal(await pageOf(image), 'rails of 1000');
+  });
 
   it("BuildKit's syntax is built, also with a BOM and CRLF, and no changed step comes from the cache", async () => {
     const pageWith = async (code: string, comment: string): Promise<string[]> => {

@@ -29,14 +29,6 @@ export function readPorts(dockerfile: string): ExposedPorts {
   return { exposed, ...(likely === undefined ? {} : { likely }) };
 }
 
-/** Docker has let every user listen on every port since 20.10, and `rails new` counts on that. */
-export function lowPortWarning(dockerfile: string): string | undefined {
-  const { port } = readPorts(dockerfile);
-  const user = readStages(parseDockerfile(dockerfile)).at(-1)?.user ?? 'root';
-  if (port === undefined || port >= 1024 || /^(?:root|0)(?::|$)/.test(user)) return undefined;
-  return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, let it listen on a port from 1024, and expose that.`;
-}
-
 /** The Dockerfile with this port in each EXPOSE, and one more at its end. Each instruction stays on its line. */
 export function withPort(dockerfile: string, port: number): string {
   const lines = linesOf(dockerfile);

@@ -42,6 +42,7 @@ export const RUN_OPTIONS: OptionTable = {
     ...ignoredOptions(
       '-a',
       '--attach',
+      '--sysctl',
       '-c',
       '--cpu-shares',
       '-m',

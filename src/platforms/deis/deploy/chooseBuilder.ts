@@ -7,9 +7,9 @@ import { lineFailure } from './buildOutput';
 import type { PackedFolder } from '../../../core/ports/deployTools';
 import { buildWithDocker } from './dockerBuild';
 import { findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
-import { lowPortWarning, readPorts, withPort } from '../../../core/apps/exposedPorts';
+import { readPorts, withPort } from '../../../core/apps/exposedPorts';
 import { NoBuildah } from './installBuildah';
-import { checkDockerfile } from './oldDocker';
+import { checkDockerfile, lowPortWarning } from './oldDocker';
 
 /** What a node is to make an image of. */
 export interface Recipe {
@@ -44,8 +44,8 @@ export async function folderRecipe(run: Run, source: FolderSource): Promise<Reci
   const folder = await source.pack();
   const text = port === undefined ? dockerfile : withPort(dockerfile, port);
   const docker = buildWithDocker(folder, text);
-  const facts = { dockerfile, bytes: folder.bytes, warning: lowPortWarning(text) };
-  if (!hasBuildah(run)) return { builder: docker, ...facts };
+  const facts = { dockerfile, bytes: folder.bytes };
+  if (!hasBuildah(run)) return { builder: docker, ...facts, warning: lowPortWarning(text) };
   const buildah = buildWithBuildah({ dockerfile: text, folder, port: readPorts(text).port });
   const builder: Builder = {
     async make(job, running, context) {

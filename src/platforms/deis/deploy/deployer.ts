@@ -11,6 +11,7 @@ import { findRegistry } from '../apps/registry';
 import { allowLongDomains, refuseTakenAddress } from '../apps/routes';
 import { countServing } from '../apps/serving';
 import { withController } from '../apps/withController';
+import { allowLowPorts } from '../bases/debian/lowPorts';
 import { buildImage } from './buildImage';
 import { chooseBuildNode } from './buildNode';
 import { folderRecipe, hasBuildah, imageRecipe, type Recipe } from './chooseBuilder';
@@ -130,7 +131,7 @@ async function buildAndRelease(run: Run, { app, create, context }: Wanted, recip
   const progress = { isReleasing: false };
   const build = async (): Promise<void> => {
     const registry = await findRegistry(run);
-    const nodeName = await chooseBuildNode(run, bytes);
+    const [nodeName] = await Promise.all([chooseBuildNode(run, bytes), hasBuildah(run) && allowLowPorts(run)]);
     await buildImage(run, { app, nodeName, registry, builder }, context, async ({ name, id }) => {
       progress.isReleasing = true;
       if (warning !== undefined) context.write(`${warning}\n`);

@@ -3,6 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { BuildFailure } from './buildOutput';
 import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/apps/dockerfile';
+import { readPorts } from '../../../core/apps/exposedPorts';
 import { readStages } from '../../../core/apps/stages';
 
 /** The flags of Docker 17.03. */
@@ -82,3 +83,12 @@ export async function checkDockerfile(run: Run, dockerfile: string): Promise<voi
     ? new BuildFailure(`${listed.join(' ')} ${NO_SUCH_IMAGE}`, first.line)
     : new NeedsDebian(`${listed.join(' ')} ${TOO_OLD}`, first.line);
 }
+
+/** For CoreOS. Docker has let every user listen on every port since 20.10, and `rails new` counts on that. */
+export function lowPortWarning(dockerfile: string): string | undefined {
+  const { port } = readPorts(dockerfile);
+  const user = readStages(parseDockerfile(dockerfile)).at(-1)?.user ?? 'root';
+  if (port === undefined || port >= 1024 || /^(?:root|0)(?::|$)/.test(user)) return undefined;
+  return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, let it listen on a port from 1024, and expose that.`;
+}
+

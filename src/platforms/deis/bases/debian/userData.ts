@@ -6,6 +6,7 @@ import { file, platformFiles, platformPrograms, program, PROGRAMS_FOLDER, type N
 import { hasSwapUnit, SWAP_AT_BOOT_UNIT } from '../shared/swapUnit';
 import type { SourceFile } from '../../model/sources';
 import addresses from './addresses.sh';
+import { DOCKER_WRAPPER } from './lowPorts';
 import setup from './setup.sh';
 import { debianUnits } from './units';
 
@@ -59,6 +60,7 @@ const files = (input: UserDataInput): NodeFile[] => [
   file('/etc/deis/sources', input.sources.archives.map(sourceLine).join('')),
   program('/opt/deis/setup', setup),
   program('/opt/deis/addresses', addresses),
+  DOCKER_WRAPPER,
   ...platformPrograms(PROGRAMS),
   file('/etc/tmpfiles.d/deis.conf', `d /run/deis 0755 root root -\nL+ ${PROGRAMS_FOLDER} - - - - ${PROGRAMS}\n`),
   ...platformFiles(input.release),

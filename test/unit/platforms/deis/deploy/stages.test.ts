@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BuildahOutput } from '../../../../../src/platforms/deis/deploy/buildahOutput';
 import { parseDockerfile } from '../../../../../src/core/apps/dockerfile';
-import { lowPortWarning, readPorts, withPort } from '../../../../../src/core/apps/exposedPorts';
+import { readPorts, withPort } from '../../../../../src/core/apps/exposedPorts';
+import { lowPortWarning } from '../../../../../src/platforms/deis/deploy/oldDocker';
 import { forBuildah } from '../../../../../src/platforms/deis/deploy/forBuildah';
 import { neededImages, readStages } from '../../../../../src/core/apps/stages';
 

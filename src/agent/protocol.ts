@@ -242,8 +242,8 @@ export const CALLS = {
 } as const;
 
 const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
-/** `source` names what is deployed in the release's summary, such as a commit or a folder. */
-const deploy = { ...change, source: v.optional(text(100)) };
+/** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
+const deploy = { ...change, source: v.optional(text(100)), port: v.optional(whole(1, 65_535)) };
 /** The current release after the job. */
 const Released = v.object({ version: v.number() });
 

@@ -81,6 +81,7 @@ class FakeApps {
       destroy: note('destroy'),
       run: (...args) => this.runCommand(...args),
       addresses: {
+        findLocal: () => Promise.resolve(undefined),
         connectToRouter: () =>
           this.connect === undefined ? Promise.reject(new Error('no answer')) : Promise.resolve(this.connect()),
       },

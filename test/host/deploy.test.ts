@@ -92,7 +92,7 @@ describe('Deploy App', () => {
         { exposed: ['80', '81'] },
       ]) {
         Object.assign(deploys, { readPorts: () => Promise.resolve(ports) });
-        answers.push(await settlePort(services, '/shop'));
+        answers.push(await settlePort(services, deisApps.rules, '/shop'));
       }
       assert.deepEqual(answers, [{ port: 8000 }, { port: 8000 }, {}, { port: 81 }]);
     } finally {

@@ -25,7 +25,7 @@ function deploy(
       checkRoom(agent, 0);
       const source = await make(id);
       const image = await inspectImage(stagedName(id));
-      const { build, warnings } = describeBuild(image, source);
+      const { build, warnings } = describeBuild(image, source, input.port);
       const { tag } = build;
       warnings.forEach(warn);
       if (!agent.images.stored.has(tag)) checkRoom(agent, image.Size);

@@ -13,9 +13,13 @@ function findPort({ Config }: Image, exposedPort: number | undefined): number | 
   return ports.find((port) => port === exposedPort) ?? ports.sort((a, b) => a - b).find((port) => port !== 22);
 }
 
-export function describeBuild(image: Image, { procfile, exposedPort }: Source): { build: Build; warnings: string[] } {
+export function describeBuild(
+  image: Image,
+  { procfile, exposedPort }: Source,
+  givenPort?: number,
+): { build: Build; warnings: string[] } {
   const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
-  const port = findPort(image, exposedPort);
+  const port = givenPort ?? findPort(image, exposedPort);
   const { release: releaseCommand, ...listed } = Object.fromEntries(procfile ?? []);
   const hasCommand = Cmd.length + Entrypoint.length > 0;
   // Most base images have a command. Beside a Procfile's workers it counts only if the image names a port.

@@ -68,6 +68,8 @@ export function haproxyConfig(address: string, routes: readonly Route[]): string
     ...routes.flatMap(({ app, hosts }) =>
       hosts.map((host) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${host} }`),
     ),
+    // For a tunnel to the routers, while the cluster's domain has no address.
+    ...routes.map(({ app }) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${app}.localhost }`),
     ...routes.flatMap(({ app, servers }) => [
       '',
       `backend ${backendName(app)}`,

@@ -5,7 +5,14 @@ import { compareOwner, wrongOwner } from '../machines/owner';
 import { isPublic, isSimulated } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { journalSchema, type Journal } from '../model/journal';
-import { adminSecret, clusterSecrets, privateKeySecret, pushKeySecret, tokenSecret } from '../model/secretKeys';
+import {
+  adminSecret,
+  clusterSecrets,
+  privateKeySecret,
+  pushKeySecret,
+  registryLoginsSecret,
+  tokenSecret,
+} from '../model/secretKeys';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { billedFor } from './billed';
 import { mergeRecords } from './mergeRecords';
@@ -52,7 +59,7 @@ export function createAccess(
     const secrets: Record<string, string> = {};
     for (const key of clusterSecrets(clusterId)) {
       const secret = await deps.secrets.get(key);
-      if (secret !== undefined) secrets[key] = secret;
+      if (secret !== undefined && key !== registryLoginsSecret(clusterId)) secrets[key] = secret;
     }
     if (secrets[privateKeySecret(clusterId)] === undefined) {
       throw new ClusterError(

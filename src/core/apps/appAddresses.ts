@@ -1,16 +1,27 @@
 import type { Duplex } from 'node:stream';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
+import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
+import type { Run } from '../ports/step';
 
-/** Ways to an app for programs on this computer. The routers choose the app by the first part of the host name. */
+/** Ways to an app for programs on this computer. Routers know it as APP.localhost too. */
 export interface AppAddresses {
   /** Opens a connection to any router that answers. @throws ClusterError sshUnreachable, unitFailed */
   connectToRouter(clusterId: string, signal: AbortSignal): Promise<Duplex>;
+  /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
+  findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
+}
+
+export function localAddressOf({ provider, journal }: Run, app: string): string | undefined {
+  const address = journal.data.nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
+  const port = address === undefined ? undefined : provider.computer?.appPort(address);
+  return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
 }
 
 export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
+  findLocal: async (clusterId, app, signal) => localAddressOf(await parts.jobs.open(clusterId, signal), app),
   async connectToRouter(clusterId, signal) {
     const { dialer } = (await parts.jobs.open(clusterId, signal)).provider;
     const cluster = parts.snapshotOf(clusterId);

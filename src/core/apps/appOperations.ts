@@ -27,6 +27,12 @@ export interface AppOperations extends Disposable {
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
   readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
+  /** Call the result again whenever it has ended. */
+  followLogs(
+    id: string,
+    app: string,
+    lines: number,
+  ): (signal: AbortSignal, write: (lines: readonly string[]) => void) => Promise<void>;
 
   create(clusterId: string, name: string | undefined, context: OperationContext): Promise<App>;
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
@@ -129,8 +135,12 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     readDetails: (id, app, signal) =>
       read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),
     readProcessTypes: (id, app, signal) => read(id, signal, (apps, run) => apps.readProcessTypes(run, app)),
-    // Does not wait: it is called every few seconds to follow the log, which shows why there is none.
     readLogs: async (id, app, lines, signal) => await appsOn(id).readLogs(await jobs.open(id, signal), app, lines),
+
+    followLogs(id, app, lines) {
+      const follow = appsOn(id).followLogs(app, lines);
+      return async (signal, write) => await follow(await jobs.open(id, signal), write);
+    },
 
     async create(id, name, context) {
       if (name !== undefined) refuse(appsOn(id).rules.appNameProblem(name));

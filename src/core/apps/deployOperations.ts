@@ -1,4 +1,4 @@
-import { refuse } from '../model/appRules';
+import { refuse, type AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { readDomain } from '../nodes/readDomain';
@@ -6,6 +6,7 @@ import type { Run } from '../ports/step';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
 import type { GitState } from '../ports/deployTools';
+import { localAddressOf } from './appAddresses';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 
@@ -24,7 +25,7 @@ export interface DeployOperations {
   /** The file that is built, which may be named `dockerfile` or be the target of a link. */
   locateDockerfile(folder: string): Promise<string | undefined>;
   /** Undefined if the folder has no Dockerfile. */
-  readPorts(folder: string): Promise<ExposedPorts | undefined>;
+  readPorts(folder: string, rules: AppRules): Promise<ExposedPorts | undefined>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
@@ -45,9 +46,9 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
     },
     hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile')) !== undefined,
     locateDockerfile: (folder) => tools.folders.locate(folder, 'Dockerfile'),
-    async readPorts(folder) {
+    async readPorts(folder, rules) {
       const dockerfile = await tools.folders.readText(folder, 'Dockerfile');
-      return dockerfile === undefined ? undefined : readPorts(dockerfile);
+      return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
     readGit: (folder, signal) => tools.git.read(folder, signal),
     async deploy(clusterId, app, source, context) {
@@ -78,8 +79,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
 /** The app is released: a cancel ends only the wait for its first answer. */
 async function findAnswer(run: Run, app: string, released: Released, context: DeployContext): Promise<Deployed> {
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
-  const { isScaledToZero = false } = released;
-  if (!isScaledToZero) context.report('Waiting for the first answer', 0.9);
-  const isAnswering = !isScaledToZero && (await waitForAnswer(run, host));
-  return { app, address: `http://${host}`, isAnswering, ...released };
+  const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
+  if (isServed) context.report('Waiting for the first answer', 0.9);
+  const isAnswering = isServed && (await waitForAnswer(run, host));
+  return { app, address: localAddressOf(run, app) ?? `http://${host}`, isAnswering, ...released };
 }

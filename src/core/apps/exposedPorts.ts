@@ -18,10 +18,12 @@ const IN_COMMAND = /(?:--port|[\s"]-p)[=", ]+(\d+)|(?:0\.0\.0\.0|[\s"=*+]):(\d+)
 const toPort = (word: string | undefined): number | undefined =>
   word !== undefined && portProblem(word) === undefined ? Number(word) : undefined;
 
-export function readPorts(dockerfile: string): ExposedPorts {
+/** `readsPortVariable`: see `AppRules`. */
+export function readPorts(dockerfile: string, readsPortVariable = false): ExposedPorts {
   const stage = readStages(parseDockerfile(dockerfile)).at(-1);
   const exposed = [...new Set(stage?.exposed.map((word) => word.replace(/\/tcp$/i, '')))];
-  const port = exposed.length === 1 ? toPort(exposed[0]) : undefined;
+  const named = readsPortVariable ? toPort(stage?.environment.get('PORT')) : undefined;
+  const port = named ?? (exposed.length === 1 ? toPort(exposed[0]) : undefined);
   if (port !== undefined) return { exposed, port };
   const commands = (stage?.instructions ?? []).filter(({ name }) => name === 'CMD' || name === 'ENTRYPOINT');
   const [, byOption, byAddress] = IN_COMMAND.exec(commands.map(({ text }) => text).join(' ')) ?? [];

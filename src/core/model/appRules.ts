@@ -8,6 +8,8 @@ type Rule = (text: string) => string | undefined;
 /** What a platform accepts. Each rule returns the problem, or undefined. */
 export interface AppRules {
   readonly maxNameLength: number;
+  /** An image may name its port by the variable PORT instead of EXPOSE. Absent: false. */
+  readonly readsPortVariable?: boolean;
   readonly appNameProblem: Rule;
   readonly configKeyProblem: Rule;
   /** Never shows the value, which may be a secret. */
@@ -22,6 +24,12 @@ export interface AppRules {
 /** @throws ClusterError invalidInput, if there is a problem */
 export function refuse(problem: string | undefined): void {
   if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+}
+
+/** @throws ClusterError invalidInput unless it is one of the app's `domains` */
+export function requireDomain(app: string, domain: string, domains: readonly string[]): void {
+  if (!domains.includes(domain))
+    refuse(`${app} has no domain ${domain}. Its domains: ${domains.join(', ') || 'none'}.`);
 }
 
 /** Makes a valid name of a folder's name. Undefined if nothing of it is left. */

@@ -18,6 +18,9 @@ export const adminSecret = (clusterId: string): string => `cluster/${clusterId}/
 /** The private key that `git push` uses. */
 export const pushKeySecret = (clusterId: string): string => `cluster/${clusterId}/push-key`;
 
+/** Logins for private images, by registry. They are the user's own, so Export Access leaves them out. */
+export const registryLoginsSecret = (clusterId: string): string => `cluster/${clusterId}/registry-logins`;
+
 /** All secrets of a cluster, which are deleted with it. */
 export const clusterSecrets = (clusterId: string): string[] => [
   privateKeySecret(clusterId),
@@ -25,4 +28,5 @@ export const clusterSecrets = (clusterId: string): string[] => [
   bootstrapHostKeySecret(clusterId),
   adminSecret(clusterId),
   pushKeySecret(clusterId),
+  registryLoginsSecret(clusterId),
 ];

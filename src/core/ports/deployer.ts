@@ -2,9 +2,17 @@ import type { OperationContext } from '../model/requests';
 import type { DeployTools } from './deployTools';
 import type { Run } from './step';
 
+/** For the registry of a private image. */
+export interface RegistryLogin {
+  readonly username: string;
+  readonly password: string;
+}
+
 export interface DeployContext extends OperationContext {
   /** Receives the output of docker and git. */
   readonly write: (text: string) => void;
+  /** Asks the user when a registry refuses an image. Undefined: cancelled. */
+  readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
 }
 
 /**
@@ -14,7 +22,7 @@ export interface DeployContext extends OperationContext {
 export type DeploySource =
   | { readonly kind: 'docker'; readonly folder: string; readonly port?: number }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
-  | { readonly kind: 'image'; readonly image: string; readonly port?: number };
+  | { readonly kind: 'image'; readonly image: string; readonly port?: number; readonly login?: RegistryLogin };
 
 export interface Deploy extends DeployTools {
   readonly app: string;
@@ -28,6 +36,10 @@ export interface Released {
   readonly release?: number;
   /** No process is to serve requests. Absent: false. */
   readonly isScaledToZero?: boolean;
+  /** Processes run, but the app has no type that serves requests. Absent: false. */
+  readonly hasOnlyWorkers?: boolean;
+  /** What the user should know of the release. Absent: nothing. */
+  readonly warnings?: readonly string[];
 }
 
 /** Makes a release of a folder or an image. */

@@ -14,6 +14,8 @@ export interface PlatformApps {
   /** The process types that can be scaled. None: the app was never deployed. */
   readProcessTypes(run: Run, app: string): Promise<readonly string[]>;
   readLogs(run: Run, app: string, lines: number): Promise<string>;
+  /** Begins with the last `lines`. */
+  followLogs(app: string, lines: number): LogFollower;
   /** Repeats a read while the platform starts. Absent: it is ready whenever its nodes are. */
   whenReady?<T>(run: Run, read: () => Promise<T>): Promise<T>;
 
@@ -38,6 +40,9 @@ export type AppChange<T = void> = (
   run: Run,
   request: { readonly title: string; readonly signal: AbortSignal },
 ) => Promise<T>;
+
+/** Writes the lines that it has not written yet, perhaps none, for as long as it can. Then it is called again. */
+export type LogFollower = (run: Run, write: (lines: readonly string[]) => void) => Promise<void>;
 
 export interface AppCommand {
   readonly app: string;

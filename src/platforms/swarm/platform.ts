@@ -1,4 +1,7 @@
 import type { Platform } from '../../core/ports/platform';
+import { swarmDeployer } from './apps/deployer';
+import { swarmRouting } from './apps/routing';
+import { swarmApps } from './apps/swarmApps';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
 import { domainOf } from '../../core/nodes/readDomain';
@@ -18,6 +21,9 @@ const members = {
   // Change nodes
 
   // Apps
+  apps: swarmApps,
+  deployer: swarmDeployer,
+  routing: swarmRouting,
 
   // Manage the platform itself
   settings: {

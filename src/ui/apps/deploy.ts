@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/apps/deployOperations';
-import type { DeploySource } from '../../core/ports/deployer';
+import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -9,6 +9,7 @@ import type { Command } from '../calls/command';
 import { reportError } from '../reportError';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
+import { askForLogin } from './askForLogin';
 import { askForDeploy } from './deployQuestions';
 import { readDeployArguments } from './deployArguments';
 import { deployOutput } from './deployOutput';
@@ -33,7 +34,12 @@ export const deployApp: Command = async (services, call) => {
   if (call.by === 'user') call.target = target;
   try {
     // Not awaited: a notification may stay open for hours.
-    void reportResult(services, await deploy(services, cluster, answer.app, answer.source), answer.source, target);
+    void reportResult(
+      services,
+      await deploy(services, cluster, answer.app, answer.source, { askForLogin }),
+      answer.source,
+      target,
+    );
   } catch (error) {
     if (!ClusterError.is(error, 'buildFailed')) throw error;
     void reportFailedBuild(services, error, answer.source, target);
@@ -46,12 +52,13 @@ async function deploy(
   cluster: ClusterSnapshot,
   app: string,
   source: DeploySource,
+  questions: Pick<DeployContext, 'askForLogin'> = {},
 ): Promise<Deployed> {
   const core = await services.operator.get();
   const output = deployOutput(services);
   output.start(`Deploying ${app} to ${cluster.name}`);
   return await withProgress(`Deploying ${app}`, async (context) => {
-    const steps = { ...context, write: output.write, report: output.reportTo(context) };
+    const steps = { ...context, ...questions, write: output.write, report: output.reportTo(context) };
     try {
       const deployed = await core.deploys.deploy(cluster.id, app, source, steps);
       const address = await findAddress(cluster.id, deployed);
@@ -82,6 +89,11 @@ async function reportResult(
 ): Promise<void> {
   const { app, address, release, isAnswering, isScaledToZero = false } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
+  if (deployed.warnings !== undefined) void vscode.window.showWarningMessage(`${what}: ${deployed.warnings.join(' ')}`);
+  if (deployed.hasOnlyWorkers === true) {
+    void vscode.window.showInformationMessage(`${what} is running. It has no web process, so it answers no requests.`);
+    return;
+  }
   if (isScaledToZero) {
     const scale = 'Scale App…';
     const message = `${what} is released, but scaled to 0. Run Scale App to start it.`;
@@ -98,7 +110,7 @@ async function reportResult(
     return;
   }
   const [logs, change] = ['Show Logs', 'Change Port…'];
-  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, source.folder));
+  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, target, source.folder));
   const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
   const message = `${what} is released, but does not answer yet at ${address}. Check its logs, and ${check}.`;
   const chosen = await vscode.window.showWarningMessage(message, logs, ...(isAsked ? [change] : []));
@@ -107,8 +119,9 @@ async function reportResult(
 }
 
 /** Whether the Dockerfile leaves the port to the user. */
-async function hasOpenPort({ operator }: Services, folder: string): Promise<boolean> {
-  const ports = await (await operator.get()).deploys.readPorts(folder).catch(() => undefined);
+async function hasOpenPort({ operator }: Services, { clusterId }: Target, folder: string): Promise<boolean> {
+  const { apps, deploys } = await operator.get();
+  const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId)).catch(() => undefined);
   return ports !== undefined && ports.port === undefined;
 }
 
@@ -148,11 +161,14 @@ async function deployAgain(
   let source = before;
   try {
     if (before.kind === 'docker') {
-      const port = await settlePort(services, before.folder, options);
+      const { apps } = await services.operator.get();
+      const port = await settlePort(services, apps.rulesOf(target.clusterId), before.folder, options);
       if (port === undefined) return;
       source = { kind: 'docker', folder: before.folder, ...port };
     }
-    const deployed = await deploy(services, await clusterOf(services, target), target.app?.name ?? '', source);
+    const deployed = await deploy(services, await clusterOf(services, target), target.app?.name ?? '', source, {
+      askForLogin,
+    });
     void reportResult(services, deployed, source, target);
   } catch (error) {
     if (ClusterError.is(error, 'buildFailed')) void reportFailedBuild(services, error, source, target);

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { DeploySource } from '../../core/ports/deployer';
+import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
 import { MAX_PORT } from '../../core/apps/portRules';
 import { ClusterError } from '../../core/model/errors';
 import type { Services } from '../calls/services';
@@ -18,7 +18,7 @@ export const samplePath = ({ context }: Services): string => context.asAbsoluteP
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port');
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalid('Pass exactly one of "folder", "image" and "sample".');
@@ -26,8 +26,10 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
   if (kind === 'image') {
     const image = args.string('image');
-    return { app, source: () => Promise.resolve({ kind: 'image', image, ...port }) };
+    const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
+    return { app, source: () => Promise.resolve({ kind: 'image', image, ...port, ...login }) };
   }
+  if (args.has('login')) throw invalid('"login" is for an "image".');
   if (kind === 'sample') {
     args.boolean('sample', false);
     return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
@@ -46,6 +48,12 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
       return { kind: 'git', folder, withChanges };
     },
   };
+}
+
+function readLogin(value: unknown): RegistryLogin {
+  const { username, password }: Partial<Record<string, unknown>> = typeof value === 'object' ? { ...value } : {};
+  if (typeof username === 'string' && typeof password === 'string') return { username, password };
+  throw invalid('"login" must be an object with the texts "username" and "password".');
 }
 
 /** A repository may name programs that git runs. @throws ClusterError invalidInput */

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { ExposedPorts } from '../../core/apps/exposedPorts';
+import type { AppRules } from '../../core/model/appRules';
 import { portProblem } from '../../core/apps/portRules';
 import type { Services } from '../calls/services';
 import { list } from '../words';
@@ -16,10 +17,11 @@ const MAX_NAMED = 8;
 /** The port for a Dockerfile that does not expose exactly one: the last answer, or a new one. Undefined: cancelled. */
 export async function settlePort(
   services: Services,
+  rules: AppRules,
   folder: string,
   { asksAgain = false } = {},
 ): Promise<{ readonly port?: number } | undefined> {
-  const ports = await (await services.operator.get()).deploys.readPorts(folder);
+  const ports = await (await services.operator.get()).deploys.readPorts(folder, rules);
   if (ports === undefined || ports.port !== undefined) return {};
   const { workspaceState } = services.context;
   const key = `deploy.port:${folder}`;

@@ -103,7 +103,7 @@ async function askForSource(
 ): Promise<DeploySource | undefined> {
   switch (way.kind) {
     case 'docker': {
-      const port = way.folder === samplePath(services) ? {} : await settlePort(services, way.folder);
+      const port = way.folder === samplePath(services) ? {} : await settlePort(services, rules, way.folder);
       return port === undefined ? undefined : { kind: 'docker', folder: way.folder, ...port };
     }
     case 'git':
@@ -111,7 +111,7 @@ async function askForSource(
     case 'image': {
       const image = await vscode.window.showInputBox({
         title: 'Deploy an Image',
-        prompt: 'The name as in docker pull. The image must expose one port.',
+        prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'name its port by EXPOSE or PORT' : 'expose one port'}.`,
         placeHolder: 'nginx:1.17',
         ignoreFocusOut: true,
         validateInput: (value) => (value === '' ? undefined : rules.imageProblem(value)),
@@ -170,4 +170,4 @@ function freeName(name: string, apps: readonly string[]): string {
 
 /** `team/web:2` suggests `web`. */
 const nameOfImage = (source: DeploySource): string =>
-  source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/:.*$/, '') : '';
+  source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '') : '';

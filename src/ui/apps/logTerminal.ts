@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/log';
-import { newLines, printable } from './logLines';
+import { printable } from './printable';
 
-/** The last lines are read again and again. */
+/** Between two reads, or two attempts. */
 const INTERVAL_MS = 2_000;
 export const LOG_LINES = 500;
 
@@ -23,7 +23,6 @@ export class LogTerminal implements vscode.Pseudoterminal {
   readonly #output = new vscode.EventEmitter<string>();
   readonly #closed = new vscode.EventEmitter<number>();
   readonly #end = new AbortController();
-  #shown: readonly string[] = [];
   #hasRead = false;
   /** Shown once, not at each attempt. */
   #problem: string | undefined;
@@ -49,35 +48,32 @@ export class LogTerminal implements vscode.Pseudoterminal {
 
   async #follow(): Promise<void> {
     const { signal } = this.#end;
+    const { operator, clusterId, app } = this.options;
+    const follow = operator.apps.followLogs(clusterId, app, LOG_LINES);
     while (!signal.aborted) {
-      await this.#readMore(signal);
+      await follow(signal, (lines) => this.#show(lines)).catch((error: unknown) => this.#explain(error));
       await sleep(INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 
-  async #readMore(signal: AbortSignal): Promise<void> {
-    const { operator, clusterId, app, log } = this.options;
-    try {
-      const text = await operator.apps.readLogs(clusterId, app, LOG_LINES, signal);
-      signal.throwIfAborted();
-      const lines = text.split('\n').filter((line) => line !== '');
-      const added = newLines(this.#shown, lines);
-      if (lines.length === 0 && !this.#hasRead) this.#output.fire(dim('No lines yet.'));
-      this.#hasRead = true;
-      if (added.length > 0) this.#output.fire(added.map((line) => `${printable(line)}\x1b[0m\r\n`).join(''));
-      this.#shown = lines;
-      this.#problem = undefined;
-    } catch (error) {
-      if (signal.aborted) return;
-      if (ClusterError.is(error, 'notFound')) {
-        this.#output.fire(dim(`There is no app ${app} any more.`));
-        this.#end.abort();
-        return;
-      }
-      log.debug(`Can't read the log of ${app}: ${String(error)}`);
-      const message = ClusterError.is(error) ? error.message : `Can't read the log of ${app}.`;
-      if (message !== this.#problem) this.#output.fire(dim(`${message} Trying again …`));
-      this.#problem = message;
+  #show(lines: readonly string[]): void {
+    if (lines.length === 0 && !this.#hasRead) this.#output.fire(dim('No lines yet.'));
+    if (lines.length > 0) this.#output.fire(lines.map((line) => `${printable(line)}\x1b[0m\r\n`).join(''));
+    this.#hasRead = true;
+    this.#problem = undefined;
+  }
+
+  #explain(error: unknown): void {
+    const { app, log } = this.options;
+    if (this.#end.signal.aborted) return;
+    if (ClusterError.is(error, 'notFound')) {
+      this.#output.fire(dim(`There is no app ${app} any more.`));
+      this.#end.abort();
+      return;
     }
+    log.debug(`Can't read the log of ${app}: ${String(error)}`);
+    const message = ClusterError.is(error) ? error.message : `Can't read the log of ${app}.`;
+    if (message !== this.#problem) this.#output.fire(dim(`${message} Trying again …`));
+    this.#problem = message;
   }
 }

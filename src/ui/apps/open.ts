@@ -47,7 +47,7 @@ async function offerOpenPorts(message: string, clusterId: string): Promise<void>
 
 /**
  * Below the platform's domain if that has an address, otherwise on this computer: browsers take every name that ends in
- * .localhost for this computer, and the routers look only at the first part of the name. The names of a simulated cluster may lead
+ * .localhost for this computer, and the routers know each app by such a name. The names of a simulated cluster may lead
  * to a stranger's computer. Undefined: the firewall is closed.
  */
 async function findUrl(
@@ -57,6 +57,8 @@ async function findUrl(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const core = await operator.get();
+  const local = await core.apps.addresses.findLocal(cluster.id, app, signal);
+  if (local !== undefined) return `${local}/`;
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
   const host = cluster.domain === undefined || !isPublic(cluster) ? undefined : `${app}.${cluster.domain}`;
   if (host !== undefined && (await hasAddress(host))) return `http://${host}/`;

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { ClusterError, isCancelledByDestroy } from '../../../core/model/errors';
+import { isCancelledByDestroy } from '../../../core/model/errors';
+import { connectionLost, runInTerminal } from '../../../core/apps/runInTerminal';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { CommandOutput, CommandTerminal } from '../../../core/ports/platformApps';
@@ -37,7 +38,9 @@ export async function runContainer(run: Run, node: NodeConnection, container: Co
   run.signal.throwIfAborted();
   const closing = new AbortController();
   const ended =
-    terminal === undefined ? collect(node, command, closing.signal) : show(node, command, terminal, closing.signal);
+    terminal === undefined
+      ? collect(node, command, closing.signal)
+      : runInTerminal(node, command, terminal, closing.signal);
   const cancelled = new Promise<never>((_, reject) => {
     run.signal.addEventListener('abort', () => reject(new Error('Cancelled.')), { signal: closing.signal });
   });
@@ -54,31 +57,9 @@ export async function runContainer(run: Run, node: NodeConnection, container: Co
 
 async function collect(node: NodeConnection, command: readonly string[], signal: AbortSignal): Promise<CommandOutput> {
   const { exitCode, stdout, stderr } = await node.exec(command, { signal, timeoutMs: Infinity });
-  if (exitCode === null) throw lost(node);
+  if (exitCode === null) throw connectionLost(node);
   return { exitCode, output: `${stdout}${stderr}` };
 }
-
-async function show(
-  node: NodeConnection,
-  command: readonly string[],
-  terminal: CommandTerminal,
-  signal: AbortSignal,
-): Promise<CommandOutput> {
-  const shell = await node.openShell(terminal.size, command);
-  if (signal.aborted) shell.dispose();
-  signal.addEventListener('abort', () => shell.dispose(), { once: true });
-  terminal.attach(shell);
-  const exitCode = await new Promise<number | undefined>((resolve) => {
-    const listener = node.onClose(() => resolve(undefined));
-    signal.addEventListener('abort', () => listener.dispose(), { once: true });
-    shell.onExit(resolve);
-  });
-  if (exitCode === undefined) throw lost(node);
-  return { exitCode, output: '' };
-}
-
-const lost = (node: NodeConnection): ClusterError =>
-  new ClusterError(`The connection to ${node.endpoint.name} was lost.`, { code: 'sshClosed' });
 
 /** Docker may not have made the container yet, so this goes on until `docker run` has ended. Never rejects. */
 async function remove(run: Run, node: NodeConnection, name: string, ended: Promise<unknown>): Promise<void> {

@@ -1,8 +1,7 @@
-import { refuse } from '../../../core/model/appRules';
+import { refuse, requireDomain } from '../../../core/model/appRules';
 import type { App } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
 import type { PlatformApps } from '../../../core/ports/platformApps';
-import { parseLog } from '../clients/controller';
 import type { Controller } from '../clients/controllerApi';
 import { readDetails } from './appDetails';
 import * as rules from './appRules';
@@ -10,6 +9,7 @@ import { askController } from './askController';
 import { callController, sendOnce } from './callController';
 import { changeConfig } from './changeConfig';
 import { imageProblem } from './imageName';
+import { followLogs, readLogs } from './logs';
 import { rollBack } from './rollBack';
 import { refuseTakenAddress, refuseTakenDomain } from './routes';
 import { runInApp } from './runInApp';
@@ -23,7 +23,8 @@ export const deisApps: PlatformApps = {
   list: (run) => withController(run, (controller) => controller.listApps()),
   readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),
   readProcessTypes: (run, app) => withController(run, (controller) => readProcessTypes(controller, app)),
-  readLogs: (run, app, lines) => withController(run, (controller) => controller.readLogs(app, lines)).then(parseLog),
+  readLogs,
+  followLogs,
   // The controller answers before its database does.
   whenReady: askController,
 
@@ -74,10 +75,7 @@ export const deisApps: PlatformApps = {
 
   removeDomain: (app, domain) =>
     callController(async (controller) => {
-      const domains = await controller.listDomains(app);
-      if (!domains.includes(domain)) {
-        refuse(`${app} has no domain ${domain}. Its domains: ${domains.join(', ') || 'none'}.`);
-      }
+      requireDomain(app, domain, await controller.listDomains(app));
       await controller.removeDomain(app, domain);
     }),
 

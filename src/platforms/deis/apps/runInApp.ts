@@ -2,6 +2,7 @@ import { findRegistry } from './registry';
 import { ClusterError } from '../../../core/model/errors';
 import { isNodeFailure, nodesToAsk, withNode } from '../../../core/nodes/nodes';
 import { parseProcessUnit } from '../../../core/model/apps';
+import { lostCommand } from '../../../core/apps/runInTerminal';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { Run } from '../../../core/ports/step';
@@ -92,9 +93,3 @@ async function containerFor(run: Run, node: NodeConnection, image: string, wante
 
 const lastLine = (text: string): string =>
   excerpt(splitLines(text).findLast((line) => !line.startsWith("See 'docker")) ?? 'no output', 200);
-
-const lostCommand = (app: string, cause: unknown): ClusterError =>
-  new ClusterError(
-    `The connection was lost while the command ran in ${app}. It may have completed: check before you run it again.`,
-    { code: 'commandFailed', cause },
-  );

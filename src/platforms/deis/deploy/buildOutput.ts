@@ -1,20 +1,7 @@
-import { ClusterError } from '../../../core/model/errors';
+import { BuildFailure } from '../../../core/apps/buildFailure';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
-import { parseDockerfile, type DockerfileProblem, type Instruction } from '../../../core/apps/dockerfile';
-
-/** A build that failed. `line` is the line of the Dockerfile, from 1. */
-export class BuildFailure extends ClusterError {
-  constructor(
-    message: string,
-    readonly line?: number,
-  ) {
-    super(message, { code: 'buildFailed' });
-  }
-}
-
-export const lineFailure = ({ line, message }: DockerfileProblem): BuildFailure =>
-  new BuildFailure(`Line ${line} of the Dockerfile: ${message}.`, line);
+import { parseDockerfile, type Instruction } from '../../../core/apps/dockerfile';
 
 /** Docker before 1.12 prints no total, `Step 3 : RUN make`, and the one inside deis-builder counts from 0. */
 const STEP = /^Step (\d+)\/?(\d*) : /;

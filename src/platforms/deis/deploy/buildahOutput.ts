@@ -1,7 +1,8 @@
 import { ClusterError } from '../../../core/model/errors';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
-import { BuildFailure, lineFailure, stepFailure } from './buildOutput';
+import { BuildFailure, lineFailure } from '../../../core/apps/buildFailure';
+import { stepFailure } from './buildOutput';
 import type { Instruction } from '../../../core/apps/dockerfile';
 import type { Rewritten } from './forBuildah';
 import type { NeededImage } from '../../../core/apps/stages';

@@ -3,7 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { buildWithBuildah } from './buildah';
 import type { Builder } from './builder';
-import { lineFailure } from './buildOutput';
+import { lineFailure } from '../../../core/apps/buildFailure';
 import type { PackedFolder } from '../../../core/ports/deployTools';
 import { buildWithDocker } from './dockerBuild';
 import { findProblem, parseDockerfile } from '../../../core/apps/dockerfile';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { lineFailure } from './buildOutput';
+import { lineFailure } from '../../../core/apps/buildFailure';
 import { flagValue, listOf, unquoted, wordsOf, type Instruction, type Words } from '../../../core/apps/dockerfile';
 
 /** `--link` is a hint for BuildKit's cache. `--parents` is done with `--exclude`. */

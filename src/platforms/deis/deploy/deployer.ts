@@ -32,7 +32,8 @@ interface Wanted extends Deploy {
 export const deployer: Deployer = { deploy, canPush: hasBuilder };
 
 async function deploy(run: Run, request: Deploy): Promise<Released> {
-  const { app, context } = request;
+  const { app, source, context } = request;
+  if ('login' in source) refuse('Deis V1 deploys public images only. Leave "login" out.');
   context.report('Reading the apps', 0);
   await prepare(run, app);
   const release = { app, isNewApp: false };

@@ -1,5 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import { quietly, reportStep, upload, type Builder } from './builder';
+import { upload } from '../../../core/apps/upload';
+import { quietly, reportStep, type Builder } from './builder';
 import { BuildOutput, explainFailure } from './buildOutput';
 import type { PackedFolder } from '../../../core/ports/deployTools';
 

@@ -1,7 +1,7 @@
 /** What Docker on the nodes can't do by itself. It is 17.03 or older. */
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import { BuildFailure } from './buildOutput';
+import { BuildFailure } from '../../../core/apps/buildFailure';
 import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/apps/dockerfile';
 import { readPorts } from '../../../core/apps/exposedPorts';
 import { readStages } from '../../../core/apps/stages';
@@ -91,4 +91,3 @@ export function lowPortWarning(dockerfile: string): string | undefined {
   if (port === undefined || port >= 1024 || /^(?:root|0)(?::|$)/.test(user)) return undefined;
   return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, let it listen on a port from 1024, and expose that.`;
 }
-

@@ -1,0 +1,40 @@
+import { Transform, type Readable } from 'node:stream';
+import type { DeployContext } from '../ports/deployer';
+import type { PackedFolder } from '../ports/deployTools';
+import type { NodeConnection } from '../ports/nodeConnection';
+
+const BYTES_PER_MB = 1024 * 1024;
+
+/** The archive of the folder, which reports how much of it has been read. `dockerfile` replaces the folder's own. */
+export function upload(
+  node: NodeConnection,
+  folder: PackedFolder,
+  context: DeployContext,
+  dockerfile?: string,
+): Readable {
+  const title = `Uploading ${describeSize(folder.bytes)} to ${node.endpoint.name}`;
+  context.report(title, 0.1);
+  return counted(folder.open(dockerfile), (sent) => {
+    const part = Math.min(1, sent / Math.max(1, folder.bytes));
+    context.report(`${title}: ${Math.floor(part * 100)} %`, 0.1 + 0.2 * part);
+  });
+}
+
+const describeSize = (bytes: number): string =>
+  bytes < BYTES_PER_MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
+
+/** Reports each whole megabyte. */
+function counted(source: Readable, onSent: (bytes: number) => void): Readable {
+  let sent = 0;
+  const counter = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      const before = Math.floor(sent / BYTES_PER_MB);
+      sent += chunk.length;
+      if (Math.floor(sent / BYTES_PER_MB) > before) onSent(sent);
+      done(null, chunk);
+    },
+  });
+  source.on('error', (error) => counter.destroy(error));
+  counter.on('close', () => source.destroy());
+  return source.pipe(counter);
+}

@@ -1,0 +1,139 @@
+import { randomBytes } from 'node:crypto';
+import { terminalCommand, type App as AgentApp, type Input } from '../../../agent/protocol';
+import * as rules from '../../../agent/rules';
+import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
+import { refuse, requireDomain } from '../../../core/model/appRules';
+import type { App, AppDetails } from '../../../core/model/apps';
+import { ClusterError } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import type { AppCommand, CommandOutput, PlatformApps } from '../../../core/ports/platformApps';
+import type { Run } from '../../../core/ports/step';
+import { callAgent, callCluster, failedWith, onOneAgent, runJob, type Progress } from '../client';
+import { readApp, readApps, runChange, withQuorum } from './agentApps';
+import { followLogs, readLogs } from './logs';
+
+/** Of a command without a terminal. Its end is kept. */
+const MAX_OUTPUT = 2 ** 22;
+
+/** Apps through the agent of any node. */
+export const swarmApps: PlatformApps = {
+  rules: {
+    ...rules,
+    maxNameLength: rules.LIMITS.appName,
+    readsPortVariable: true,
+    imageProblem: (image) => rules.imageNameProblem(image.trim()),
+  },
+
+  list: async (run) => (await readApps(run)).map(({ name, scale }) => appOf(name, scale)),
+  readDetails: async (run, app) => detailsOf(await readApp(run, app)),
+  readProcessTypes: async (run, app) => Object.keys((await readApp(run, app)).scale),
+  readLogs,
+  followLogs,
+
+  create(app = `app-${randomBytes(3).toString('hex')}`) {
+    let mayBeMade = false;
+    return (run) =>
+      withQuorum(run, () =>
+        onAnyNode(run, async (node) => {
+          await callAgent(node, 'createApp', { app }, run.signal).catch((error: unknown) => {
+            if (mayBeMade && failedWith(error, 'taken')) return;
+            mayBeMade ||= !failedWith(error, 'noQuorum', 'notMember');
+            throw error;
+          });
+          return appOf(app, {});
+        }),
+      );
+  },
+
+  destroy(app) {
+    let found: AgentApp | undefined;
+    return async (run) => {
+      found ??= await readApp(run, app);
+      await withQuorum(run, () => callCluster(run, 'destroyApp', { app }));
+    };
+  },
+
+  scale: (app, counts) => (run) => change(run, 'scale', { app, counts }),
+
+  setConfig(app, values) {
+    for (const [key, value] of Object.entries(values)) {
+      refuse(rules.configKeyProblem(key) ?? (value === null ? undefined : rules.configValueProblem(value, key)));
+    }
+    return (run) => change(run, 'setConfig', { app, values }).then(() => undefined);
+  },
+
+  addDomain: (app, domain) => async (run) => {
+    await withQuorum(run, () => callCluster(run, 'addDomain', { app, domain }));
+  },
+
+  removeDomain(app, domain) {
+    let domains: readonly string[] | undefined;
+    return async (run) => {
+      domains ??= (await readApp(run, app)).domains;
+      requireDomain(app, domain, domains);
+      await withQuorum(run, () => callCluster(run, 'removeDomain', { app, domain }));
+    };
+  },
+
+  rollBack(app, version) {
+    let before: number | undefined;
+    return async (run) => {
+      const [newest] = (await readApp(run, app)).releases;
+      before ??= newest?.version;
+      // An earlier attempt has done it, and its answer was lost.
+      if (newest?.version !== before && newest?.summary === `Roll back to v${version}`) return;
+      if (version === before) refuse(`v${version} is the current release of ${app}. Choose an earlier one.`);
+      await change(run, 'rollBack', { app, version });
+    };
+  },
+
+  run: runInApp,
+};
+
+/** Swarm has no users. */
+const appOf = (id: string, structure: App['structure']): App => ({ id, owner: '', structure });
+
+const detailsOf = ({ processes, releases, domains, configNames }: AgentApp): AppDetails => ({
+  processes: processes.map(({ type, number, version, state }) => ({ type, number, release: `v${version}`, state })),
+  releases: releases.map(({ version, summary, createdAt }) => ({ version, summary, createdAt })),
+  withImage: releases.filter(({ canRollBack }) => canRollBack).map(({ version }) => version),
+  domains: domains.toSorted(),
+  configNames,
+});
+
+async function change<Name extends 'scale' | 'setConfig' | 'rollBack'>(
+  run: Run,
+  name: Name,
+  input: Input<Name>,
+): Promise<void> {
+  const onEvent = (event: Progress): void => {
+    if (event.event === 'step') run.report(event.text);
+    if (event.event === 'warning') run.log.warn(`${run.clusterId}: ${event.text}`);
+  };
+  await withQuorum(run, () =>
+    onOneAgent(run, (node) => runChange(run, onEvent, (options) => runJob(node, name, input, options))),
+  );
+}
+
+async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promise<CommandOutput> {
+  if (Object.keys((await readApp(run, app)).scale).length === 0) {
+    refuse(`${app} has no image to run a command in. Run Deploy App first.`);
+  }
+  // Only to wait for a leader: the command must not run twice.
+  await withQuorum(run, () => onOneAgent(run, () => Promise.resolve()));
+  return await onOneAgent(run, async (node) => {
+    run.report(`Running on ${node.endpoint.name}`);
+    let output = '';
+    const onEvent = (event: Progress): void => {
+      if (event.event === 'output') output += `${event.text}\n`;
+      if (output.length > 2 * MAX_OUTPUT) output = output.slice(-MAX_OUTPUT);
+    };
+    try {
+      if (terminal !== undefined) return await runInTerminal(node, terminalCommand(app, command), terminal, run.signal);
+      const { exitCode } = await runJob(node, 'run', { app, command }, { signal: run.signal, onEvent });
+      return { exitCode, output: output.slice(-MAX_OUTPUT) };
+    } catch (error) {
+      throw ClusterError.is(error, 'sshClosed') ? lostCommand(app, error) : error;
+    }
+  });
+}

@@ -5,7 +5,7 @@ import { adminCommands } from './ui/admin/commands';
 import { appCommands } from './ui/apps/commands';
 import { dashboardCommands } from './ui/dashboard/commands';
 import { dnsCommands } from './ui/dns/commands';
-import { drillCommands } from './ui/drill/commands';
+import { runFaultDrill } from './ui/drill/runFaultDrill';
 import { lessonCommands } from './ui/lesson/commands';
 import { practiceCommands } from './ui/practice/commands';
 import { quorumCommands } from './ui/quorum/commands';
@@ -78,7 +78,7 @@ export const commands: Readonly<Record<string, Command>> = {
   ...adminCommands,
   ...appCommands,
   ...dnsCommands,
-  ...drillCommands,
+  'deis.drill.run': runFaultDrill,
   ...dashboardCommands,
   ...quorumCommands,
   ...practiceCommands,

@@ -3,7 +3,7 @@ import { ensureSameAccount } from '../machines/account';
 import { nodeNamed } from '../nodes/nodes';
 import { actionStep } from '../machines/powerSteps';
 import { runPlan } from '../plan/runPlan';
-import type { Run } from '../ports/step';
+import type { Run, Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 
 /** A power-off that was requested takes effect seconds later. Until then the droplet looks as if it stays on. */
@@ -46,16 +46,18 @@ export async function restorePower(
   return results.filter((left) => left !== undefined);
 }
 
+export const runQuietly = (steps: readonly Step[], run: Run): Promise<void> =>
+  runPlan(steps, run, { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount });
+
 async function powerOn(run: Run, name: string): Promise<void> {
   const steps = [actionStep(name, 'power_on')]; // Without waiting until it has booted.
-  const options = { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount };
   try {
-    await runPlan(steps, run, options);
+    await runQuietly(steps, run);
   } catch (error) {
     if (!ClusterError.is(error, 'cloudRefused')) throw error;
     // DigitalOcean refuses an action while another one is pending, which may be the power-on that was cancelled.
     await run.provider.clock.sleep(PENDING_MS, run.signal);
-    await runPlan(steps, run, options);
+    await runQuietly(steps, run);
   }
 }
 

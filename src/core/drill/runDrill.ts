@@ -1,10 +1,8 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
 import { ClusterError, isCancelled } from '../model/errors';
 import { withoutSuffix } from '../model/units';
-import { ensureSameAccount } from '../machines/account';
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
-import { runPlan } from '../plan/runPlan';
 import type { OperationContext } from '../model/requests';
 import { checkTarget } from './checkTarget';
 import { readExactTime } from '../plan/readExactTime';
@@ -14,7 +12,7 @@ import { Monitor } from './monitor';
 import { findMissing, findWaiting } from './moves';
 import { recordDrillEnd, recordDrillStart } from './recordDrill';
 import { forecastDrill, type PreparedDrill } from './prepareDrill';
-import { describeRestoredPower, findStillOff, restorePower, type LeftOff } from './restorePower';
+import { describeRestoredPower, findStillOff, restorePower, runQuietly, type LeftOff } from './restorePower';
 import { AdaptiveTimeout } from './adaptiveTimeout';
 import { waitForData } from './waitForData';
 import { waitForRecovery } from './waitForRecovery';
@@ -186,8 +184,7 @@ async function powerOff(run: PlatformRun, name: string): Promise<number> {
 
 /** The quorum was checked for all nodes together. */
 const runNodePlan = (run: PlatformRun, name: string, verb: 'power_off' | 'power_on'): Promise<void> =>
-  runPlan(
+  runQuietly(
     powerPlan(name, verb, () => Promise.resolve(), run.platform.setup),
     run,
-    { ownsSteps: false, onProgress: () => undefined, explain: ensureSameAccount },
   );

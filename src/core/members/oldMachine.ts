@@ -2,7 +2,7 @@ import { effect, ensureSameAccount } from '../machines/account';
 import { isBilled } from '../model/cluster';
 import type { LeavingNode } from '../model/journal';
 import { nodeNamed } from '../nodes/nodes';
-import { waitUntil } from '../plan/poll';
+import { waitFor } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
 
 const DELETE_MS = 5 * 60_000;
@@ -20,17 +20,10 @@ export const deleteDropletStep = (name: string): Step => ({
   async apply(run) {
     let left = await findLeft(run);
     for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteDroplet(id, signal));
-    const areGone = async (): Promise<true | undefined> => {
-      left = await findLeft(run);
-      return left.length === 0 ? true : undefined;
-    };
-    await waitUntil(areGone, {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitFor(run, async () => (left = await findLeft(run)).length === 0, {
       timeoutMs: DELETE_MS,
-      onTimeout: () => ({
-        message: `The old droplet of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(run.journal.data.spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
-      }),
+      message: () =>
+        `The old droplet of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(run.journal.data.spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
     });
     run.provider.nodes.forget(run.clusterId, name);
   },

@@ -3,6 +3,7 @@ import { nodeNamed, onEachNode } from '../nodes/nodes';
 import { quorumSize } from '../model/quorum';
 import type { Run } from '../ports/step';
 import type { Recovery, StateCopy } from '../ports/recovery';
+import { ensureSameAccount } from '../machines/account';
 
 export interface Survivor extends StateCopy {
   readonly node: string;
@@ -60,7 +61,8 @@ export async function findQuorumLoss(run: Run, recovery: Recovery): Promise<Quor
   const [newest] = survivors;
   const hasLeft = (name: string): boolean =>
     newest !== undefined && !newest.members.includes(nodeNamed(run, name).privateAddress ?? '');
-  const namesOf = (kind: (typeof findings)[number]['is']): string[] => findings.filter(({ is }) => is === kind).map(({ node }) => node);
+  const namesOf = (kind: (typeof findings)[number]['is']): string[] =>
+    findings.filter(({ is }) => is === kind).map(({ node }) => node);
   const lost = [...namesOf('gone'), ...namesOf('mayReturn')];
   return {
     hasQuorum: namesOf('healthy').length > 0,
@@ -84,4 +86,12 @@ export async function findDroplet(run: Run, name: string, error: unknown): Promi
   }
   const id = run.journal.data.nodes.find((node) => node.name === name)?.dropletId;
   return id !== undefined && (await run.provider.cloud.getDroplet(id, run.signal)) !== undefined ? 'mayReturn' : 'gone';
+}
+
+/** The nodes in scope whose droplet was deleted or rebuilt. */
+export async function findGone(run: Run): Promise<string[]> {
+  const silent = (await onEachNode(run, () => Promise.resolve())).filter((outcome) => 'error' in outcome);
+  if (silent.length > 0) await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  const states = await Promise.all(silent.map(({ name, error }) => findDroplet(run, name, error)));
+  return silent.filter((_, i) => states[i] === 'gone').map(({ name }) => name);
 }

@@ -2,10 +2,9 @@ import { ensureSameAccount } from '../machines/account';
 import { readMemberStatus } from '../machines/memberStatus';
 import { ClusterError } from '../model/errors';
 import type { Journal } from '../model/journal';
-import { withNode } from '../nodes/nodes';
 import type { Platform } from '../ports/platform';
 import type { Run, Step } from '../ports/step';
-import { canReturn, findDroplet, findQuorumLoss, wouldSaveData, type QuorumLoss } from './quorumLoss';
+import { canReturn, findGone, findQuorumLoss, wouldSaveData, type QuorumLoss } from './quorumLoss';
 
 /** Resume Setup does not ask whether data may be lost. */
 const OTHERWISE = 'If that is not possible, run Recover Quorum and confirm the loss.';
@@ -62,17 +61,8 @@ const beginStep = (platform: Platform, force: boolean): Step => ({
 });
 
 /** True if the node with the chosen data was deleted or rebuilt during the recovery. */
-async function isNewestGone(run: Run): Promise<boolean> {
-  const { newest } = recoveryOf(run);
-  try {
-    await withNode(run, newest, () => Promise.resolve());
-    return false;
-  } catch (error) {
-    run.signal.throwIfAborted();
-    await ensureSameAccount(run);
-    return (await findDroplet(run, newest, error)) === 'gone';
-  }
-}
+const isNewestGone = async (run: Run): Promise<boolean> =>
+  (await findGone({ ...run, scope: [recoveryOf(run).newest] })).length > 0;
 
 /**
  * True if the others have quorum without the node with the chosen data.

@@ -2,6 +2,7 @@ import { ClusterError, type Remedy } from '../model/errors';
 import type { Clock } from '../ports/clock';
 import { isTransient } from './retry';
 import { Stopwatch } from './stopwatch';
+import type { Run } from '../ports/step';
 
 export interface PollOptions {
   readonly clock: Clock;
@@ -69,4 +70,25 @@ export async function waitUntil<T>(probe: () => Promise<T | undefined>, options:
     await clock.sleep(waitMs, signal);
     waitMs = elapsedMs > frequentForMs ? LONG_WAIT_MS : Math.min(maxWaitMs, waitMs * 1.5);
   }
+}
+
+interface Wait extends Omit<PollOptions, 'clock' | 'signal' | 'onTimeout'> {
+  /** When time is up: what failed and what to do. */
+  readonly message: string | (() => string | Promise<string>);
+  readonly remedy?: Remedy;
+}
+
+/** `waitUntil` for a step that waits for a condition. */
+export async function waitFor(
+  run: Run,
+  holds: () => Promise<boolean>,
+  { message, remedy = 'resumeSetup', ...limits }: Wait,
+): Promise<void> {
+  const onTimeout = async () => ({ message: typeof message === 'string' ? message : await message(), remedy });
+  await waitUntil(async () => (await holds()) || undefined, {
+    clock: run.provider.clock,
+    signal: run.signal,
+    onTimeout,
+    ...limits,
+  });
 }

@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../cluster/operatorParts';
 import { ensureSameAccount } from '../machines/account';
-import { ensureQuorum, explainFailure } from '../machines/explain';
+import { ensureQuorum, explained } from '../machines/explain';
 import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { createPortCheck } from '../machines/portCheck';
 import { REPAIR_COMMAND } from '../plan/tryAgain';
@@ -113,12 +113,6 @@ async function findIfAnswered(run: Run, part: Part): Promise<Findings | undefine
   }
 }
 
-/** @throws ClusterError quorumLost, or sshBlocked if the firewall is the cause */
-const throwLostQuorum = (run: Run): Promise<void> =>
-  explainFailure(run).catch((cause: unknown) => {
-    if (ClusterError.is(cause, 'quorumLost', 'sshBlocked')) throw cause;
-  });
-
 /** Checks the open ports again, because the repair may have fixed a problem that the setup reported. */
 const checkPortsStep = (setup: PlatformSetup): Step => ({
   ...createPortCheck(setup).step,
@@ -137,15 +131,7 @@ const toStep = (part: Part, isSkipped: (part: Part) => boolean): Step => {
     id: `repair.${part.id}`,
     title: part.title,
     observe: isComplete,
-    async apply(run) {
-      try {
-        await part.restore(run);
-      } catch (error) {
-        run.signal.throwIfAborted();
-        if (part.needsQuorum) await throwLostQuorum(run);
-        throw error;
-      }
-    },
+    apply: (run) => (part.needsQuorum ? explained(run, part.restore(run)) : part.restore(run)),
     async verify(run) {
       if (!(await isComplete(run))) {
         throw new ClusterError(

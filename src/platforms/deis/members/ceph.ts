@@ -2,7 +2,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { CephHealth, CephOsd } from '../clients/ceph';
 import { parseCephHealth, parseOsds } from '../clients/ceph';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { ceph, hasCeph } from './cephClient';
@@ -158,7 +158,7 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
   const where = isOut ? ` without ${node.name}` : '';
   let percent = 0;
   const sinceCheck = new Stopwatch(clock);
-  const isCopied = async (): Promise<true | undefined> => {
+  const isCopied = async (): Promise<boolean> => {
     if (sinceCheck.elapsedMs >= CHECK_MS) {
       await node.check?.();
       sinceCheck.reset();
@@ -166,16 +166,17 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
     const { clean } = parseCephHealth(await ceph(run, ['status', '--format', 'json'], node.name));
     percent = Math.floor(100 * clean);
     run.report(`${percent} % of the platform's data is fully replicated${where}`);
-    return clean === 1 ? true : undefined;
+    return clean === 1;
   };
-  const onTimeout = (): { message: string } => ({
-    message:
-      `Only ${percent} % of the platform's data is fully replicated${where} after ` +
-      `${MAX_COPYING_MS / 60_000} minutes. Ceph is still copying. Run Resume Setup to keep waiting.`,
-  });
+  const message = (): string =>
+    `Only ${percent} % of the platform's data is fully replicated${where} after ` +
+    `${MAX_COPYING_MS / 60_000} minutes. Ceph is still copying. Run Resume Setup to keep waiting.`;
   try {
-    const limits = { timeoutMs: MAX_COPYING_MS, maxSilenceMs: SILENCE_MS };
-    await waitUntil(() => withQuorum(run, isCopied), { clock, signal: run.signal, ...limits, onTimeout });
+    await waitFor(run, () => withQuorum(run, isCopied), {
+      timeoutMs: MAX_COPYING_MS,
+      maxSilenceMs: SILENCE_MS,
+      message,
+    });
   } catch (error) {
     if (isAlive || !ClusterError.is(error, 'timedOut')) {
       throw error;
@@ -202,12 +203,8 @@ async function stopOsd(run: Run, node: LeavingNode, id: number): Promise<void> {
     return;
   }
   await stopContainer(run, node, 'deis-store-daemon');
-  await waitUntil(async () => ((await isUp(run, node, id)) ? undefined : true), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  await waitFor(run, async () => !(await isUp(run, node, id)), {
     timeoutMs: MAX_STOPPING_MS,
-    onTimeout: () => ({
-      message: `The Ceph OSD on ${node.name} (osd.${id}) did not stop. Stop deis-store-daemon there, then run Resume Setup.`,
-    }),
+    message: `The Ceph OSD on ${node.name} (osd.${id}) did not stop. Stop deis-store-daemon there, then run Resume Setup.`,
   });
 }

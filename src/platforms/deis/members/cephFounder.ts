@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import { nodeNamed, onAnyNode } from '../../../core/nodes/nodes';
 import { parseMonitors } from '../clients/ceph';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { ceph, hasCeph, isMonitorLaunched } from './cephClient';
 import { withQuorum } from '../clients/etcdMembers';
@@ -61,21 +61,17 @@ export const joinCephStep = (name: string): Step => ({
 
   async apply(run) {
     const { privateAddress } = nodeNamed(run, name);
-    const hasJoined = async (): Promise<true | undefined> => {
+    const hasJoined = async (): Promise<boolean> => {
       const up = parseMonitors(await ceph(run, ['quorum_status'], name)).filter(({ isUp }) => isUp);
       // Ceph's client asks any monitor, so the answer may come from the new one.
-      return up.length > 1 && up.some(({ address }) => address === privateAddress) ? true : undefined;
+      return up.length > 1 && up.some(({ address }) => address === privateAddress);
     };
-    await waitUntil(() => withQuorum(run, hasJoined), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitFor(run, () => withQuorum(run, hasJoined), {
       timeoutMs: JOIN_MS,
       maxSilenceMs: SILENCE_MS,
-      onTimeout: () => ({
-        message:
-          `The Ceph monitor on ${name} has not joined the others within ${JOIN_MS / 60_000} minutes. Check the journal of deis-store-monitor there. ` +
-          `If it has "won leader election with quorum 0", it runs a second Ceph: delete the droplet and run Replace Node on ${name}. Otherwise run Resume Setup.`,
-      }),
+      message:
+        `The Ceph monitor on ${name} has not joined the others within ${JOIN_MS / 60_000} minutes. Check the journal of deis-store-monitor there. ` +
+        `If it has "won leader election with quorum 0", it runs a second Ceph: delete the droplet and run Replace Node on ${name}. Otherwise run Resume Setup.`,
     });
   },
 

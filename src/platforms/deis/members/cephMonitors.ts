@@ -3,7 +3,7 @@ import { runCommand } from '../../../core/nodes/command';
 import { nodeNamed, onAllNodes, onAnyNode, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { parseMonitors } from '../clients/ceph';
 import { parseMonmap, type Monmap } from '../clients/monmap';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { hasCeph } from './cephClient';
@@ -61,15 +61,10 @@ export const recoverMonitorsStep: Step = {
     const scope = remaining.map(({ node }) => node);
     await onAllNodes({ ...run, scope }, (node) => injectMonmap(run, node, { folder, monmap: shortened }));
     await onAllNodes(members, (node) => startStore(run, node));
-    const look = async (): Promise<true | undefined> => ((await hasMajority(run)) ? true : undefined);
-    await waitUntil(() => withQuorum(run, look), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitFor(run, () => withQuorum(run, () => hasMajority(run)), {
       timeoutMs: START_MS,
       maxSilenceMs: SILENCE_MS,
-      onTimeout: () => ({
-        message: `The Ceph monitors on ${scope.join(' and ')} did not form a quorum. Check the journal of ${UNIT} there, then run Resume Setup.`,
-      }),
+      message: `The Ceph monitors on ${scope.join(' and ')} did not form a quorum. Check the journal of ${UNIT} there, then run Resume Setup.`,
     });
   },
 

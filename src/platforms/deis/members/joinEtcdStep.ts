@@ -3,7 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { runCommand } from '../../../core/nodes/command';
 import { nodeNamed, withNode } from '../../../core/nodes/nodes';
 import { startEtcd } from '../setup/staticMembersStart';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { EtcdMember } from '../clients/etcdApi';
@@ -28,14 +28,11 @@ export const joinEtcdStep = (name: string): Step => ({
   async apply(run) {
     await ensureAdded(run, name);
     await startMember(run, name);
-    await waitUntil(async () => ((await isMember(run, name)) ? true : undefined), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitFor(run, () => isMember(run, name), {
       timeoutMs: TIMEOUT_MS,
       maxSilenceMs: SILENCE_MS,
-      onTimeout: async () => ({
-        message: `etcd on ${name} did not join the cluster within 10 minutes.${await readEtcdLog(run, name)} Run Resume Setup to keep waiting.`,
-      }),
+      message: async () =>
+        `etcd on ${name} did not join the cluster within 10 minutes.${await readEtcdLog(run, name)} Run Resume Setup to keep waiting.`,
     });
   },
 

@@ -1,7 +1,7 @@
 import { nodeNamed, onEachNode, type Outcome } from '../../../core/nodes/nodes';
 import { ensurePoweredOff } from '../../../core/machines/powerSteps';
 import { parseMonitors, parseOsds, parseStuckGroups } from '../clients/ceph';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { forgetInCeph } from './ceph';
 import { ceph, hasCeph, runInMonitor } from './cephClient';
@@ -95,21 +95,18 @@ const listLost = async (run: Run): Promise<string[]> =>
 /** Data on an OSD that is down would look lost. */
 async function waitForStores(run: Run): Promise<void> {
   let missing: string[] = [];
-  const areUp = async (): Promise<true | undefined> => {
+  const areUp = async (): Promise<boolean> => {
     const osds = parseOsds(await ceph(run, ['osd', 'dump', '--format', 'json']));
     // An OSD that has never started has no data.
     missing = osds.flatMap(({ id, address, isUp }) =>
       isUp || address === undefined ? [] : [`osd.${id} at ${address}`],
     );
-    return osds.length > 0 && missing.length === 0 ? true : undefined;
+    return osds.length > 0 && missing.length === 0;
   };
-  await waitUntil(() => withQuorum(run, areUp), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  await waitFor(run, () => withQuorum(run, areUp), {
     timeoutMs: START_MS,
     maxSilenceMs: SILENCE_MS,
-    onTimeout: () => ({
-      message: `Ceph OSDs are down: ${missing.join(', ')}. Power on these nodes, or check the journal of deis-store-daemon there. If a node can't be saved, delete its droplet. Then run Resume Setup.`,
-    }),
+    message: () =>
+      `Ceph OSDs are down: ${missing.join(', ')}. Power on these nodes, or check the journal of deis-store-daemon there. If a node can't be saved, delete its droplet. Then run Resume Setup.`,
   });
 }

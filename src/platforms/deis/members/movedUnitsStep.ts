@@ -9,7 +9,7 @@ import {
   type PlatformState,
 } from '../units/platformState';
 import { DeadStarts } from '../units/deadStarts';
-import { waitUntil } from '../../../core/plan/poll';
+import { waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 
 /** The database may need this long to restore its backup. */
@@ -28,21 +28,16 @@ export const movedUnitsStep = (name: string): Step => ({
   async apply(run) {
     const deadStarts = new DeadStarts(run);
     let moving: readonly string[] = [];
-    const haveMoved = async (): Promise<true | undefined> => {
+    const haveMoved = async (): Promise<boolean> => {
       const platform = await readPlatform(run);
       const dead = (await deadStarts.find(platform)).filter(({ isFinal }) => isFinal).map(({ unit }) => unit);
       moving = findMoving(run, name, platform).filter((unit) => !dead.includes(unit));
-      if (moving.length === 0) return true;
-      run.report(`waiting for ${moving.join(', ')}`);
-      return undefined;
+      if (moving.length > 0) run.report(`waiting for ${moving.join(', ')}`);
+      return moving.length === 0;
     };
+    const message = (): string => `Not running 5 minutes after ${name} was removed: ${moving.join(', ')}.`;
     try {
-      await waitUntil(haveMoved, {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        onTimeout: () => ({ message: `Not running 5 minutes after ${name} was removed: ${moving.join(', ')}.` }),
-      });
+      await waitFor(run, haveMoved, { timeoutMs: TIMEOUT_MS, message });
     } catch (error) {
       if (!ClusterError.is(error, 'timedOut')) throw error;
       run.log.warn(`${run.clusterId}: ${error.message}`);

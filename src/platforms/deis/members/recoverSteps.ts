@@ -3,7 +3,7 @@ import { baseOf } from '../bases/base';
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand, succeeds } from '../../../core/nodes/command';
 import { isNodeFailure, nodeNamed, onEachNode, withNode } from '../../../core/nodes/nodes';
-import { waitUntil } from '../../../core/plan/poll';
+import { waitFor } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -72,14 +72,10 @@ const forceStep: Step = {
         await writeDropIn(node, STATIC_MEMBERS_FILE, await singleMemberText(run, node), signal);
         await writeDropIn(node, FORCE_FILE, FORCE_TEXT, signal);
         await runCommand(node, systemctl.restart('etcd2'), { signal });
-        await waitUntil(async () => ((await isHealthy(run, node)) ? true : undefined), {
-          clock: run.provider.clock,
-          signal,
+        await waitFor(run, () => isHealthy(run, node), {
           timeoutMs: START_MS,
-          onTimeout: () => ({
-            message: `etcd on ${newest} did not start with its existing data. A backup is in ${backupFolder(run)}.`,
-            remedy: 'showLog',
-          }),
+          message: `etcd on ${newest} did not start with its existing data. A backup is in ${backupFolder(run)}.`,
+          remedy: 'showLog',
         });
       }
       await runCommand(node, ['sudo', 'rm', '-f', FORCE_FILE], { signal });

@@ -1,12 +1,11 @@
 import { ClusterError } from '../../../core/model/errors';
-import { ensureSameAccount } from '../../../core/machines/account';
 import { runCommand } from '../../../core/nodes/command';
-import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
 import { quorumSize } from '../../../core/model/quorum';
 import type { Run } from '../../../core/ports/step';
 import { refuseToLeaveCeph, returnData } from './ceph';
 import { countVotes } from '../clients/etcdMembers';
-import { findDroplet } from '../../../core/members/quorumLoss';
+import { findGone } from '../../../core/members/quorumLoss';
 import { ensureVotes } from '../../../core/members/forecastVotes';
 import { systemctl } from '../../../core/nodes/systemctl';
 
@@ -26,7 +25,9 @@ export async function refuseToLeave(run: Run, name: string): Promise<void> {
     if (privateAddress !== undefined) await refuseToLeaveCeph(run, { name, privateAddress });
   } catch (error) {
     const others = run.journal.data.nodes.length - 1;
-    const lostNodes = ClusterError.is(error, 'quorumLost') ? await findLost(run, name) : [];
+    const lostNodes = ClusterError.is(error, 'quorumLost')
+      ? (await findGone(run)).filter((other) => other !== name)
+      : [];
     // Otherwise the cause is a node that is off or slow, and the change can go on later.
     if (lostNodes.length === 0 || others - lostNodes.length >= quorumSize(others + 1)) throw error;
     const lost = lostNodes.join(', ');
@@ -46,18 +47,6 @@ export async function refuseToLeave(run: Run, name: string): Promise<void> {
       cause: error,
     });
   }
-}
-
-/** The other nodes whose droplet was deleted or rebuilt. */
-async function findLost(run: Run, leaving: string): Promise<string[]> {
-  await ensureSameAccount(run); // With another team's token every droplet looks deleted.
-  const outcomes = await onEachNode(run, () => Promise.resolve());
-  const isLost = await Promise.all(
-    outcomes.map(
-      async (outcome) => 'error' in outcome && (await findDroplet(run, outcome.name, outcome.error)) === 'gone',
-    ),
-  );
-  return outcomes.filter(({ name }, i) => name !== leaving && isLost[i]).map(({ name }) => name);
 }
 
 /** False if the node does not answer. */

@@ -1,7 +1,7 @@
 import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
 import { onEachNode } from '../../../core/nodes/nodes';
 import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
-import { waitUntil } from '../../../core/plan/poll';
+import { waitFor } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Part } from '../../../core/ports/repairs';
@@ -45,29 +45,16 @@ export const swapPart: Part = {
       await verifyStep(swapStep, run);
     }
     let missing: readonly string[] = [];
-    await waitUntil(
-      async () => {
-        missing = (await checkNodes(run)).problems.map(({ node }) => node);
-        if (missing.length === 0) {
-          return true;
-        }
-        run.report(`no swap on ${missing.join(', ')}`);
-        await onEachNode(run, async (node, name) => {
-          if (missing.includes(name)) await restartSwapUnit(run, node);
-        });
-        return undefined;
-      },
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        firstWaitMs: 2_000,
-        onTimeout: () => ({
-          message: `${SWAP_UNIT} did not activate swap on ${missing.join(', ')}. Check its journal there: the disk may be full.`,
-          remedy: 'showLog',
-        }),
-      },
-    );
+    const isRestored = async (): Promise<boolean> => {
+      missing = (await checkNodes(run)).problems.map(({ node }) => node);
+      if (missing.length === 0) return true;
+      run.report(`no swap on ${missing.join(', ')}`);
+      await onEachNode({ ...run, scope: missing }, (node) => restartSwapUnit(run, node));
+      return false;
+    };
+    const message = (): string =>
+      `${SWAP_UNIT} did not activate swap on ${missing.join(', ')}. Check its journal there: the disk may be full.`;
+    await waitFor(run, isRestored, { timeoutMs: TIMEOUT_MS, firstWaitMs: 2_000, message, remedy: 'showLog' });
   },
 };
 

@@ -17,7 +17,7 @@ import { tryAgain } from '../../../core/plan/tryAgain';
 import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
 import { wantedRouters } from '../model/routerCount';
 import { conditionOf } from '../../../core/model/unitHealth';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { startStopped, type StoppedUnit } from '../units/startStopped';
 import { isStatelessPlatform } from '../watch/describePlatform';
@@ -139,33 +139,27 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
   const watchdog = new StartWatchdog(run.provider.clock);
   const deadStarts = new DeadStarts(run);
   let waiting: readonly string[] = [];
-  await waitUntil(
-    async () => {
-      const platform = await readPlatform(run);
-      const withoutNode = routersWithoutNode(platform);
-      const expected = platform.expected.filter((unit) => names.has(unit.name) && !withoutNode.includes(unit));
-      const state = { ...platform, expected, rows: platform.rows.filter(({ name }) => names.has(name)) };
-      const stuck = watchdog.check(state);
-      if (stuck !== undefined) throw await describeStuck(run, state, stuck);
-      refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
-      const rows = notRunning(
-        state,
-        state.machines.map(({ id }) => id),
-      );
-      waiting = [...new Set(rows.map(({ unit }) => unit))];
-      run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${waiting.join(', ')}`);
-      return waiting.length === 0 && watchdog.isSteady(state.rows) ? true : undefined;
-    },
-    {
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs: TIMEOUT_MS,
-      maxSilenceMs: SILENCE_MS,
-      frequentForMs: TIMEOUT_MS, // A crash is visible for five seconds.
-      onTimeout: () => ({
-        message: `${waiting.join(', ')} did not start within 30 minutes. Check the journal of the unit.`,
-        remedy: 'showLog',
-      }),
-    },
-  );
+  const areRunning = async (): Promise<boolean> => {
+    const platform = await readPlatform(run);
+    const withoutNode = routersWithoutNode(platform);
+    const expected = platform.expected.filter((unit) => names.has(unit.name) && !withoutNode.includes(unit));
+    const state = { ...platform, expected, rows: platform.rows.filter(({ name }) => names.has(name)) };
+    const stuck = watchdog.check(state);
+    if (stuck !== undefined) throw await describeStuck(run, state, stuck);
+    refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
+    const rows = notRunning(
+      state,
+      state.machines.map(({ id }) => id),
+    );
+    waiting = [...new Set(rows.map(({ unit }) => unit))];
+    run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${waiting.join(', ')}`);
+    return waiting.length === 0 && watchdog.isSteady(state.rows);
+  };
+  await waitFor(run, areRunning, {
+    timeoutMs: TIMEOUT_MS,
+    maxSilenceMs: SILENCE_MS,
+    frequentForMs: TIMEOUT_MS, // A crash is visible for five seconds.
+    message: () => `${waiting.join(', ')} did not start within 30 minutes. Check the journal of the unit.`,
+    remedy: 'showLog',
+  });
 }

@@ -4,7 +4,7 @@ import { HTTP_PORT } from '../model/portNumbers';
 import { HEALTH_CHECK_PATH } from '../model/routers';
 import { hasOpenedPorts } from '../machines/firewall';
 import type { Journal } from '../model/journal';
-import type { Platform } from '../ports/platform';
+import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
@@ -55,11 +55,7 @@ export interface DnsFacts {
 type Verdict = Pick<DnsReport, 'state' | 'message' | 'remedy'>;
 
 /** Resolves what a user would type, and asks the routers behind it. */
-export async function checkDns(
-  run: Run & { readonly platform: Platform },
-  domain: string,
-  choice: DnsChoice,
-): Promise<DnsReport> {
+export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoice): Promise<DnsReport> {
   const { names } = run.provider;
   const { data } = run.journal;
   const { api } = run.platform.routing;
@@ -164,13 +160,15 @@ function checkName({ domain, name, choice, main, app }: DnsFacts): Verdict | und
 const describe = (servers: readonly DnsServer[]): string =>
   servers.map(({ address, node }) => node ?? address).join(', ');
 
-function checkAnswers({ name, choice, servers, nodes, arePortsOpened }: DnsFacts): Verdict | undefined {
+function checkAnswers({ domain, name, choice, servers, nodes, arePortsOpened }: DnsFacts): Verdict | undefined {
   if (servers.some(({ answers }) => answers)) return undefined;
   const pointsTo = `${name} points to ${describe(servers)}`;
   if (servers.some(({ node }) => node !== undefined)) {
+    // A platform with an API of its own is installed on top of the nodes, and can be stopped.
+    const start = name === domain ? 'run Repair Cluster' : 'start the platform';
     return failed(
       arePortsOpened
-        ? `${pointsTo}, where no router answers on port 80. Power on the node, start the platform, or run Open Router Ports.`
+        ? `${pointsTo}, where no router answers on port 80. Power on the node, ${start}, or run Open Router Ports.`
         : `${pointsTo}, but port 80 is closed. Run Open Router Ports.`,
       'openRouterPorts',
     );

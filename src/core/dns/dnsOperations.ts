@@ -1,8 +1,9 @@
 import { ClusterError } from '../model/errors';
 import { readDomain } from '../nodes/readDomain';
-import { isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
+import { isOnComputer, isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
+import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/disposable';
@@ -40,7 +41,7 @@ export interface DnsOperations extends Disposable {
   /** The domain of the account to which a name belongs. @throws ClusterError invalidInput if there is none */
   zoneOf(provider: ProviderName, domain: string, signal?: AbortSignal): Promise<string>;
 
-  /** How the platform's domain was chosen, as far as this computer knows. Undefined before the platform has a domain. */
+  /** How the platform's domain was chosen, as far as this computer knows. Undefined without a domain in DNS. */
   choiceOf(clusterId: string): DnsChoice | undefined;
   check(clusterId: string, signal?: AbortSignal): Promise<DnsReport>;
   /** The result of the latest check in this window. */
@@ -64,7 +65,12 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const checks = new Map<string, DnsReport>();
 
   const cloudOf = async (provider: ProviderName): Promise<Cloud> => (await deps.openProvider(provider)).cloud;
-  const open = (clusterId: string, signal = new AbortController().signal) => jobs.open(clusterId, signal);
+  const open = async (clusterId: string, signal = new AbortController().signal): Promise<PlatformRun> => {
+    const run = await jobs.open(clusterId, signal);
+    if (!isOnComputer(run.journal.data.spec)) return run;
+    const message = `${clusterId} runs on this computer and needs no DNS: browsers find APP.localhost by themselves. Run Open App in Browser.`;
+    throw new ClusterError(message, { code: 'invalidInput' });
+  };
 
   const listZones = async (provider: ProviderName, signal?: AbortSignal): Promise<readonly string[]> => {
     const cloud = await cloudOf(provider);
@@ -102,7 +108,8 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
     choiceOf(clusterId) {
       const journal = clusterStore.get(clusterId);
       const domain = journal?.domain ?? journal?.spec.domain;
-      return journal === undefined || domain === undefined ? undefined : dnsChoiceOf(journal, domain);
+      if (journal === undefined || domain === undefined || isOnComputer(journal.spec)) return undefined;
+      return dnsChoiceOf(journal, domain);
     },
 
     async check(clusterId, signal) {
@@ -141,6 +148,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
         domain,
         address: place?.host ?? address,
         port: place?.port,
+        apiName: run.platform.routing.api?.name,
         apps: await listApps(run, run.platform.apps),
       });
     },

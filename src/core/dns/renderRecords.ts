@@ -26,6 +26,8 @@ interface HostsFacts {
   readonly address: string;
   /** Absent: 80. */
   readonly port?: number | undefined;
+  /** Of the platform's API, if it has one. */
+  readonly apiName: string | undefined;
   /** Undefined if the apps are unknown. */
   readonly apps: readonly string[] | undefined;
 }
@@ -33,7 +35,7 @@ interface HostsFacts {
 export const EXAMPLE_APP = 'my-app';
 
 /** A block for the hosts file, which has a line for each name. */
-export function renderHosts({ clusterId, domain, address, port, apps }: HostsFacts): string {
+export function renderHosts({ clusterId, domain, address, port, apiName, apps }: HostsFacts): string {
   const isExample = apps === undefined || apps.length === 0;
   return [
     `# Deis platform of ${clusterId}. Add these lines to the hosts file, as administrator:`,
@@ -41,7 +43,9 @@ export function renderHosts({ clusterId, domain, address, port, apps }: HostsFac
     '#   macOS and Linux: /etc/hosts',
     `# Each app needs a line, because a hosts file has no wildcards.${isExample ? ` ${EXAMPLE_APP} is an example.` : ''}`,
     ...(port === undefined ? [] : [`# The cluster is simulated on this computer: use http://deis.${domain}:${port}`]),
-    ...['deis', ...(isExample ? [EXAMPLE_APP] : apps)].map((name) => `${address} ${name}.${domain}`),
+    ...[...(apiName === undefined ? [] : [apiName]), ...(isExample ? [EXAMPLE_APP] : apps)].map(
+      (name) => `${address} ${name}.${domain}`,
+    ),
     '',
   ].join('\n');
 }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
+import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Command } from '../calls/command';
@@ -8,8 +9,8 @@ import { withProgress } from '../progress';
 import { resolveTarget, Target, type Call } from '../target';
 import type { Services } from '../calls/services';
 
-const hasNodes = ({ nodes }: ClusterSnapshot): boolean =>
-  nodes.some(({ publicAddress }) => publicAddress !== undefined);
+const hasNodes = (cluster: ClusterSnapshot): boolean =>
+  !isOnComputer(cluster) && cluster.nodes.some(({ publicAddress }) => publicAddress !== undefined);
 const NONE = 'There is no cluster with nodes yet.';
 
 async function findCluster({ operator }: Services, call: Call, question: string): Promise<ClusterSnapshot | undefined> {

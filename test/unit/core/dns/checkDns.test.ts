@@ -126,7 +126,7 @@ describe('Copied DNS records and hosts file entries', () => {
 
   it('the hosts file has a line for the controller and for each app', () => {
     const lines = (apps?: string[]): string[] =>
-      renderHosts({ clusterId: 'deis-x', domain: 'example.com', address: ONE, apps })
+      renderHosts({ apiName: 'deis', clusterId: 'deis-x', domain: 'example.com', address: ONE, apps })
         .split('\n')
         .filter((line) => line !== '' && !line.startsWith('#'));
 

@@ -3,6 +3,7 @@
  * `npm run bench [-- --json] [-- NAME…]`: the product's measures against their limits; exit code 1 when one is missed or is
  * not a positive number.
  * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, note?}.
+ * One that exports `isOnRequest` runs only when it is named.
  */
 import '../shared/dependencies.mjs';
 import path from 'node:path';
@@ -19,8 +20,9 @@ const files = globSync(path.join(ROOT, 'test', 'bench'), (name) => name.endsWith
 
 const rows = [];
 for (const file of files) {
+  const { measure, isOnRequest = false } = await import(pathToFileURL(file).href);
+  if (isOnRequest && positionals.length === 0) continue;
   console.error(`Measuring ${path.basename(file, '.bench.mjs')} …`);
-  const { measure } = await import(pathToFileURL(file).href);
   for (const row of await measure()) rows.push({ ...row, isMet: isMet(row) });
 }
 

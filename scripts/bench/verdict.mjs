@@ -1,7 +1,8 @@
 /** What the bench says of a row: "met", "MISSED", "INVALID", or nothing for a valid figure without a limit. */
-export function verdictOf({ value, limit }) {
+export function verdictOf({ value, limit, outOf }) {
   // A measure that found nothing to measure gives 0, NaN or an infinity, which may be below any limit.
-  if (!Number.isFinite(value) || value <= 0) return 'INVALID';
+  // A count of failures may be 0: it says how many attempts it is `outOf`.
+  if (!Number.isFinite(value) || (outOf ?? value) <= 0) return 'INVALID';
   if (limit === undefined) return '';
   return value <= limit ? 'met' : 'MISSED';
 }

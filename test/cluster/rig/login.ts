@@ -30,6 +30,8 @@ export const userData = (swapSizeMb = 0): string =>
 
 export const keys = { privateKey, trustedHostKeys: [bootstrapHostKey.publicLine] };
 
+export const hostKeyFile = bootstrapHostKey.privateFile;
+
 /** Logs in as `core` with the product's SSH client, once the node has booted from `userData`. `use` gets the connection. */
 export async function withLogin<T>(
   dialer: Dialer,

@@ -1,0 +1,36 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { clusterTag } from '../../../src/core/model/cluster';
+import { nameOf } from '../../../src/providers/local/labels';
+import { stage } from '../../cluster/rig/stage';
+import { context, openOperator, swarmSpec } from '../../cluster/rig/window';
+import { APP, type Contender } from './contender';
+
+export async function createWithProduct(): Promise<Contender> {
+  const operator = await openOperator('bench');
+  const { id, nodes } = await operator.clusters.create(swarmSpec('bench'), context);
+  const deploy = async (app: string, folder: string): Promise<void> => {
+    await operator.deploys.deploy(id, app, { kind: 'docker', folder }, { ...context, write: () => undefined });
+  };
+  const idle = mkdtempSync(path.join(stage.folder, 'idle-'));
+  writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');
+  writeFileSync(path.join(idle, 'Procfile'), 'worker: trap exit TERM; sleep 1000 & wait\n');
+  return {
+    nodes: nodes.map(({ name, privateAddress = '' }) => ({ container: `${nameOf(clusterTag(id))}-${name}`, address: privateAddress })),
+    deploy: (folder) => deploy(APP, folder),
+    setValue: async (name, value) => void (await operator.apps.setConfig(id, APP, { [name]: value }, context)),
+    destroyApp: () => operator.apps.destroy(id, APP, context),
+    async addIdleApp(name) {
+      await deploy(name, idle);
+      await operator.apps.scale(id, name, { worker: 0 }, context);
+    },
+    async refresh() {
+      await operator.refresh(id);
+      await operator.apps.list(id, context.signal);
+    },
+    async destroy() {
+      await operator.clusters.destroy(id, context);
+      operator.dispose();
+    },
+  };
+}

@@ -36,7 +36,9 @@ const SUM_ANONYMOUS = "cat /proc/[0-9]*/status 2> /dev/null | awk '/^RssAnon/ { 
 
 async function measureMemory({ nodes }: Contender): Promise<number> {
   await sleep(IDLE_MS);
-  return Math.max(...(await Promise.all(nodes.map(async (node) => Number(await inNode(node, 'sh', '-c', SUM_ANONYMOUS))))));
+  return Math.max(
+    ...(await Promise.all(nodes.map(async (node) => Number(await inNode(node, 'sh', '-c', SUM_ANONYMOUS))))),
+  );
 }
 
 async function measureDeploys(cluster: Contender) {
@@ -45,7 +47,8 @@ async function measureDeploys(cluster: Contender) {
   const deploy = async (version: number): Promise<void> => {
     writeFileSync(path.join(folder, 'server.js'), serverOf(version));
     await cluster.deploy(folder);
-    for (const node of cluster.nodes) await eventually(async () => assert.equal((await visit(node))?.split(' ')[0], String(version)));
+    for (const node of cluster.nodes)
+      await eventually(async () => assert.equal((await visit(node))?.split(' ')[0], String(version)));
   };
   await deploy(0);
   const times: number[] = [];
@@ -61,7 +64,8 @@ async function findNodes(nodes: readonly BenchNode[], ...question: string[]): Pr
 }
 
 const countProcesses = async (nodes: readonly BenchNode[]): Promise<number> =>
-  (await Promise.all(nodes.map((node) => inNode(node, 'docker', 'ps', '--quiet')))).join(' ').match(/\w+/g)?.length ?? 0;
+  (await Promise.all(nodes.map((node) => inNode(node, 'docker', 'ps', '--quiet')))).join(' ').match(/\w+/g)?.length ??
+  0;
 
 /** Kills the leader and another node that has a process. The full number is back when three processes have answered since. */
 async function measureLoss({ nodes }: Contender) {
@@ -114,8 +118,14 @@ export async function takeFigures(name: string, create: () => Promise<Contender>
       create: await noted('create', Promise.resolve((performance.now() - start) / 1000)),
       memory: await noted('memory', measureMemory(cluster)),
       deploy: await noted('deploy', measureDeploys(cluster)),
-      config: await noted('config', visitDuring(cluster.nodes, () => cluster.setValue('GREETING', 'hello'))),
-      loss: await noted('loss', measureLoss(cluster).finally(() => restore(cluster))),
+      config: await noted(
+        'config',
+        visitDuring(cluster.nodes, () => cluster.setValue('GREETING', 'hello')),
+      ),
+      loss: await noted(
+        'loss',
+        measureLoss(cluster).finally(() => restore(cluster)),
+      ),
       few: await noted('10 apps', measureRefresh(cluster, 0, 10)),
       many: await noted('100 apps', measureRefresh(cluster, 10, 100)),
     };

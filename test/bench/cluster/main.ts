@@ -27,12 +27,30 @@ const rows = [
   failures('deploys', ours.deploy.visits, plain.deploy.visits),
   failures('a config change', ours.config, plain.config),
   failures('the loss of two nodes', ours.loss.visits, plain.loss.visits),
-  { name: 'full number of processes after it', value: ours.loss.seconds, unit: 's', limit: 45, note: `plain: ${s(plain.loss.seconds)}` },
-  { name: 'anonymous memory of an idle node', value: ours.memory, unit: 'MB', limit: 150, note: `plain: ${plain.memory.toFixed(0)} MB` },
+  {
+    name: 'full number of processes after it',
+    value: ours.loss.seconds,
+    unit: 's',
+    limit: 45,
+    note: `plain: ${s(plain.loss.seconds)}`,
+  },
+  {
+    name: 'anonymous memory of an idle node',
+    value: ours.memory,
+    unit: 'MB',
+    limit: 150,
+    note: `plain: ${plain.memory.toFixed(0)} MB`,
+  },
   {
     ...{ name: 'refresh, 100 apps / 10 apps: time', value: ours.many.seconds / ours.few.seconds, unit: '×', limit: 3 },
     note: `${s(ours.many.seconds)} / ${s(ours.few.seconds)}; plain: ${s(plain.many.seconds)} / ${s(plain.few.seconds)}`,
   },
-  { name: 'refresh, 100 apps: calls', value: ours.many.calls, unit: '', limit: ours.few.calls, note: 'the limit is the number with 10 apps' },
+  {
+    name: 'refresh, 100 apps: calls',
+    value: ours.many.calls,
+    unit: '',
+    limit: ours.few.calls,
+    note: 'the limit is the number with 10 apps',
+  },
 ];
 process.stdout.write(JSON.stringify(rows));

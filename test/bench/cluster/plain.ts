@@ -21,16 +21,26 @@ const ROUTER = `listen apps
   option redispatch 1
 ${nodes.map(({ container, address }) => `  server ${container} ${address}:8080 check inter 1s fall 2`).join('\n')}
 `;
-const STORE = { version: '0.1', storage: { filesystem: { rootdirectory: '/var/lib/docker-registry' } }, http: { addr: ':5000' } };
+const STORE = {
+  version: '0.1',
+  storage: { filesystem: { rootdirectory: '/var/lib/docker-registry' } },
+  http: { addr: ':5000' },
+};
 
 const START = `mkdir -p /etc/docker && echo "$1" > /etc/docker/daemon.json && echo "$2" > /etc/haproxy/haproxy.cfg &&
 echo "$3" > /etc/docker/registry/config.yml && systemctl start docker haproxy docker-registry`;
 
 async function start(node: BenchNode): Promise<void> {
   await run(
-    ...['docker', 'run', '--detach', `--name=${node.container}`, `--hostname=${node.container}`] as const,
+    ...(['docker', 'run', '--detach', `--name=${node.container}`, `--hostname=${node.container}`] as const),
     ...['--privileged', '--cgroupns=private', '--tmpfs=/run:exec,mode=755', '--volume=/var/lib/docker'],
-    ...[`--network=${NETWORK}`, `--ip=${node.address}`, `--env=HOST_KEY=${hostKeyFile}`, '--env=AUTHORIZED_KEYS=', image.name],
+    ...[
+      `--network=${NETWORK}`,
+      `--ip=${node.address}`,
+      `--env=HOST_KEY=${hostKeyFile}`,
+      '--env=AUTHORIZED_KEYS=',
+      image.name,
+    ],
   );
   const settings = JSON.stringify({ 'insecure-registries': [REGISTRY] });
   // Fails until systemd runs.
@@ -66,7 +76,8 @@ export async function createWithPlainCommands(): Promise<Contender> {
     },
     setValue: (name, value) => docker('service', 'update', '--quiet', `--env-add=${name}=${value}`, APP),
     destroyApp: () => docker('service', 'rm', APP),
-    addIdleApp: (name) => docker('service', 'create', '--detach', '--no-resolve-image', `--name=${name}`, '--replicas=0', 'busybox'),
+    addIdleApp: (name) =>
+      docker('service', 'create', '--detach', '--no-resolve-image', `--name=${name}`, '--replicas=0', 'busybox'),
     refresh: async () => void (await inNode(first, 'sh', '-c', 'docker node ls && docker service ls')),
     async destroy() {
       await run('docker', 'rm', '--force', '--volumes', ...nodes.map(({ container }) => container));

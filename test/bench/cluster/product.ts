@@ -16,7 +16,10 @@ export async function createWithProduct(): Promise<Contender> {
   writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');
   writeFileSync(path.join(idle, 'Procfile'), 'worker: trap exit TERM; sleep 1000 & wait\n');
   return {
-    nodes: nodes.map(({ name, privateAddress = '' }) => ({ container: `${nameOf(clusterTag(id))}-${name}`, address: privateAddress })),
+    nodes: nodes.map(({ name, privateAddress = '' }) => ({
+      container: `${nameOf(clusterTag(id))}-${name}`,
+      address: privateAddress,
+    })),
     deploy: (folder) => deploy(APP, folder),
     setValue: async (name, value) => void (await operator.apps.setConfig(id, APP, { [name]: value }, context)),
     destroyApp: () => operator.apps.destroy(id, APP, context),

@@ -11,7 +11,12 @@ const MIN_SENT = 2_000;
 /** The page is `VERSION PROCESS`. Undefined: the request failed. */
 export async function visit({ address }: BenchNode): Promise<string | undefined> {
   try {
-    const request = get({ host: address, headers: { host: `${APP}.localhost` }, agent: false, signal: AbortSignal.timeout(LIMIT_MS) });
+    const request = get({
+      host: address,
+      headers: { host: `${APP}.localhost` },
+      agent: false,
+      signal: AbortSignal.timeout(LIMIT_MS),
+    });
     const [reply] = (await once(request, 'response')) as [IncomingMessage];
     const page = await text(reply);
     return reply.statusCode === 200 ? page : undefined;
@@ -31,7 +36,9 @@ export async function visitDuring(routers: readonly BenchNode[], work: () => Pro
   const timer = setInterval(() => pages.push(...routers.map(visit)), EVERY_MS);
   try {
     await work();
-    await eventually(() => (pages.length >= MIN_SENT ? Promise.resolve() : Promise.reject(new Error('Too few requests.'))));
+    await eventually(() =>
+      pages.length >= MIN_SENT ? Promise.resolve() : Promise.reject(new Error('Too few requests.')),
+    );
   } finally {
     clearInterval(timer);
   }

@@ -1,0 +1,165 @@
+/** What only the nodes themselves show. Three nodes are enough for it, and start sooner than five. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { type IncomingMessage, request } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { Readable } from 'node:stream';
+import { buffer, text } from 'node:stream/consumers';
+import { it } from 'node:test';
+import { pack } from 'tar-stream';
+import * as v from 'valibot';
+import { type CallName, type Input, installCommand, PORTS, UPLOAD_COMMAND } from '../../src/agent/protocol';
+import { clusterTag } from '../../src/core/model/cluster';
+import { runCommand } from '../../src/core/nodes/command';
+import type { NodeConnection } from '../../src/core/ports/nodeConnection';
+import { callAgent, type Progress, runJob, runProgram } from '../../src/platforms/swarm/client';
+import { LOOPBACK, publishedPorts } from '../../src/providers/local/addresses';
+import type { Container } from '../../src/providers/local/containers';
+import { eventually } from './rig/eventually';
+import { withLogin } from './rig/login';
+import { bareNodes, containers, dialer, onNode } from './rig/nodes';
+
+const CLUSTER = 'agent';
+const app = 'echo';
+const { signal } = new AbortController();
+
+/** Answers with the file `version`, and echoes after an upgrade. */
+const SERVER = String.raw`#!/bin/sh
+while read -r line && [ ${'$'}{#line} -gt 1 ]; do case $line in [Uu]pgrade:*) upgrade=1 ;; esac; done
+[ -n "$upgrade" ] || exec printf 'HTTP/1.0 200 OK\r\n\r\n%s' "$(cat /version)"
+printf 'HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'
+exec cat`;
+
+/** Prints which of its arguments, each `ADDRESS:PORT`, accept a connection. */
+const PROBE = 'for t; do busybox nc -w 3 "${t%:*}" "${t#*:}" -e true 2> /dev/null && echo "open $t" & done; wait';
+
+const use = <T>(node: Container, work: (connection: NodeConnection) => Promise<T>) => withLogin(dialer, node, work);
+const call = <Name extends CallName>(node: Container, name: Name, input: Input<Name>) =>
+  use(node, (connection) => callAgent(connection, name, input));
+
+function archive(version: string, steps = ''): Promise<Buffer> {
+  const tar = pack();
+  const dockerfile = `# syntax=docker/dockerfile:1\nFROM busybox\nCOPY . /\n${steps}\nCMD ["nc", "-ll", "-p", "80", "-e", "/server"]`;
+  for (const [name, content] of Object.entries({ Dockerfile: dockerfile, server: SERVER, probe: PROBE, version }))
+    tar.entry({ name, mode: 0o755 }, content);
+  tar.finalize();
+  return buffer(tar);
+}
+
+async function outputOf(work: (onEvent: (event: Progress) => void) => Promise<unknown>): Promise<string> {
+  const lines: string[] = [];
+  await work((event) => event.event === 'output' && lines.push(event.text));
+  return lines.join('\n');
+}
+
+const deploy = (node: Container, tar: Buffer): Promise<string> =>
+  outputOf((onEvent) =>
+    use(node, (connection) => runJob(connection, 'deployArchive', { app }, { signal, onEvent, archive: Readable.from([tar]) })),
+  );
+
+const ask = (node: Container, headers: Record<string, string> = {}) =>
+  request({
+    host: LOOPBACK,
+    port: publishedPorts(node.address).get(PORTS.router),
+    headers: { host: `${app}.localhost:1234`, ...headers },
+    agent: false,
+  }).end();
+
+async function get(node: Container, headers?: Record<string, string>): Promise<string> {
+  const [reply] = (await once(ask(node, headers), 'response')) as [IncomingMessage];
+  return await text(reply);
+}
+
+async function formCluster(): Promise<[Container, Container, Container]> {
+  const [first, second, third] = await bareNodes(CLUSTER, 3);
+  assert.ok(first && second && third);
+  const stdin = await readFile('dist/agent.cjs', 'utf8');
+  const install = (node: Container) =>
+    use(node, async (connection) => {
+      await runCommand(connection, UPLOAD_COMMAND, { stdin });
+      await runProgram(connection, installCommand(node.address), v.unknown(), { signal, timeoutMs: 300_000 });
+    });
+  await Promise.all([first, second, third].map(install));
+  await call(first, 'init', {});
+  for (const node of [second, third]) await call(node, 'join', await call(first, 'invite', {}));
+  await call(first, 'setClusterDomain', { domain: 'localhost' });
+  await call(first, 'createApp', { app });
+  return [first, second, third];
+}
+
+it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
+  t.after(() => containers.destroy(clusterTag(CLUSTER)));
+  const [leader, node, other] = await formCluster();
+
+  // Stand-ins on another node, under addresses that are not a member's.
+  const [linkLocal, neighbour] = ['169.254.77.1', other.address.replace(/\d+$/, '200')];
+  const [metadata, database, joining] = [`${linkLocal}:8080`, `${neighbour}:8080`, `${neighbour}:${PORTS.peers}`];
+  for (const address of [linkLocal, neighbour]) await onNode(other, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
+  for (const target of [metadata, database, joining]) await onNode(other, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
+  await onNode(node, 'sudo', 'busybox', 'ip', 'route', 'add', linkLocal, 'via', other.address);
+  const onBoth = (ports: number[]) => [node, other].flatMap(({ address }) => ports.map((port) => `${address}:${port}`));
+  const allowed = [...onBoth([PORTS.router]), database];
+  const targets = [...allowed, ...onBoth([22, PORTS.swarm, PORTS.gossip, PORTS.images, PORTS.peers]), metadata, joining];
+  const probe = `sh /probe ${targets.join(' ')}`;
+  const built = await deploy(node, await archive('one', `RUN ${probe}`));
+
+  await t.test('builds, processes and commands reach the routers and a database, and nothing of the platform', async () => {
+    const open = (output: string) => [...output.matchAll(/open (\S+)/g)].map(([, target]) => target).sort();
+    const id = (await call(node, 'status', {})).containers[0]?.id ?? assert.fail('The node has no process.');
+    const [fromNode, fromProcess, fromCommand] = await Promise.all([
+      onNode(node, 'sh', '-c', PROBE, 'probe', ...targets),
+      onNode(node, 'sudo', 'docker', 'exec', id, 'sh', '-c', probe),
+      outputOf((onEvent) => use(node, (connection) => runJob(connection, 'run', { app, command: probe }, { signal, onEvent }))),
+    ]);
+    assert.deepEqual(open(fromNode), targets.toSorted());
+    for (const output of [built, fromProcess, fromCommand]) assert.deepEqual(open(output), allowed.toSorted());
+    await assert.rejects(deploy(node, await archive('host', 'RUN --network=host true')), /network\.host is not allowed/);
+  });
+
+  await t.test('an upload that ends between two files is not deployed', async () => {
+    await assert.rejects(deploy(node, (await archive('half')).subarray(0, 1_024)), { reason: 'interrupted' });
+  });
+
+  await t.test('a WebSocket survives a reload of its router', async () => {
+    const upgrade = ask(node, { connection: 'Upgrade', upgrade: 'websocket' });
+    const [, socket] = (await once(upgrade, 'upgrade')) as [unknown, Duplex];
+    await call(other, 'addDomain', { app, domain: 'echo.test' });
+    assert.equal(await get(node, { host: 'echo.test' }), 'one');
+    socket.write('still here');
+    assert.equal(await text(Readable.from(socket).take(1)), 'still here');
+  });
+
+  await t.test('a web process without a published port is ended', async () => {
+    const labels = ['app=lost', 'type=web'].flatMap((label) => ['--label', `deis.${label}`]);
+    const image = await onNode(node, 'sudo', 'docker', 'images', '--quiet', '127.0.0.1:5000/apps');
+    const health = ['--health-cmd', 'true', '--health-interval', '500ms'];
+    const id = await onNode(node, 'sudo', 'docker', 'run', '--detach', ...labels, ...health, image, 'sleep', '600');
+    assert.equal(await onNode(node, 'sudo', 'docker', 'wait', id), '137');
+  });
+
+  await t.test('routers serve through an election, and the dead node is not shown as working', async () => {
+    await containers.power(leader.id, 'power_off');
+    await eventually(async () => {
+      const { hasQuorum, members } = await call(node, 'status', {});
+      const dead = members.find(({ address }) => address === leader.address);
+      assert.deepEqual([hasQuorum, dead?.isLeader, dead?.answers, dead?.state], [true, false, false, 'down']);
+    });
+    assert.deepEqual([await get(node), await get(other)], ['one', 'one']);
+    assert.ok((await call(node, 'apps', {})).apps[0]?.processes.every((process) => process.node !== leader.address));
+  });
+
+  await t.test('a node that was off copies the new image and gets a process again', async () => {
+    await deploy(node, await archive('two'));
+    await containers.power(leader.id, 'power_on');
+    await eventually(async () => {
+      const processes = (await call(node, 'apps', {})).apps[0]?.processes.filter(({ state }) => state === 'up');
+      assert.deepEqual(
+        processes?.map((process) => `${process.node ?? ''} v${process.version}`).sort(),
+        [leader, node, other].map(({ address }) => `${address} v2`),
+      );
+    });
+    assert.equal(await get(leader), 'two');
+    assert.equal((await call(leader, 'status', {})).missingImages, 0);
+  });
+});

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { parseProcfile } from '../../../src/agent/apps/procfile';
+import { changeConfig, describeBuild, withRelease } from '../../../src/agent/apps/releases';
+import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { Image } from '../../../src/agent/docker/images';
+import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/images/dockerfile';
+import { wantedTags } from '../../../src/agent/images/imageStore';
+import { LIMITS } from '../../../src/agent/rules';
+
+const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
+
+function built(config: Partial<Image['Config']>, procfile?: string, exposedPort?: number) {
+  const Config = { Env: [], Cmd: ['node'], Entrypoint: [], ExposedPorts: [], Volumes: [], StopSignal: 'SIGTERM', ...config };
+  return describeBuild({ Id: 'sha256:abc', Size: 1, Config }, { procfile: parseProcfile(procfile), exposedPort });
+}
+
+const deployed = (app: AppRecord, tag: string, procfile?: string): AppRecord =>
+  withRelease(app, tag, 'Deploy', { config: {}, build: { ...built({}, procfile).build, tag } });
+
+describe("An image's port", () => {
+  const ExposedPorts = ['8080/tcp', '53/udp', '22/tcp', '443/tcp'];
+
+  it("is its PORT, else its Dockerfile's last EXPOSE, else the lowest", () => {
+    assert.equal(built({ ExposedPorts, Env: ['PORT=3000'] }, undefined, 8_080).build.port, 3_000);
+    assert.equal(built({ ExposedPorts }, undefined, lastExposedPort('EXPOSE 443\n expose 8080/tcp 9\n')).build.port, 8_080);
+    assert.equal(built({ ExposedPorts }, undefined, 1_234).build.port, 443);
+  });
+
+  it('is 80 with a warning if it names none; a VOLUME gets a warning too', () => {
+    const { build, warnings } = built({ Volumes: ['/data'] });
+    assert.equal(build.port, 80);
+    assert.match(warnings.join('\n'), /VOLUME \(\/data\).*\n.*names no port/);
+    assert.deepEqual(built({ ExposedPorts }).warnings, []);
+  });
+});
+
+describe('Process types', () => {
+  it('start as three web processes, and keep their numbers later', () => {
+    const first = deployed(NEW, 'a', 'web: serve\nworker: work\nrelease: migrate');
+    assert.deepEqual(first.scale, { web: 3, worker: 0 });
+    assert.deepEqual(deployed({ ...first, scale: { web: 0, worker: 2 } }, 'b', 'web: x\nclock: y').scale, { web: 0, clock: 0 });
+  });
+
+  it("have no web beside workers, unless the image names a port", () => {
+    assert.deepEqual(deployed(NEW, 'a', 'bot: run').scale, { bot: 1 });
+    assert.deepEqual(built({ ExposedPorts: ['80/tcp'] }, 'bot: run').build.commands, { web: null, bot: 'run' });
+  });
+
+  it('are read from a Procfile written on Windows', () => {
+    const procfile = parseProcfile('\uFEFF# types\r\n\r\nweb:  serve --at :80 \r\n');
+    assert.deepEqual([...(procfile ?? [])], [['web', 'serve --at :80']]);
+  });
+
+  it('are refused with the line that is wrong', () => {
+    assert.throws(() => parseProcfile('web: a\nweb: b'), /line 2: web is there twice/);
+    assert.throws(() => parseProcfile('node server.js'), /line 1: Write TYPE: COMMAND/);
+    assert.throws(() => parseProcfile('my type: a'), /line 1: "my type" is not a process type/);
+    assert.throws(() => built({ Cmd: [] }, 'release: a'), /has no command/);
+  });
+});
+
+describe('Releases', () => {
+  it('keep the last three images, however many releases share one', () => {
+    const app = ['a', 'b', 'c', 'd', 'd', 'd'].reduce((record, tag) => deployed(record, tag), NEW);
+    assert.deepEqual(app.releases.map(({ version, tag }) => `${version}${tag ?? ''}`), ['6d', '5d', '4d', '3c', '2b', '1']);
+    const deploying = { ...app, change: { id: '', node: '', job: 'deploy', tag: 'e' } };
+    assert.deepEqual(wantedTags({ apps: [deploying], domains: [] }), { kept: ['e', 'd', 'c', 'b'], current: ['d'] });
+  });
+
+  it('are made only by a config that differs, and name no value', () => {
+    assert.equal(changeConfig({ A: '1' }, { A: '1', B: null }), undefined);
+    assert.deepEqual(changeConfig({ A: '1', B: '2' }, { A: null, C: '' }), { config: { B: '2', C: '' }, summary: 'Set C; Remove A' });
+    assert.throws(() => changeConfig({ A: 'é'.repeat(LIMITS.configBytes / 2) }, { B: '' }), /at most 200000/);
+  });
+});
+
+describe("A Dockerfile's syntax line", () => {
+  it('goes without moving an instruction or ending the other directives', () => {
+    assert.equal(withoutSyntaxDownload('\uFEFF# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM a'), '# escape=`\r\n#\nFROM a');
+  });
+
+  for (const text of ['# syntax=docker/dockerfile:1.12\nFROM a', '# syntax=docker/dockerfile:1-labs\n', 'FROM a\n# syntax=docker/dockerfile:1'])
+    it(`stays in ${JSON.stringify(text)}`, () => assert.equal(withoutSyntaxDownload(text), text));
+});

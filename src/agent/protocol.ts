@@ -215,7 +215,7 @@ const Invitation = v.object({ swarmId: text(100), token: text(200), address: Add
 
 /** All can be repeated, except that `createApp` then says `taken`. They end within 30 s; those of membership within 120 s. */
 export const CALLS = {
-  /** From the agent's memory, at most about 4 s old. Never waits for Swarm. */
+  /** From the agent's memory, about 5 s behind a fault. Never waits for Swarm. */
   status: { input: Nothing, result: NodeStatus },
   /** One call to Swarm. Without quorum `isCurrent` is false: the apps are the last known, their processes are current. */
   apps: { input: Nothing, result: v.object({ apps: v.array(App), isCurrent: v.boolean() }) },

@@ -34,10 +34,14 @@ async function route({ view, peers, router }: Agent): Promise<void> {
 export async function serve(address: string, user: string): Promise<void> {
   const [news, routeHints, memberHints] = [new Changes(), new Changes(), new Changes()];
   const peers = new Peers(() => routeHints.announce());
-  const view: ClusterView = new ClusterView(await readKnown(), () => {
-    peers.follow(addressesOf(view.known.members));
-    for (const hints of [routeHints, memberHints, images.hints]) hints.announce();
-  });
+  const view: ClusterView = new ClusterView(
+    await readKnown(),
+    (member) => peers.answers(member),
+    () => {
+      peers.follow(addressesOf(view.known.members));
+      for (const hints of [routeHints, memberHints, images.hints]) hints.announce();
+    },
+  );
   const images = new ImageStore(view, peers);
   const containers = new OwnContainers(() => news.announce());
   const sha256 = createHash('sha256')

@@ -55,7 +55,9 @@ async function outputOf(work: (onEvent: (event: Progress) => void) => Promise<un
 
 const deploy = (node: Container, tar: Buffer): Promise<string> =>
   outputOf((onEvent) =>
-    use(node, (connection) => runJob(connection, 'deployArchive', { app }, { signal, onEvent, archive: Readable.from([tar]) })),
+    use(node, (connection) =>
+      runJob(connection, 'deployArchive', { app }, { signal, onEvent, archive: Readable.from([tar]) }),
+    ),
   );
 
 const ask = (node: Container, headers: Record<string, string> = {}) =>
@@ -95,27 +97,42 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
   // Stand-ins on another node, under addresses that are not a member's.
   const [linkLocal, neighbour] = ['169.254.77.1', other.address.replace(/\d+$/, '200')];
   const [metadata, database, joining] = [`${linkLocal}:8080`, `${neighbour}:8080`, `${neighbour}:${PORTS.peers}`];
-  for (const address of [linkLocal, neighbour]) await onNode(other, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
-  for (const target of [metadata, database, joining]) await onNode(other, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
+  for (const address of [linkLocal, neighbour])
+    await onNode(other, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
+  for (const target of [metadata, database, joining])
+    await onNode(other, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
   await onNode(node, 'sudo', 'busybox', 'ip', 'route', 'add', linkLocal, 'via', other.address);
   const onBoth = (ports: number[]) => [node, other].flatMap(({ address }) => ports.map((port) => `${address}:${port}`));
   const allowed = [...onBoth([PORTS.router]), database];
-  const targets = [...allowed, ...onBoth([22, PORTS.swarm, PORTS.gossip, PORTS.images, PORTS.peers]), metadata, joining];
+  const targets = [
+    ...allowed,
+    ...onBoth([22, PORTS.swarm, PORTS.gossip, PORTS.images, PORTS.peers]),
+    metadata,
+    joining,
+  ];
   const probe = `sh /probe ${targets.join(' ')}`;
   const built = await deploy(node, await archive('one', `RUN ${probe}`));
 
-  await t.test('builds, processes and commands reach the routers and a database, and nothing of the platform', async () => {
-    const open = (output: string) => [...output.matchAll(/open (\S+)/g)].map(([, target]) => target).sort();
-    const id = (await call(node, 'status', {})).containers[0]?.id ?? assert.fail('The node has no process.');
-    const [fromNode, fromProcess, fromCommand] = await Promise.all([
-      onNode(node, 'sh', '-c', PROBE, 'probe', ...targets),
-      onNode(node, 'sudo', 'docker', 'exec', id, 'sh', '-c', probe),
-      outputOf((onEvent) => use(node, (connection) => runJob(connection, 'run', { app, command: probe }, { signal, onEvent }))),
-    ]);
-    assert.deepEqual(open(fromNode), targets.toSorted());
-    for (const output of [built, fromProcess, fromCommand]) assert.deepEqual(open(output), allowed.toSorted());
-    await assert.rejects(deploy(node, await archive('host', 'RUN --network=host true')), /network\.host is not allowed/);
-  });
+  await t.test(
+    'builds, processes and commands reach the routers and a database, and nothing of the platform',
+    async () => {
+      const open = (output: string) => [...output.matchAll(/open (\S+)/g)].map(([, target]) => target).sort();
+      const id = (await call(node, 'status', {})).containers[0]?.id ?? assert.fail('The node has no process.');
+      const [fromNode, fromProcess, fromCommand] = await Promise.all([
+        onNode(node, 'sh', '-c', PROBE, 'probe', ...targets),
+        onNode(node, 'sudo', 'docker', 'exec', id, 'sh', '-c', probe),
+        outputOf((onEvent) =>
+          use(node, (connection) => runJob(connection, 'run', { app, command: probe }, { signal, onEvent })),
+        ),
+      ]);
+      assert.deepEqual(open(fromNode), targets.toSorted());
+      for (const output of [built, fromProcess, fromCommand]) assert.deepEqual(open(output), allowed.toSorted());
+      await assert.rejects(
+        deploy(node, await archive('host', 'RUN --network=host true')),
+        /network\.host is not allowed/,
+      );
+    },
+  );
 
   await t.test('an upload that ends between two files is not deployed', async () => {
     await assert.rejects(deploy(node, (await archive('half')).subarray(0, 1_024)), { reason: 'interrupted' });

@@ -83,7 +83,7 @@ export async function rollOut(
 
   await apply();
   const starting = new Durations();
-  for (let [shown, changedAt, appliedAt] = [-1, now(), now()]; targets.length > 0; await sleep(250, signal)) {
+  for (let [shown, changedAt, busyAt] = [-1, now(), now()]; targets.length > 0; await sleep(250, signal)) {
     const tasks = await patiently(() => tasksOf(app), signal);
     const fresh = tasks.filter(
       (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
@@ -113,10 +113,11 @@ export async function rollOut(
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
       );
-    // Writing the same again makes Swarm take up an update that an election or a rejected task has broken off.
-    if (now() - appliedAt > 10 * SECOND) {
+    // A write takes up an update that a fault has broken off. Not while a task starts: Swarm would stop its predecessor at once.
+    if (fresh.some(({ isWanted, state }) => isWanted && state !== 'running')) busyAt = now();
+    else if (now() - Math.max(busyAt, changedAt) > 5 * SECOND) {
       await apply();
-      appliedAt = now();
+      busyAt = now();
     }
   }
 }

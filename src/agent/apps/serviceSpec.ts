@@ -79,7 +79,8 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
   };
   return {
     Name: name,
-    Labels: labels,
+    // Every write differs, so that Swarm begins its update anew. One that waits for a task on a dead node would never end.
+    Labels: { ...labels, [LABEL.writtenAt]: `${Date.now()}` },
     Mode: { Replicated: { Replicas: count } },
     // The default mode needs IPVS. Docker chooses the node's port, so old and new processes run side by side.
     EndpointSpec: { Mode: 'dnsrr', Ports: isWeb ? [{ TargetPort: port, PublishMode: 'host' }] : [] },

@@ -8,8 +8,8 @@ import { readState, State } from './records';
 
 const FILE = `${STATE_FOLDER}/known.json`;
 const READ_MS = 3 * SECOND;
-/** A pause of the loop, and a slow read. */
-const CURRENT_MS = 6 * SECOND;
+/** How long Swarm's last answer counts while the agents that it names still answer. A busy node misses a read now and then. */
+const CURRENT_MS = 15 * SECOND;
 
 const Known = v.object({
   nodeId: v.optional(v.string()),
@@ -39,12 +39,15 @@ export class ClusterView {
   /** Announce here to have Swarm read soon. */
   readonly hints = new Changes();
   readonly #reads = new Queue();
+  readonly #answers: (address: string) => boolean;
   readonly #onChange: () => void;
   #known: Known;
   #saved: string;
   #majorityAt = -Infinity;
+  #hasMissedRead = false;
 
-  constructor(known: Known, onChange: () => void) {
+  constructor(known: Known, answers: (address: string) => boolean, onChange: () => void) {
+    this.#answers = answers;
     this.#known = known;
     this.#saved = JSON.stringify(known);
     this.#onChange = onChange;
@@ -55,7 +58,13 @@ export class ClusterView {
   }
 
   get hasQuorum(): boolean {
-    return now() - this.#majorityAt < CURRENT_MS;
+    if (now() - this.#majorityAt > CURRENT_MS) return false;
+    if (!this.#hasMissedRead) return true;
+    return hasMajority(
+      this.#known.members.map((member) =>
+        this.#answers(member.address) ? member : { ...member, isLeader: false, isReachable: false },
+      ),
+    );
   }
 
   get isLeader(): boolean {
@@ -69,9 +78,11 @@ export class ClusterView {
         const isListed = members.some(({ id }) => id === this.#known.nodeId);
         const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
         this.#majorityAt = hasMajority(members) ? now() : -Infinity;
+        this.#hasMissedRead = false;
         await this.#keep({ nodeId, members, state });
       } catch (error) {
-        this.#majorityAt = -Infinity;
+        this.#hasMissedRead = true;
+        if (!hasCode(error, 'noQuorum')) this.#majorityAt = -Infinity;
         if (hasCode(error, 'notMember') && (await readOwnSwarm()).LocalNodeState === 'inactive')
           await this.#keep(NOTHING);
         else throw error;

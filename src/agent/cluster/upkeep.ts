@@ -97,7 +97,7 @@ export class Upkeep {
     const names = (test: (entry: (typeof all)[number]) => boolean) => all.filter(test).map(({ name }) => name);
     const mixed = this.#mixed.longerThan(
       SETTLE_MS,
-      names(({ isMixed }) => isMixed),
+      names(({ isMixed, running, own }) => isMixed && running === own.length),
     );
     const uneven = this.#uneven.longerThan(
       SETTLE_MS,
@@ -115,7 +115,7 @@ export class Upkeep {
     for (const { app, target, service, name } of all) {
       const count = target.count + (name === this.#moving?.name ? 1 : 0);
       const isRight = service?.generation === target.generation && service.count === count;
-      // Writing the same again makes Swarm look at slots that a failed update has left with two tasks.
+      // A write also takes up an update that a fault has broken off.
       if (isRight && !mixed.includes(name)) continue;
       await applyService({ ...target, count }, await readRelease(app.releases[0]), service).catch((error: unknown) => {
         if (!isConflict(error)) throw error;

@@ -8,6 +8,7 @@ export const LABEL = {
   version: 'deis.version',
   /** Differs whenever the processes of a type must be replaced. */
   generation: 'deis.generation',
+  writtenAt: 'deis.written-at',
   /** The signal that really stops a web process. */
   stopSignal: 'deis.stop-signal',
   /** On a one-off container: the id of the process that waits for it. */

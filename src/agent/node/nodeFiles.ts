@@ -59,7 +59,9 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/usr/bin/node --max-semi-space-size=1 ${AGENT_PATH} serve ${address} ${user}
+# The options and the arena save memory. The agent mostly waits.
+ExecStart=/usr/bin/node --max-semi-space-size=1 --optimize-for-size --no-opt ${AGENT_PATH} serve ${address} ${user}
+Environment=MALLOC_ARENA_MAX=1
 Environment=DOCKER_CONFIG=${STATE_FOLDER}/docker
 StateDirectory=deis
 StateDirectoryMode=0700
@@ -74,6 +76,9 @@ OOMScoreAdjust=-500
 WantedBy=multi-user.target
 `;
 
+/** Go lets a heap grow to twice what is in use. */
+const SMALL_HEAP = 'Environment=GOGC=50';
+
 const DOCKER_DROP_IN = `[Unit]
 StartLimitIntervalSec=0
 
@@ -82,6 +87,7 @@ StartLimitIntervalSec=0
 ExecStartPre=/usr/bin/node ${AGENT_PATH} firewall
 # Build steps inherit it. With Debian's -500, the kernel would end an app to make room for a build.
 OOMScoreAdjust=0
+${SMALL_HEAP}
 `;
 
 const ROUTER_DROP_IN = `[Unit]
@@ -101,6 +107,7 @@ StartLimitIntervalSec=0
 [Service]
 ExecStart=
 ExecStart=/usr/bin/docker-registry serve ${REGISTRY_CONFIG}
+${SMALL_HEAP}
 Restart=always
 RestartSec=1
 `;

@@ -11,7 +11,15 @@ import { LIMITS } from '../../../src/agent/rules';
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
 
 function built(config: Partial<Image['Config']>, procfile?: string, exposedPort?: number) {
-  const Config = { Env: [], Cmd: ['node'], Entrypoint: [], ExposedPorts: [], Volumes: [], StopSignal: 'SIGTERM', ...config };
+  const Config = {
+    Env: [],
+    Cmd: ['node'],
+    Entrypoint: [],
+    ExposedPorts: [],
+    Volumes: [],
+    StopSignal: 'SIGTERM',
+    ...config,
+  };
   return describeBuild({ Id: 'sha256:abc', Size: 1, Config }, { procfile: parseProcfile(procfile), exposedPort });
 }
 
@@ -23,7 +31,10 @@ describe("An image's port", () => {
 
   it("is its PORT, else its Dockerfile's last EXPOSE, else the lowest", () => {
     assert.equal(built({ ExposedPorts, Env: ['PORT=3000'] }, undefined, 8_080).build.port, 3_000);
-    assert.equal(built({ ExposedPorts }, undefined, lastExposedPort('EXPOSE 443\n expose 8080/tcp 9\n')).build.port, 8_080);
+    assert.equal(
+      built({ ExposedPorts }, undefined, lastExposedPort('EXPOSE 443\n expose 8080/tcp 9\n')).build.port,
+      8_080,
+    );
     assert.equal(built({ ExposedPorts }, undefined, 1_234).build.port, 443);
   });
 
@@ -39,10 +50,13 @@ describe('Process types', () => {
   it('start as three web processes, and keep their numbers later', () => {
     const first = deployed(NEW, 'a', 'web: serve\nworker: work\nrelease: migrate');
     assert.deepEqual(first.scale, { web: 3, worker: 0 });
-    assert.deepEqual(deployed({ ...first, scale: { web: 0, worker: 2 } }, 'b', 'web: x\nclock: y').scale, { web: 0, clock: 0 });
+    assert.deepEqual(deployed({ ...first, scale: { web: 0, worker: 2 } }, 'b', 'web: x\nclock: y').scale, {
+      web: 0,
+      clock: 0,
+    });
   });
 
-  it("have no web beside workers, unless the image names a port", () => {
+  it('have no web beside workers, unless the image names a port', () => {
     assert.deepEqual(deployed(NEW, 'a', 'bot: run').scale, { bot: 1 });
     assert.deepEqual(built({ ExposedPorts: ['80/tcp'] }, 'bot: run').build.commands, { web: null, bot: 'run' });
   });
@@ -63,23 +77,36 @@ describe('Process types', () => {
 describe('Releases', () => {
   it('keep the last three images, however many releases share one', () => {
     const app = ['a', 'b', 'c', 'd', 'd', 'd'].reduce((record, tag) => deployed(record, tag), NEW);
-    assert.deepEqual(app.releases.map(({ version, tag }) => `${version}${tag ?? ''}`), ['6d', '5d', '4d', '3c', '2b', '1']);
+    assert.deepEqual(
+      app.releases.map(({ version, tag }) => `${version}${tag ?? ''}`),
+      ['6d', '5d', '4d', '3c', '2b', '1'],
+    );
     const deploying = { ...app, change: { id: '', node: '', job: 'deploy', tag: 'e' } };
     assert.deepEqual(wantedTags({ apps: [deploying], domains: [] }), { kept: ['e', 'd', 'c', 'b'], current: ['d'] });
   });
 
   it('are made only by a config that differs, and name no value', () => {
     assert.equal(changeConfig({ A: '1' }, { A: '1', B: null }), undefined);
-    assert.deepEqual(changeConfig({ A: '1', B: '2' }, { A: null, C: '' }), { config: { B: '2', C: '' }, summary: 'Set C; Remove A' });
+    assert.deepEqual(changeConfig({ A: '1', B: '2' }, { A: null, C: '' }), {
+      config: { B: '2', C: '' },
+      summary: 'Set C; Remove A',
+    });
     assert.throws(() => changeConfig({ A: 'é'.repeat(LIMITS.configBytes / 2) }, { B: '' }), /at most 200000/);
   });
 });
 
 describe("A Dockerfile's syntax line", () => {
   it('goes without moving an instruction or ending the other directives', () => {
-    assert.equal(withoutSyntaxDownload('\uFEFF# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM a'), '# escape=`\r\n#\nFROM a');
+    assert.equal(
+      withoutSyntaxDownload('\uFEFF# syntax=docker/dockerfile:1\r\n# escape=`\r\nFROM a'),
+      '# escape=`\r\n#\nFROM a',
+    );
   });
 
-  for (const text of ['# syntax=docker/dockerfile:1.12\nFROM a', '# syntax=docker/dockerfile:1-labs\n', 'FROM a\n# syntax=docker/dockerfile:1'])
+  for (const text of [
+    '# syntax=docker/dockerfile:1.12\nFROM a',
+    '# syntax=docker/dockerfile:1-labs\n',
+    'FROM a\n# syntax=docker/dockerfile:1',
+  ])
     it(`stays in ${JSON.stringify(text)}`, () => assert.equal(withoutSyntaxDownload(text), text));
 });

@@ -13,7 +13,8 @@ import { readAll } from '../../../src/agent/system/http';
 import { lines } from '../../../src/agent/system/lines';
 import { Queue } from '../../../src/agent/system/timing';
 
-const byteByByte = (data: string | Buffer): Readable => Readable.from([...Buffer.from(data)].map((byte) => Buffer.of(byte)));
+const byteByByte = (data: string | Buffer): Readable =>
+  Readable.from([...Buffer.from(data)].map((byte) => Buffer.of(byte)));
 
 async function all(texts: AsyncIterable<string>): Promise<string[]> {
   const found: string[] = [];
@@ -35,13 +36,22 @@ describe('A request to the agent', () => {
 
   for (const domain of ['a.test }', 'a.test\nbind :22', '-m', '*.a.test', 'a..test', '10.0.0.1'])
     it(`is refused for the domain ${JSON.stringify(domain)}`, () => {
-      assert.throws(() => parseRequest(encodeRequest('addDomain', { app: 'shop', domain }), CALLS), { code: 'invalidInput' });
+      assert.throws(() => parseRequest(encodeRequest('addDomain', { app: 'shop', domain }), CALLS), {
+        code: 'invalidInput',
+      });
     });
 
   it('says which side is too old; status is served to both', () => {
-    const line = (name: string, version: number, oldestAgent: number) => JSON.stringify({ name, version, oldestAgent, input: {} });
-    assert.throws(() => parseRequest(line('apps', 0, 0), CALLS), { code: 'incompatible', message: /Update the extension/ });
-    assert.throws(() => parseRequest(line('apps', 99, VERSION + 1), CALLS), { code: 'incompatible', message: /agent is too old/ });
+    const line = (name: string, version: number, oldestAgent: number) =>
+      JSON.stringify({ name, version, oldestAgent, input: {} });
+    assert.throws(() => parseRequest(line('apps', 0, 0), CALLS), {
+      code: 'incompatible',
+      message: /Update the extension/,
+    });
+    assert.throws(() => parseRequest(line('apps', 99, VERSION + 1), CALLS), {
+      code: 'incompatible',
+      message: /agent is too old/,
+    });
     assert.throws(() => parseRequest(line('toString', 99, 1), CALLS), { code: 'incompatible' });
     assert.equal(parseRequest(line('status', 0, VERSION + 1), CALLS).name, 'status');
   });
@@ -72,7 +82,8 @@ describe('What the agent reads', () => {
   });
 
   it("is split into Docker's log messages", async () => {
-    const frame = (text: string) => Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, Buffer.byteLength(text)), Buffer.from(text)]);
+    const frame = (text: string) =>
+      Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, Buffer.byteLength(text)), Buffer.from(text)]);
     assert.deepEqual(await all(logMessages(byteByByte(Buffer.concat([frame('é\n'), frame('b')])))), ['é\n', 'b']);
   });
 

@@ -46,14 +46,30 @@ describe("The agent's routes", () => {
   });
 
   it('give up a stopping process before it gets its signal', () => {
-    const listed = { Id: 'a', Created: 0, State: 'running', Status: 'Up (healthy)', Labels: {}, Ports: [{ PublicPort: 7 }] };
-    assert.deepEqual([undefined, 0, 8_000].map((ms) => toContainer(listed, ms).port), [7, 7, undefined]);
+    const listed = {
+      Id: 'a',
+      Created: 0,
+      State: 'running',
+      Status: 'Up (healthy)',
+      Labels: {},
+      Ports: [{ PublicPort: 7 }],
+    };
+    assert.deepEqual(
+      [undefined, 0, 8_000].map((ms) => toContainer(listed, ms).port),
+      [7, 7, undefined],
+    );
     assert.equal(toContainer({ ...listed, Status: 'Up (unhealthy)' }, undefined).port, undefined);
   });
 
   it("keep an app's address from another app that has it as a domain", () => {
-    const { routes } = planRoutes(state([app('blog'), app('shop')], { 'shop.example.com': 'blog', 'a.test': 'blog' }), []);
-    assert.deepEqual(routes.map(({ hosts }) => hosts), [['blog.example.com', 'a.test'], ['shop.example.com']]);
+    const { routes } = planRoutes(
+      state([app('blog'), app('shop')], { 'shop.example.com': 'blog', 'a.test': 'blog' }),
+      [],
+    );
+    assert.deepEqual(
+      routes.map(({ hosts }) => hosts),
+      [['blog.example.com', 'a.test'], ['shop.example.com']],
+    );
   });
 });
 

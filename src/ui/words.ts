@@ -1,7 +1,7 @@
 import { isBilled, type ProviderName } from '../core/model/cluster';
 import { formatPrice } from '../core/model/cost';
 import { describeTolerance } from '../core/model/quorum';
-import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../core/model/snapshot';
+import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
 
 /** Texts and number formats for the whole user interface. */
 
@@ -36,7 +36,7 @@ export const NODE_STATES: Record<NodeState, string> = {
 
 export const NO_MEMBER = 'no member';
 
-export const ETCD_ROLES: Record<NodeSnapshot['etcd'], string> = {
+export const ROLES: Record<Vote, string> = {
   leader: 'leader',
   follower: 'member',
   member: 'member',

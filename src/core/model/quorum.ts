@@ -9,7 +9,7 @@ export const failureTolerance = (members: number): number => Math.max(0, Math.ce
 /** How many more members may fail now. Negative if the quorum is already lost. */
 export const remainingTolerance = (members: number, up: number): number => up - quorumSize(members);
 
-/** `5 etcd members need 3 for a majority, so 2 may fail`. */
+/** `5 … members need 3 for a majority, so 2 may fail`. */
 export function describeMajority(members: number, consensus: string): string {
   const tolerance = failureTolerance(members);
   const may = tolerance === 0 ? 'none' : String(tolerance);

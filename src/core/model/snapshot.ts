@@ -127,9 +127,16 @@ export interface UnitNames {
   readonly router: string;
   /** Short names of the units that run once and that users miss when they stop, by unit. */
   readonly keyUnits?: Readonly<Record<string, string>>;
+  /** Units with an instance on each node, for the time when none of them runs. */
+  readonly globalUnits?: readonly string[];
+  /** The unit that gives a node its swap. */
+  readonly swapUnit?: string;
   /** What each unit does, if every node runs the same ones and none of them moves. */
   readonly nodeParts?: Readonly<Record<string, string>>;
 }
+
+/** The optional members of `Platform` that menus depend on. */
+export const ABILITIES = ['settings', 'installation', 'units', 'users'] as const;
 
 /** The platform that a cluster runs: its words, and what it can do. */
 export interface Software extends UnitNames {
@@ -137,8 +144,7 @@ export interface Software extends UnitNames {
   readonly title: string;
   /** The program whose members vote. */
   readonly consensus: string;
-  /** The optional members of `Platform` that it lacks. */
-  readonly lacks: readonly string[];
+  readonly lacks: readonly (typeof ABILITIES)[number][];
 }
 
 export interface ClusterSnapshot {

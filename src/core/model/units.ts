@@ -13,4 +13,4 @@ export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, '
 
 /** What moves between nodes, in the user's words: units, or the processes of apps where there are no units to manage. */
 export const unitWords = ({ software }: Pick<ClusterSnapshot, 'software'>): { one: string; many: string } =>
-  software.lacks.includes('units') ? { one: 'process', many: 'processes' } : { one: 'unit', many: 'units' };
+  software.work === 'processes' ? { one: 'process', many: 'processes' } : { one: 'unit', many: 'units' };

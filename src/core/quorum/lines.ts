@@ -20,11 +20,16 @@ const MAX_MOVE_MS = 30 * 60_000;
 export const addLines = (lines: readonly Line[], added: readonly Line[]): Line[] =>
   [...lines, ...added].sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
 
+interface Words {
+  readonly consensus: string;
+  readonly machine: string;
+}
+
 /** The text of a change. `scene` is that after it. */
-export function describeChange(change: Change, { at, isExact }: Moment, scene: Scene, consensus: string): string {
+export function describeChange(change: Change, { at, isExact }: Moment, scene: Scene, words: Words): string {
   switch (change.kind) {
     case 'node':
-      return describeNode(change, consensus);
+      return describeNode(change, words);
     case 'leader':
       return `${change.node} leads`;
     case 'quorum':
@@ -39,7 +44,7 @@ export function describeChange(change: Change, { at, isExact }: Moment, scene: S
   }
 }
 
-function describeNode({ node, from, to }: ConditionChange, consensus: string): string {
+function describeNode({ node, from, to }: ConditionChange, { consensus, machine }: Words): string {
   const texts: Readonly<Record<Exclude<NodeCondition, 'up'>, string>> = {
     off: `${node} off`,
     booting: `${node} on`,
@@ -48,7 +53,7 @@ function describeNode({ node, from, to }: ConditionChange, consensus: string): s
     [MEMBER_DOWN]: `${consensus} on ${node} down`,
   };
   if (to !== 'up') return texts[to];
-  if (from === 'replaced') return `${node} is back as a new droplet`;
+  if (from === 'replaced') return `${node} is back as a new ${machine}`;
   if (from === 'added') return `${node} joins`;
   if (from === 'cutOff') return `${node} reaches the majority again`;
   // It may have voted all the time, and only this computer could not reach it.

@@ -5,6 +5,7 @@ import { findTrueCondition, readMoment, type Moment } from './moments';
 import type { QuorumRecord } from './quorumFiles';
 import { toScene, type Scene } from './scene';
 import type { PlatformRun } from '../ports/platform';
+import { machineWord } from '../model/cluster';
 
 export interface RecorderDeps {
   /** Undefined if the cluster no longer exists. */
@@ -85,10 +86,11 @@ async function describeChanges(
     }),
   );
   const scene = withLosses(after, dated);
+  const words = { consensus: run.platform.consensus, machine: machineWord(run.journal.data.spec) };
   const firstId = Math.max(0, ...before.lines.map(({ id }) => id)) + 1;
   const lines = dated.map(([change, noticed], i): Line => {
     const moment = (change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined) ?? noticed;
-    return { id: firstId + i, ...moment, text: describeChange(change, moment, scene, run.platform.consensus) };
+    return { id: firstId + i, ...moment, text: describeChange(change, moment, scene, words) };
   });
   return { scene, lines: addLines(before.lines, lines) };
 }

@@ -1,5 +1,5 @@
 import { ClusterError, isCancelled } from '../model/errors';
-import { hasWholeSwap, type ClusterNode } from '../model/cluster';
+import { hasWholeSwap, machineWord, type ClusterNode } from '../model/cluster';
 import { findExposure } from '../model/exposure';
 import type { Log } from '../ports/log';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -7,7 +7,15 @@ import type { Provider } from '../ports/provider';
 import type { FirewallList } from './firewallList';
 import { readUntaggedNamesakes } from './namesakes';
 import { separatesNodes } from '../machines/nodeTraffic';
-import { currentStatus, withNode, without, type DropletSeen, type NodeSeen, type Observation } from './observation';
+import {
+  currentStatus,
+  withNode,
+  without,
+  type DropletSeen,
+  type NodeSeen,
+  type Observation,
+  type VoteSeen,
+} from './observation';
 import { probeNode, readVitals, withDeadline } from './probeNode';
 import { readCloud } from './readCloud';
 import { createFailover, type Failover } from './failover';
@@ -96,7 +104,9 @@ function askNodes(
   );
   let hasMembers = false;
   let hasDomain = false;
-  const onAnswer: NodeTask['onAnswer'] = async (answering, isHealthy) => {
+  const onAnswer: NodeTask['onAnswer'] = async (answering, { isUp, unhealthyLooks }) => {
+    if (!isUp) return;
+    const isHealthy = unhealthyLooks === 0;
     if (isHealthy) {
       failover.offer(answering);
     }
@@ -105,7 +115,8 @@ function askNodes(
     hasMembers = true;
     hasDomain ||= isHealthy;
     await Promise.all([
-      isFirst ? checkMembers(deps, answering, signal) : undefined,
+      // A member without quorum may have an outdated list.
+      isFirst || isFirstHealthy ? checkMembers(deps, answering, signal) : undefined,
       isFirstHealthy ? checkDomain(deps, answering, signal) : undefined,
     ]);
   };
@@ -164,7 +175,9 @@ async function checkCloud(deps: CheckDeps, cluster: TrackedCluster, signal: Abor
     signal.throwIfAborted();
     deps.log.debug(`${cluster.name}: can't read the droplets: ${describe(error)}`);
     if (isHung(deps)) return;
-    const cloudProblem = ClusterError.is(error) ? error.message : "Can't read the droplets from the provider.";
+    const cloudProblem = ClusterError.is(error)
+      ? error.message
+      : `Can't read the ${machineWord(cluster.spec)}s from the provider.`;
     deps.update((seen) => ({ ...seen, cloudProblem }));
   }
 }
@@ -216,7 +229,7 @@ interface NodeTask {
   readonly cluster: TrackedCluster;
   readonly node: ClusterNode;
   readonly connect: (node: ClusterNode, signal: AbortSignal) => Promise<NodeConnection>;
-  readonly onAnswer: (answering: Answering, isHealthy: boolean) => Promise<void>;
+  readonly onAnswer: (answering: Answering, vote: VoteSeen) => Promise<void>;
 }
 
 async function checkNode(
@@ -242,7 +255,7 @@ async function checkNode(
     record({ isAnswering: true, vote, ...now });
     const answering = { cluster, node, connection };
     await Promise.all([
-      onAnswer(answering, vote.isUp && vote.unhealthyLooks === 0),
+      onAnswer(answering, vote),
       checkVitals(deps, answering, before, signal),
       tryToRead(deps, `the units of ${node.name}`, () =>
         cluster.platform.watch.readNode(lookAt(deps, answering, signal)),

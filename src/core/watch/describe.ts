@@ -1,4 +1,4 @@
-import { isBilled } from '../model/cluster';
+import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import {
@@ -146,11 +146,11 @@ function describeProblems(
     const names = unexpectedDroplets.map((node) => node.name).join(', ');
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
     const remedy = unexpectedDropletRemedy(cluster, unexpectedDroplets, seen.members);
-    problems.push(`Unexpected droplets with the cluster's tag: ${names}.${billed} ${remedy}`);
+    problems.push(`Unexpected ${machineWord(cluster.spec)}s with the cluster's tag: ${names}.${billed} ${remedy}`);
   }
   const gone = others.filter(({ state }) => state === 'gone');
   if (gone.length > 0 && cluster.activity !== 'destroying') {
-    problems.push(`Deleted droplets: ${gone.map((node) => node.name).join(', ')}.`);
+    problems.push(`Deleted ${machineWord(cluster.spec)}s: ${gone.map((node) => node.name).join(', ')}.`);
   }
   const texts = problems.filter((text) => text !== undefined);
   return texts.length === 0 ? undefined : texts.join(' ');

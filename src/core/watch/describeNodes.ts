@@ -1,4 +1,4 @@
-import { isBilled, type ClusterNode } from '../model/cluster';
+import { isBilled, isOnComputer, machineWord, type ClusterNode } from '../model/cluster';
 import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -114,7 +114,7 @@ function problemOf(node: {
   const { state, droplet, seen, lacksQuorum } = node;
   const { spec, platform } = node.cluster;
   if (state === 'gone') {
-    return `The droplet was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
+    return `The ${machineWord(spec)} was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
   }
   if (state === 'off') {
     return isBilled(spec) ? 'Powered off, but still billed.' : 'Powered off.';
@@ -160,13 +160,13 @@ export function unexpectedDropletRemedy(
   }
   return droplets.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
     ? OUTDATED_RECORDS
-    : 'The cluster needs no more droplets. Delete extra ones in the account, or run Destroy Cluster to delete all.';
+    : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete extra ones${isOnComputer(cluster.spec) ? '' : ' in the account'}, or run Destroy Cluster to delete all.`;
 }
 
 function describeUnexpected(cluster: TrackedCluster, droplet: DropletSeen, members: readonly Member[]): NodeSnapshot {
   const state: NodeState = droplet.status === 'new' ? 'new' : droplet.status === 'active' ? 'unreachable' : 'off';
   const isExpected = cluster.activity !== undefined;
-  const problem = `Unexpected droplet with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedDropletRemedy(cluster, [droplet], members)}`;
+  const problem = `Unexpected ${machineWord(cluster.spec)} with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedDropletRemedy(cluster, [droplet], members)}`;
   return {
     name: droplet.name,
     dropletId: droplet.id,

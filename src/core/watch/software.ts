@@ -1,8 +1,5 @@
-import type { Software } from '../model/snapshot';
+import { ABILITIES, type Software } from '../model/snapshot';
 import type { Platform } from '../ports/platform';
-
-/** The optional members of `Platform` that menus depend on. */
-const ABILITIES: readonly string[] = [];
 
 export function describeSoftware(platform: Platform): Software {
   const { name, title, consensus, unitNames } = platform;

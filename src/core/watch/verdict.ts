@@ -5,6 +5,7 @@ import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf } from '../model/members';
 import { isLongWithoutQuorum } from './seenVotes';
+import { machineWord } from '../model/cluster';
 
 export interface Quorum {
   readonly members: number;
@@ -76,7 +77,10 @@ export function evaluate(findings: Findings): Verdict {
   return observed;
 }
 
-function evaluateActivity({ activity, steps }: TrackedCluster, nodes: readonly NodeSnapshot[]): Verdict | undefined {
+function evaluateActivity(
+  { activity, steps, spec }: TrackedCluster,
+  nodes: readonly NodeSnapshot[],
+): Verdict | undefined {
   if (activity === 'creating') {
     const at = steps.findIndex(({ state }) => state === 'running');
     const step = steps[at];
@@ -85,7 +89,7 @@ function evaluateActivity({ activity, steps }: TrackedCluster, nodes: readonly N
   }
   if (activity === 'destroying') {
     const left = nodes.filter(({ state }) => state !== 'gone').length;
-    return { state: 'destroying', summary: `Destroying: ${left} of ${nodes.length} droplets left` };
+    return { state: 'destroying', summary: `Destroying: ${left} of ${nodes.length} ${machineWord(spec)}s left` };
   }
   return undefined;
 }

@@ -108,14 +108,14 @@ function show(data: QuorumData): void {
   followSplit(data);
   if (document.activeElement === endSplit && data.practice?.isSplit !== true) members.focus();
   endSplit.hidden = data.practice?.isSplit !== true;
-  speed.hidden = !isPractice;
+  speed.hidden = !isPractice || data.practice?.isReal === true;
   setText(speedName, describeSpeed(data.practice?.speed));
   setText(slowdown, data.practice?.slowdown ?? '');
   SPEEDS.forEach(([, value], i) => speeds[i]?.setAttribute('aria-pressed', String(value === data.practice?.speed)));
   setText(
     splitNote,
     isPractice
-      ? 'Splits the network of this practice cluster.'
+      ? `Splits the network of this ${data.practice?.isReal === true ? '' : 'practice '}cluster.`
       : 'This is only a drawing. The network of the cluster does not change.',
   );
 }

@@ -6,6 +6,9 @@ import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
 import { domainOf } from '../../core/nodes/readDomain';
 import { domainStep, readCurrentDomain } from './setup/domainStep';
+import { swarmWatch } from './watch/swarmWatch';
+import { SWARM_UNIT_NAMES } from './watch/unitNames';
+import { swarmVotes } from './watch/votes';
 
 const members = {
   name: 'swarm',
@@ -17,6 +20,9 @@ const members = {
   setup: swarmSetup,
 
   // Watch
+  votes: swarmVotes,
+  unitNames: SWARM_UNIT_NAMES,
+  watch: swarmWatch,
 
   // Change nodes
 

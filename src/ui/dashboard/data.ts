@@ -1,11 +1,11 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/history/closestToLimit';
-import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import { findPeriods, type Period } from '../../core/history/availability';
 import type { Sample } from '../../core/history/sample';
-import { hasControlPanel, isBilled, isSimulated } from '../../core/model/cluster';
+import { hasControlPanel, isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
+import { routerName } from '../../core/model/routers';
 
 /** Percent or load by time; null where nothing was measured. */
 type Values = readonly (number | null)[];
@@ -70,8 +70,10 @@ export function describeHistory(
   const names = new Set(cluster.nodes.map(({ name }) => name));
   for (const { nodes } of samples) for (const name of Object.keys(nodes)) names.add(name); // Also removed nodes.
   const latest = isAnswering ? current : (samples.findLast(hasNodes)?.nodes ?? {});
-  const { units, missingUnits, lostUnits = [] } = cluster;
-  const hasSwapUnit = [...units.map(({ name }) => name), ...missingUnits, ...lostUnits].includes(SWAP_UNIT);
+  const { units, missingUnits, lostUnits = [], software } = cluster;
+  const hasSwapUnit = [...units.map(({ name }) => name), ...missingUnits, ...lostUnits].some(
+    (name) => name === software.swapUnit,
+  );
   const closest = findClosestToLimit(latest, hasSwapUnit);
   return {
     clusterId: cluster.id,
@@ -135,10 +137,10 @@ function compareTargets(a: string, b: string): number {
 }
 
 /** `App shop`, `Router 3 (deis-4)`. */
-function nameOf(target: string, { units }: ClusterSnapshot): string {
+function nameOf(target: string, cluster: ClusterSnapshot): string {
   const [kind, name = ''] = target.split(/\/(.*)/s);
   if (kind !== 'router') return `App ${name}`;
-  const node = units.find((unit) => unit.name === `deis-router@${name}.service`)?.node;
+  const node = cluster.units.find((unit) => routerName(cluster, unit.name) === name)?.node;
   return `Router ${name}${node === undefined ? '' : ` (${node})`}`;
 }
 
@@ -147,7 +149,15 @@ function describeClosest(cluster: ClusterSnapshot, closest: ClosestNode): NonNul
   const size = `${Math.round(usedMb)} of ${totalMb} MB`;
   const use = `${node}: ${resource === 'disk' ? 'disk' : 'memory and swap'} ${Math.round(share * 100)} % full (${size}).`;
   if (remedy === undefined) return { node, isHigh: false, text: `No node is close to a limit. The closest is ${use}` };
-  const help = REMEDIES[remedy];
+  if (isOnComputer(cluster)) {
+    return {
+      node,
+      isHigh: true,
+      text: `Closest to a limit is ${use} The nodes share this computer: free some there, or run fewer apps.`,
+    };
+  }
+  // Nodes that run all parts themselves also remove their old images.
+  const help = REMEDIES[remedy === 'removeImages' && cluster.software.nodeParts !== undefined ? 'largerSize' : remedy];
   const canResize = hasControlPanel(cluster) || help.action !== 'openControlPanel';
   return {
     node,

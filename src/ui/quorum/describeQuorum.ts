@@ -1,4 +1,4 @@
-import { isSimulated } from '../../core/model/cluster';
+import { canSplitNetwork, isSimulated } from '../../core/model/cluster';
 import { describeTolerance } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { Speed } from '../../core/ports/speed';
@@ -44,11 +44,12 @@ export function describeQuorum(
       nodes.slice(i + 1).flatMap((b): [string, string][] => (reach(cluster, a, b) ? [[a.name, b.name]] : [])),
     ),
     ...(record === undefined ? {} : { lines: record.lines.map(describeLine) }),
-    ...(!isSimulated(cluster)
+    ...(!canSplitNetwork(cluster)
       ? {}
       : {
           practice: {
             isSplit: isSplit(cluster),
+            ...(isSimulated(cluster) ? {} : { isReal: true }),
             ...(speed === undefined ? {} : { speed }),
             ...(slowdown === undefined ? {} : { slowdown }),
           },
@@ -94,7 +95,7 @@ function describeMember(cluster: ClusterSnapshot, node: NodeSnapshot, units: rea
           ? 'without quorum'
           : vote === 'votes'
             ? 'up'
-            : 'etcd does not answer';
+            : `${cluster.software.consensus} does not answer`;
   return {
     name,
     isLeader: etcd === 'leader',

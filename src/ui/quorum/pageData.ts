@@ -41,9 +41,11 @@ export interface QuorumData {
   readonly links: readonly (readonly [string, string])[];
   /** Newest first. Absent: not known yet, so the page must neither show nor say anything of it. */
   readonly lines?: readonly LineData[];
-  /** Only for practice clusters. */
+  /** Only for clusters whose network can be split. */
   readonly practice?: {
     readonly isSplit: boolean;
+    /** The nodes are not simulated, so time has one speed. */
+    readonly isReal?: true;
     /** How many times faster than real time; `max`: as fast as possible. */ readonly speed?: number | 'max';
     /** Such as "slowed to 10× by a busy computer". */
     readonly slowdown?: string;

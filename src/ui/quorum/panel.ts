@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../calls/services';
@@ -11,6 +10,7 @@ import { describeQuorum } from './describeQuorum';
 import { showNodeMenu } from './nodeMenu';
 import type { QuorumData } from './pageData';
 import { chooseMinority, cutOff } from './cutOff';
+import { canSplitNetwork, isSimulated } from '../../core/model/cluster';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 150;
@@ -97,13 +97,13 @@ class QuorumPanel implements ClusterPanel {
     if (message.type === 'node') {
       const node = cluster.nodes.find(({ name }) => 'node' in message && name === message.node);
       if (node !== undefined) await showNodeMenu(this.services, cluster, node);
-    } else if (!isSimulated(cluster)) {
-      return; // Real networks are not split, and real time has one speed.
+    } else if (!canSplitNetwork(cluster)) {
+      return;
     } else if (message.type === 'split') {
       await cutOff(core, cluster, chooseMinority(cluster));
     } else if (message.type === 'join') {
       await cutOff(core, cluster, []);
-    } else if (message.type === 'speed' && 'speed' in message) {
+    } else if (message.type === 'speed' && 'speed' in message && isSimulated(cluster)) {
       const { provider } = cluster;
       await vscode.commands.executeCommand('deis.practice.setSpeed', { provider, speed: message.speed });
     }

@@ -15,9 +15,7 @@ import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { speedRow } from './speedRow';
 import { tooltip } from './tooltip';
-
-/** Menus offer simulated failures on rows with this suffix in their `contextValue`. */
-const practiceSuffix = (cluster: ClusterSnapshot): string => (isSimulated(cluster) ? '.practice' : '');
+import { menuSuffix } from './rowContext';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: string): Row {
   const stale = lastSeen(cluster);
@@ -28,12 +26,13 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
     description: parts.filter((part) => part !== undefined).join(' · '),
     icon: CLUSTER_ICONS[cluster.state],
     // With a problem, the menu offers Resume Setup, which may solve it.
-    context: `cluster.${cluster.state}${cluster.problem === undefined ? '' : '.problem'}${practiceSuffix(cluster)}`,
+    context: `cluster.${cluster.state}${cluster.problem === undefined ? '' : '.problem'}${menuSuffix(cluster)}`,
     target: new Target(cluster.id),
     tooltip: tooltip(
       `Cluster ${cluster.name}`,
       [
         ['State', CLUSTER_STATES[cluster.state]],
+        ['Platform', cluster.software.title],
         ['Provider', PROVIDER_NAMES[cluster.provider]],
         ['Domain', cluster.domain],
         ['Cost', describeCost(cluster)],
@@ -59,7 +58,7 @@ function clusterChildren(cluster: ClusterSnapshot, operator: Operator | undefine
     otherUnitsRow(cluster),
     operator && appsRow(cluster, operator),
     operator && securityRow(cluster, operator),
-    costRow(cluster),
+    isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),
   ].filter((row) => row !== undefined);
 }
@@ -139,7 +138,7 @@ function costRow(cluster: ClusterSnapshot): Row {
       : tooltip(
           'Free',
           cost.hourly === 0 ? [] : [['Price of real droplets', formatPrice(cost)]],
-          `The ${isSimulated(cluster) ? 'droplets are simulated' : 'nodes are containers'} on this computer. Nothing is billed.`,
+          'The droplets are simulated on this computer. Nothing is billed.',
         ),
   });
 }

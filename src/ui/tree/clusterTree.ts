@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { ABILITIES, type ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
@@ -123,6 +123,10 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     // API failures stay active without a cluster, and the user must be able to end them.
     const hasPractice = this.operator.faults().length > 0 || clusters.some(isSimulated);
     void vscode.commands.executeCommand('setContext', 'deis.hasPractice', hasPractice);
+    for (const ability of ABILITIES) {
+      const isLacking = clusters.length > 0 && clusters.every(({ software }) => software.lacks.includes(ability));
+      void vscode.commands.executeCommand('setContext', `deis.lacks.${ability}`, isLacking);
+    }
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
     const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;
     const isRootChanged = changed === undefined || changed.some((row) => row === this.#root);

@@ -1,19 +1,21 @@
 import type * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { nodeTarget, Target } from '../target';
-import { ETCD_ROLES, NO_MEMBER, NODE_STATES } from '../words';
-import { isSimulated } from '../../core/model/cluster';
-import { withoutSuffix } from '../../platforms/deis/model/units';
+import { count, NO_MEMBER, NODE_STATES, ROLES } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
 import { lastSeen } from '../lastSeen';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
+import { unitWords, withoutSuffix } from '../../core/model/units';
+import { menuSuffix } from './rowContext';
+import { isOnComputer } from '../../core/model/cluster';
+import { isAppUnit } from '../../core/model/apps';
 
 const WITHOUT_QUORUM = 'no quorum';
-const ETCD_EXPLANATION =
-  "etcd stores the cluster's configuration. Each change needs the votes of more than half of its members.";
+const explainVotes = ({ software }: ClusterSnapshot): string =>
+  `${software.consensus} stores the cluster's configuration. Each change needs the votes of more than half of its members.`;
 
 export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   const { nodes } = cluster;
@@ -46,28 +48,39 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const units = cluster.units.filter((unit) => unit.machineId === node.machineId);
   const stale = lastSeen(node);
   const { isNoMember = false } = node;
-  const role = isNoMember || node.etcd === 'unknown' || node.state === 'off' ? undefined : ETCD_ROLES[node.etcd];
+  const { consensus } = cluster.software;
+  const role = isNoMember || node.etcd === 'unknown' || node.state === 'off' ? undefined : ROLES[node.etcd];
   // Most important first, because a narrow sidebar cuts off the end. The icon shows that a node is ready.
   const parts = [
     describeCondition(node),
     stale === undefined ? undefined : `seen ${stale}`,
-    node.etcd === 'down' && role !== undefined ? `etcd ${role}` : role,
-    node.publicAddress,
-    units.length === 0 ? undefined : describeUnits(units),
+    node.etcd === 'down' && role !== undefined ? `${consensus} ${role}` : role,
+    publicAddressOf(node),
+    units.length === 0 ? undefined : describeUnits(units, countWork(cluster, units)),
   ];
   return new Row({
     id: rowId(cluster, node),
     label: node.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
     icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
-    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${isSimulated(cluster) ? '.practice' : ''}`,
+    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${menuSuffix(cluster)}`,
     target: nodeTarget(cluster, node),
-    tooltip: nodeTooltip(node, units, stale),
-    screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `etcd ${role}`]
+    tooltip: nodeTooltip(cluster, node, units, stale),
+    screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `${consensus} ${role}`]
       .filter(Boolean)
       .join(', '),
     children: () => [...problemRows(cluster, node), ...factRows(cluster, node), ...unitsOf(cluster, node, units)],
   });
+}
+
+/** A node on this computer has only one address, which is private. */
+const publicAddressOf = ({ publicAddress, privateAddress }: NodeSnapshot): string | undefined =>
+  publicAddress === privateAddress ? undefined : publicAddress;
+
+/** `9 units`. Parts that are the same on every node are not counted. */
+function countWork(cluster: ClusterSnapshot, units: readonly Instance[]): string {
+  const { one, many } = unitWords(cluster);
+  return count(units.filter(({ name }) => cluster.software.nodeParts?.[name] === undefined).length, one, many);
 }
 
 function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {
@@ -83,22 +96,27 @@ export const replaceCommand = ({ id }: ClusterSnapshot, { name }: NodeSnapshot):
   arguments: [new Target(id, name)],
 });
 
-function nodeTooltip(node: NodeSnapshot, units: readonly Instance[], stale: string | undefined): vscode.MarkdownString {
+function nodeTooltip(
+  cluster: ClusterSnapshot,
+  node: NodeSnapshot,
+  units: readonly Instance[],
+  stale: string | undefined,
+): vscode.MarkdownString {
   return tooltip(
     node.name,
     [
       ['State', NODE_STATES[node.state]],
-      ['Public address', node.publicAddress],
+      ['Public address', publicAddressOf(node)],
       ['Private address', node.privateAddress],
-      ['etcd', ETCD_ROLES[node.etcd]],
+      [cluster.software.consensus, ROLES[node.etcd]],
       ['Machine ID', node.machineId],
       ...vitals(node),
       ['Units', describeUnits(units, String(units.length))],
-      ['Droplet', node.dropletId === 0 ? undefined : String(node.dropletId)],
+      ['Droplet', node.dropletId === 0 || isOnComputer(cluster) ? undefined : String(node.dropletId)],
       ['Last seen', stale],
     ],
     node.problem,
-    ETCD_EXPLANATION,
+    explainVotes(cluster),
   );
 }
 
@@ -127,9 +145,9 @@ function problemRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
 
 function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
   const facts: (readonly [string, string | undefined])[] = [
-    ['Public IP', node.publicAddress],
+    ['Public IP', publicAddressOf(node)],
     ['Private IP', node.privateAddress],
-    ['etcd', ETCD_ROLES[node.etcd]],
+    [cluster.software.consensus, ROLES[node.etcd]],
     ['Machine', node.machineId],
     ...vitals(node),
   ];
@@ -142,25 +160,29 @@ function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
             label,
             description: value,
             icon: FACT_ICON,
-            tooltip: label === 'etcd' ? ETCD_EXPLANATION : `${label}: ${value}`,
+            tooltip: label === cluster.software.consensus ? explainVotes(cluster) : `${label}: ${value}`,
             context: 'fact',
           }),
         ],
   );
 }
 
-function unitsOf(cluster: ClusterSnapshot, node: NodeSnapshot, units: readonly Instance[]): Row[] {
-  if (units.length === 0) {
-    return [];
-  }
-  return [
-    new Row({
-      id: `${rowId(cluster, node)}/units`,
-      label: 'Units',
-      description: describeUnits(units, String(units.length)),
-      icon: FACT_ICON,
-      context: 'nodeUnits',
-      children: () => units.map((unit) => instanceRow(cluster, unit, withoutSuffix(unit.name))),
-    }),
-  ];
+function unitsOf(cluster: ClusterSnapshot, node: NodeSnapshot, all: readonly Instance[]): Row[] {
+  const groups: Record<string, readonly Instance[]> =
+    cluster.software.nodeParts === undefined
+      ? { Units: all }
+      : { Platform: all.filter(({ name }) => !isAppUnit(name)), Processes: all.filter(({ name }) => isAppUnit(name)) };
+  return Object.entries(groups)
+    .filter(([, units]) => units.length > 0)
+    .map(
+      ([label, units]) =>
+        new Row({
+          id: `${rowId(cluster, node)}/${label.toLowerCase()}`,
+          label,
+          description: describeUnits(units, String(units.length)),
+          icon: FACT_ICON,
+          context: 'nodeUnits',
+          children: () => units.map((unit) => instanceRow(cluster, unit, withoutSuffix(unit.name))),
+        }),
+    );
 }

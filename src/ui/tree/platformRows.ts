@@ -1,4 +1,3 @@
-import { SWAP_UNIT } from '../../platforms/deis/bases/shared/swapUnit';
 import { isAppUnit } from '../../core/model/apps';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
@@ -9,9 +8,14 @@ import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } f
 import { tooltip } from './tooltip';
 import { worstHealth } from './unitSummary';
 import { unitRow } from './unitRows';
+import { platformSuffix } from './rowContext';
+
+const isOfPlatform = ({ software }: ClusterSnapshot, unit: string): boolean =>
+  (software.nodeParts?.[unit] ?? subsystemOf(unit)) !== undefined;
 
 export function platformRow(cluster: ClusterSnapshot): Row {
-  const groups = groupUnits(cluster, (name) => subsystemOf(name) !== undefined);
+  const { title, nodeParts } = cluster.software;
+  const groups = groupUnits(cluster, (name) => isOfPlatform(cluster, name));
   const healths = groups.flatMap((group) => group.healths);
   const isInstalled = groups.length > 0;
   const hint = cluster.platform === undefined ? undefined : HINTS[cluster.platform.state];
@@ -20,18 +24,25 @@ export function platformRow(cluster: ClusterSnapshot): Row {
     label: 'Platform',
     description: describePlatform(cluster, groups),
     icon: groupIcon('layers', worstHealth(healths)),
-    context: hint === undefined ? 'platform' : 'platform.incomplete',
+    context: `platform${hint === undefined ? '' : '.incomplete'}${platformSuffix(cluster)}`,
     target: new Target(cluster.id),
     tooltip: tooltip(
-      'Deis V1 platform',
+      `${title} platform`,
       [
         ['Units', isInstalled ? summarizeKnownUnits(cluster, groups) : 'none'],
         ['Domain', cluster.domain],
       ],
-      'Deploys an app with git push and runs it on several nodes.',
+      nodeParts === undefined
+        ? 'Deploys an app with git push and runs it on several nodes.'
+        : 'Every node runs all parts, so any node can serve every app.',
       cluster.state === 'noQuorum' ? cluster.summary : hint,
     ),
-    ...(isInstalled ? { children: () => subsystemRows(cluster) } : {}),
+    ...(isInstalled
+      ? {
+          children: () =>
+            nodeParts === undefined ? subsystemRows(cluster) : groups.map((group) => unitRow(cluster, group)),
+        }
+      : {}),
   });
 }
 
@@ -45,7 +56,7 @@ const HINTS: Readonly<Record<PlatformSnapshot['state'], string | undefined>> = {
 
 function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]): string {
   if (groups.length === 0) {
-    return 'not installed';
+    return cluster.software.lacks.includes('installation') ? 'not checked yet' : 'not installed';
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;
   return isStopped ? 'stopped' : summarizeKnownUnits(cluster, groups);
@@ -74,12 +85,12 @@ function subsystemRow(cluster: ClusterSnapshot, subsystem: Subsystem): Row | und
 
 /** Units that belong neither to the platform nor to an app, such as swapon.service. */
 export function otherUnitsRow(cluster: ClusterSnapshot): Row | undefined {
-  const groups = groupUnits(cluster, (name) => subsystemOf(name) === undefined && !isAppUnit(name));
+  const groups = groupUnits(cluster, (name) => !isOfPlatform(cluster, name) && !isAppUnit(name));
   if (groups.length === 0) {
     return undefined;
   }
   const healths = groups.flatMap((group) => group.healths);
-  const swap = groups.find((group) => group.name === SWAP_UNIT);
+  const swap = groups.find((group) => group.name === cluster.software.swapUnit);
   const swapHealths = knownHealths(cluster, swap === undefined ? [] : [swap]);
   const activeSwaps = swapHealths.filter((health) => health === 'running').length;
   return new Row({

@@ -1,5 +1,4 @@
-import { isKnownAsGlobal } from '../../platforms/deis/model/platformUnits';
-import type { PlatformSnapshot } from '../../core/model/snapshot';
+import type { PlatformSnapshot, Software } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
 import type { Instance } from './unitSummary';
 
@@ -69,7 +68,7 @@ export interface UnitGroup {
   readonly healths: readonly UnitHealth[];
 }
 
-/** The nodes that are registered in fleet. Others, such as booting droplets, run no global units. */
+/** The nodes that take part in the cluster. Others, such as booting droplets, run no global units. */
 export function machinesOf<T extends { readonly machineId?: string }>({
   nodes,
 }: {
@@ -86,6 +85,7 @@ export function groupUnits(
     readonly missingUnits: readonly string[];
     readonly lostUnits?: readonly string[];
     readonly platform?: Pick<PlatformSnapshot, 'missing'>;
+    readonly software?: Pick<Software, 'globalUnits'>;
     readonly nodes: readonly { machineId?: string }[];
   },
   isIncluded: (unitName: string) => boolean,
@@ -94,7 +94,9 @@ export function groupUnits(
   const names = new Set([...cluster.units.map((unit) => unit.name), ...absent].filter(isIncluded));
   const groups = [...names].map((name) => {
     const instances = cluster.units.filter((unit) => unit.name === name);
-    const isGlobal = instances.some((unit) => unit.isGlobal) || (instances.length === 0 && isKnownAsGlobal(name));
+    const isGlobal =
+      instances.some((unit) => unit.isGlobal) ||
+      (instances.length === 0 && cluster.software?.globalUnits?.includes(name) === true);
     const expected = isGlobal ? machinesOf(cluster).length : 1;
     const missing = Math.max(0, expected - instances.length);
     const healths = [...instances.map(healthOf), ...Array<UnitHealth>(missing).fill('missing')];

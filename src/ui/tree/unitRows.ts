@@ -1,7 +1,5 @@
-import { isRouter } from '../../platforms/deis/model/platformUnits';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
-import { withoutSuffix } from '../../platforms/deis/model/units';
 import { nodeTarget, Target } from '../target';
 import { count, NODE_STATES } from '../words';
 import { UNIT_ICONS } from './icons';
@@ -10,6 +8,8 @@ import { machinesOf, type UnitGroup } from './subsystems';
 import { tooltip } from './tooltip';
 import { summarizeKnownUnits } from './knownUnits';
 import { describeUnitState, worstHealth, type Instance } from './unitSummary';
+import { isRouter } from '../../core/model/routers';
+import { withoutSuffix } from '../../core/model/units';
 
 const GLOBAL = 'Global unit: fleet runs it on every node.';
 const SINGLE = 'Runs on one node. If the node fails, fleet starts it on another.';
@@ -18,8 +18,12 @@ const LOST = 'This unit is missing from fleet. Run Repair Cluster to restore it.
 const LOST_ROUTER = 'This router is missing from fleet. While the platform runs, Repair Cluster restores it.';
 const MISSING = 'fleet has not scheduled this unit: no machine is suitable, or scheduling is in progress.';
 
-/** Start Platform does not install the last routers, because they may have been scaled down. */
-const describeNotInstalled = (unit: string): string => (isRouter(unit) ? LOST_ROUTER : NOT_INSTALLED);
+function explainUnit(cluster: ClusterSnapshot, { name, instances, isGlobal }: UnitGroup): string {
+  if (cluster.lostUnits?.includes(name) === true) return LOST;
+  // Start Platform does not install the last routers, because they may have been scaled down.
+  if (cluster.platform?.missing.includes(name) === true) return isRouter(cluster, name) ? LOST_ROUTER : NOT_INSTALLED;
+  return cluster.software.nodeParts?.[name] ?? (instances.length === 0 ? MISSING : isGlobal ? GLOBAL : SINGLE);
+}
 
 /** A unit with its instances as child rows. If it can have only one, the row itself shows node and state. */
 export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
@@ -41,7 +45,7 @@ export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
     label,
     description,
     icon: UNIT_ICONS[health],
-    context: `unit.${conditionFor(group.healths)}`,
+    context: contextOf(cluster, group.healths),
     target: new Target(cluster.id, only?.node, group.name),
     tooltip: tooltip(
       group.name,
@@ -49,16 +53,7 @@ export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
         ['State', only === undefined ? summarizeKnownUnits(cluster, [group]) : systemdState(only)],
         ['Node', only?.node],
       ],
-      only?.unavailable ??
-        (isLost
-          ? LOST
-          : !isInstalled
-            ? describeNotInstalled(group.name)
-            : group.instances.length === 0
-              ? MISSING
-              : group.isGlobal
-                ? GLOBAL
-                : SINGLE),
+      only?.unavailable ?? explainUnit(cluster, group),
     ),
     ...(only === undefined && group.instances.length > 0 ? { children: () => instanceRows(cluster, group) } : {}),
   });
@@ -86,7 +81,9 @@ function absentRow(cluster: ClusterSnapshot, unitName: string, node: NodeSnapsho
     tooltip: tooltip(
       unitName,
       [['Node', node.name]],
-      'This global unit should run on every node, but fleet reports no instance here.',
+      cluster.software.nodeParts === undefined
+        ? 'This global unit should run on every node, but fleet reports no instance here.'
+        : 'This node has not answered yet.',
     ),
   });
 }
@@ -98,7 +95,7 @@ export function instanceRow(cluster: ClusterSnapshot, instance: Instance, label:
     label,
     description: describeUnitState(instance),
     icon: UNIT_ICONS[healthOf(instance)],
-    context: `unit.${conditionFor([healthOf(instance)])}`,
+    context: contextOf(cluster, [healthOf(instance)]),
     target: new Target(cluster.id, instance.node, instance.name),
     tooltip: tooltip(
       instance.name,
@@ -108,14 +105,18 @@ export function instanceRow(cluster: ClusterSnapshot, instance: Instance, label:
         ['Machine', instance.machineId],
       ],
       instance.unavailable ??
-        (instance.isStale ? 'This is the last known state. fleet has not confirmed it recently.' : undefined),
+        (instance.isStale
+          ? `This is the last known state. ${cluster.software.nodeParts === undefined ? 'fleet' : 'Its node'} has not confirmed it recently.`
+          : undefined),
     ),
   });
 }
 
-/** Part of the `contextValue`: menus offer Stop Unit for `up` and Start Unit for `down`. */
-const conditionFor = (healths: readonly UnitHealth[]): 'up' | 'down' =>
-  healths.every((health) => health === 'stopped' || health === 'missing') ? 'down' : 'up';
+/** Menus offer Stop Unit for `up` and Start Unit for `down`. */
+function contextOf({ software }: ClusterSnapshot, healths: readonly UnitHealth[]): string {
+  if (software.lacks.includes('units')) return 'part';
+  return healths.every((health) => health === 'stopped' || health === 'missing') ? 'unit.down' : 'unit.up';
+}
 
 const nodeName = (instance: Instance): string => instance.node ?? `machine ${instance.machineId.slice(0, 8)}`;
 

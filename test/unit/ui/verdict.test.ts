@@ -8,7 +8,7 @@ import { describeHistory } from '../../../src/ui/dashboard/data';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { describeState } from '../../../src/ui/words';
 import { FakeWorld, machineId } from '../core/watch/fakeWorld';
-import { toMember } from '../../../src/platforms/deis/watch/votes';
+import { toMember } from '../../../src/platforms/deis/clients/etcdMembers';
 
 const NOW = 1e7;
 const world = new FakeWorld();

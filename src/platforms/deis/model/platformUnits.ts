@@ -1,5 +1,6 @@
 import { isDeisUnit, isPlatformInstalled } from '../../../core/model/units';
 import type { UnitNames } from '../../../core/model/snapshot';
+import { SWAP_UNIT } from '../bases/shared/swapUnit';
 
 /** The units that `deisctl install platform` creates (Deis 1.13, deisctl/cmd/cmd.go). */
 
@@ -69,17 +70,11 @@ export const isPlatformUnit = (name: string): boolean => isDeisUnit(name) && nam
 /** Whether `deisctl install stateless-platform` leaves the unit out. */
 export const isStateful = (name: string): boolean => name.startsWith('deis-store-') || name === 'deis-database.service';
 
-const GLOBAL_UNITS: ReadonlySet<string> = new Set([
-  'swapon.service',
+const GLOBAL_UNITS: readonly string[] = [
+  SWAP_UNIT,
   STORE_ADMIN,
   ...platformUnits(0).flatMap(({ name, isGlobal }) => (isGlobal ? [name] : [])),
-]);
-
-/**
- * Whether the unit has one instance on each node. Use this only for units that fleet does not list; for others, `isGlobal` in
- * units.ts reads fleet's own setting.
- */
-export const isKnownAsGlobal = (name: string): boolean => GLOBAL_UNITS.has(name);
+];
 
 /**
  * deis-builder builds an image at each start, from files that may no longer be on the Internet. Without it `git push` does
@@ -90,6 +85,8 @@ export const BUILDER = 'deis-builder.service';
 export const UNIT_NAMES: UnitNames = {
   work: 'units',
   router: 'deis-router',
+  globalUnits: GLOBAL_UNITS,
+  swapUnit: SWAP_UNIT,
   keyUnits: {
     'deis-database.service': 'database',
     'deis-controller.service': 'controller',

@@ -10,9 +10,9 @@ import { startStaticMembers } from './staticMembersStart';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { clientsOf } from '../clients/clients';
 import { memberOf } from '../../../core/model/members';
-import { toMember } from '../clients/etcdMembers';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
 import { waitForNone } from '../../../core/plan/waitForNone';
+import { toMember } from '../clients/etcdMembers';
 
 /**
  * Members form a cluster within seconds once all are up. An etcd that fails to start is restarted every ten seconds.

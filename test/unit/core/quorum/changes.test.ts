@@ -6,6 +6,8 @@ import { addLines, describeChange, findQuorumLoss, MAX_LINES } from '../../../..
 import { toScene, type Scene } from '../../../../src/core/quorum/scene';
 import { ALONE, clusterOf, OFF, SILENT, unit } from './cluster';
 
+const WORDS = { consensus: 'etcd', machine: 'droplet' };
+
 /** What the timeline says when the cluster goes through these states. Each change takes ten seconds. */
 function tell(...states: readonly ClusterSnapshot[]): string[] {
   let scene: Scene | undefined;
@@ -19,7 +21,7 @@ function tell(...states: readonly ClusterSnapshot[]): string[] {
     });
     const told = { ...after, nodes: Object.fromEntries(nodes) };
     scene = told;
-    return changes.map((change) => describeChange(change, { at: i * 10_000, isExact: true }, told, 'etcd'));
+    return changes.map((change) => describeChange(change, { at: i * 10_000, isExact: true }, told, WORDS));
   });
 }
 
@@ -190,7 +192,7 @@ describe('The timeline of Show Quorum', () => {
         change,
         { at: 34_000, isExact: true },
         { ...scene, nodes: { ...scene.nodes, 'deis-1': lost } },
-        'etcd',
+        WORDS,
       ),
       'database moved to deis-3 after about 34 s',
     );

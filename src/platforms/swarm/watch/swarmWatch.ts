@@ -1,0 +1,59 @@
+import { UNITS, type NodeStatus, type Part } from '../../../agent/protocol';
+import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
+import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
+import { describeUnits } from './describeUnits';
+import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen } from './swarmSeen';
+import { processUnit } from './unitNames';
+
+/** Without quorum, Docker answers only 25 to 38 s after a boot. */
+const BOOT_MS = 45_000;
+
+export const swarmWatch: UnitWatch<SwarmSeen> = { schema: swarmSeen, readCluster, readNode, describe: describeUnits };
+
+/** Two calls, however many apps there are. */
+async function readCluster(look: Look<SwarmSeen>): Promise<void> {
+  const { connection, signal } = look;
+  const [{ members }, { apps }] = await Promise.all([
+    readStatusInQuorum(connection, signal),
+    callAgent(connection, 'apps', {}, signal),
+  ]);
+  const machines = members.filter(({ answers }) => answers).map(({ id, address }) => ({ id, primaryIp: address }));
+  const wanted = apps.flatMap(({ name, processes }) =>
+    processes.map((process) => ({ unit: processUnit(name, process), isDown: process.state === 'down' })),
+  );
+  look.update((seen = NOTHING_SEEN) => ({ ...seen, machines, wanted }));
+}
+
+async function readNode(look: Look<SwarmSeen>): Promise<void> {
+  const { dropletId } = look.node;
+  const status = await readStatus(look.connection, look.signal).catch((error: unknown) => {
+    if (failedWith(error, 'agentDown')) return undefined;
+    throw error;
+  });
+  look.update((seen = NOTHING_SEEN, { on }) => ({
+    ...seen,
+    reports: { ...seen.reports, [dropletId]: toReport(status, seen.reports[dropletId], on) },
+  }));
+}
+
+function toReport(status: NodeStatus | undefined, before: Report | undefined, now: number): Report {
+  const down =
+    status === undefined
+      ? [UNITS.agent]
+      : Object.entries(UNITS).flatMap(([part, unit]) => (status.parts[part as Part] ? [] : unit));
+  const downSince = down.length === 0 ? undefined : (before?.downSince ?? now);
+  return {
+    hasAgent: status !== undefined,
+    down,
+    downSince,
+    isLongDown: now - (downSince ?? now) >= BOOT_MS,
+    processes:
+      status?.containers.map((container) => ({
+        unit: processUnit(container.app, container),
+        state: container.state,
+      })) ??
+      before?.processes ??
+      [],
+    missingImages: status?.missingImages ?? 0,
+  };
+}

@@ -1,0 +1,21 @@
+import { UNITS, type Process } from '../../../agent/protocol';
+import type { UnitNames } from '../../../core/model/snapshot';
+import { withoutSuffix } from '../../../core/model/units';
+
+export const SWARM_UNIT_NAMES: UnitNames = {
+  work: 'processes',
+  router: withoutSuffix(UNITS.router),
+  nodeParts: {
+    [UNITS.docker]:
+      'Runs the processes of apps. Its Swarm manager votes, and replaces the processes of a node that fails.',
+    [UNITS.router]: 'The router: forwards requests to the processes of apps on all nodes.',
+    [UNITS.registry]: "Stores this node's copy of every app's images.",
+    [UNITS.agent]: 'Configures the router, copies images and removes old ones.',
+  },
+};
+
+/** `shop_v2.web.1.service`: a snapshot names processes alike on every platform. */
+export const processUnit = (
+  app: string,
+  { version, type, number }: Pick<Process, 'version' | 'type' | 'number'>,
+): string => `${app}_v${version}.${type}.${number}.service`;

@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { beforeEach, describe, it } from 'node:test';
+import type { Container, NodeStatus } from '../../../../../src/agent/protocol';
+import { describeApps } from '../../../../../src/agent/status';
+import { ClusterError } from '../../../../../src/core/model/errors';
+import { nodesWithRouter } from '../../../../../src/core/model/routers';
+import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
+import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
+import { Bench } from '../../../core/watch/bench';
+
+const bench = new Bench();
+const NUMBERS = [1, 2, 3, 4, 5];
+
+/** What the agents of five nodes answer. */
+class Agents {
+  /** The nodes that each of them reaches. */
+  sides = [NUMBERS];
+  apps = ['shop'];
+  /** The node of shop's only process. */
+  home: number | undefined = 2;
+  withoutRouter: number | undefined;
+  withoutAgent: number | undefined;
+  calls = 0;
+
+  answer(i: number, call: string): unknown {
+    this.calls++;
+    if (i === this.withoutAgent) throw new ClusterError('refused', { code: 'commandFailed' });
+    const side = this.sides.find((each) => each.includes(i)) ?? [];
+    if (call === 'status') return this.#status(i, side);
+    const releases = [{ version: 2, summary: '', createdAt: 0 }];
+    const apps = this.apps.map((name) => ({ name, scale: { web: 1 }, releases, configNames: [] }));
+    const nodes = side.map((each) => ({ address: `10.0.0.${each}`, containers: this.#containers(each) }));
+    return {
+      apps: describeApps({ apps, domains: [] } as unknown as Parameters<typeof describeApps>[0], nodes),
+      isCurrent: true,
+    };
+  }
+
+  #containers(i: number): Container[] {
+    return i === this.home ? [{ id: 'c', app: 'shop', type: 'web', number: 1, version: 2, state: 'up' }] : [];
+  }
+
+  #status(i: number, side: readonly number[]): NodeStatus {
+    const hasQuorum = side.length >= 3;
+    return {
+      agent: { version: 1, oldestClient: 1, sha256: '' },
+      address: `10.0.0.${i}`,
+      nodeId: `n${i}`,
+      hasQuorum,
+      members: NUMBERS.map((each) => ({
+        ...{ id: `n${each}`, hostname: '', address: `10.0.0.${each}`, isManager: true, state: 'ready' },
+        ...{ isLeader: hasQuorum && each === side[0], isReachable: hasQuorum, answers: side.includes(each) },
+      })),
+      parts: { docker: true, router: i !== this.withoutRouter, registry: true, agent: true },
+      containers: this.#containers(i),
+      missingImages: 0,
+      disk: { freeBytes: 1, totalBytes: 1 },
+    };
+  }
+}
+
+describe('Watching a Swarm cluster', () => {
+  let agents: Agents;
+  beforeEach(async () => {
+    agents = new Agents();
+    const cluster = bench.world.cluster();
+    const connect = async (name: string, signal?: AbortSignal): Promise<NodeConnection> => {
+      const node = await cluster.connect(name, signal);
+      const request: NodeConnection['request'] = async ({ body }) => {
+        await node.exec(['true'], signal && { signal });
+        const call = (JSON.parse(body?.text ?? '') as { name: string }).name;
+        const result = agents.answer(Number(name.slice(-1)), call);
+        return { status: 200, headers: {}, body: JSON.stringify({ event: 'done', result }) };
+      };
+      return { ...node, request };
+    };
+    await bench.watch({ platform: swarmPlatform, connect });
+  });
+  const processes = (): string[] =>
+    bench.cluster.units
+      .filter(({ isGlobal }) => !isGlobal)
+      .map(({ name, node, isStale }) => `${name} ${node ?? ''}${isStale ? ' stale' : ''}`);
+
+  it('a healthy cluster has a leader, four parts and a router on each node, and its processes', () => {
+    const { state, summary, nodes, units } = bench.cluster;
+    assert.deepEqual([state, summary], ['healthy', '5 of 5 Swarm members are up; 2 may fail']);
+    assert.deepEqual(
+      nodes.map(({ etcd }) => etcd),
+      ['leader', 'follower', 'follower', 'follower', 'follower'],
+    );
+    assert.equal(units.filter(({ machineId }) => machineId === bench.node('deis-3').machineId).length, 4);
+    assert.equal(nodesWithRouter(bench.cluster).length, 5);
+    assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2']);
+  });
+
+  it('the process of a dead node is not confirmed until it runs elsewhere', async () => {
+    bench.world.powerOff('deis-2');
+    agents.sides = [[1, 3, 4, 5]];
+    await bench.nextLook();
+    assert.deepEqual([processes(), bench.cluster.missingUnits], [['shop_v2.web.1.service deis-2 stale'], []]);
+
+    agents.home = 4;
+    await bench.nextLook();
+    assert.deepEqual(processes(), ['shop_v2.web.1.service deis-4']);
+  });
+
+  it('a process that runs nowhere is missing, and is no trouble of the cluster', async () => {
+    agents.home = undefined;
+    await bench.nextLook();
+    assert.deepEqual([bench.cluster.missingUnits, bench.cluster.state], [['shop_v2.web.1.service'], 'healthy']);
+  });
+
+  it('a quiet cluster shows a split within seconds, and the processes of both sides', async () => {
+    await bench.world.time.advance(60_000);
+    agents.sides = [
+      [1, 4, 5],
+      [2, 3],
+    ];
+    await bench.world.time.advance(4_000);
+    assert.equal(
+      bench.cluster.summary,
+      '3 of 5 Swarm members are up; none may fail; deis-2, deis-3 are cut off from the others',
+    );
+    assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2']);
+  });
+
+  it('a router that is down is trouble at once, and needs a repair when no boot explains it', async () => {
+    agents.withoutRouter = 3;
+    await bench.observer.refresh();
+    assert.deepEqual(
+      [bench.cluster.trouble, bench.cluster.isRepairable],
+      ['haproxy.service is not running on deis-3', undefined],
+    );
+    assert.equal(nodesWithRouter(bench.cluster).length, 4);
+
+    await bench.world.time.advance(60_000);
+    assert.equal(bench.cluster.isRepairable, true);
+  });
+
+  it('nothing else on a node is confirmed while its agent is down', async () => {
+    agents.withoutAgent = 2;
+    await bench.nextLook();
+    assert.equal(bench.cluster.trouble, 'deis-agent.service is not running on deis-2');
+    assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2 stale']);
+  });
+
+  it('a refresh makes no more calls with 100 apps than with 10', async () => {
+    const countCalls = async (apps: number): Promise<number> => {
+      Object.assign(agents, { apps: Array.from({ length: apps }, (_, i) => `app-${i}`), calls: 0 });
+      await bench.observer.refresh();
+      await bench.world.time.settle();
+      assert.equal(bench.cluster.missingUnits.length, apps);
+      return agents.calls;
+    };
+    assert.equal(await countCalls(10), await countCalls(100));
+  });
+});

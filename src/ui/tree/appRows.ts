@@ -25,7 +25,7 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
   return new Row({
     id: `${cluster.id}/apps`,
     label: 'Apps',
-    description: describeApps(known, apps.length),
+    description: describeApps(cluster, known, apps.length),
     icon: groupIcon('package', worstHealth(healths)),
     context: 'apps',
     target: new Target(cluster.id),
@@ -44,12 +44,12 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
   });
 }
 
-function describeApps(known: ClusterApps | undefined, number: number): string {
+function describeApps({ software }: ClusterSnapshot, known: ClusterApps | undefined, number: number): string {
   if (known === undefined) return READING;
   const apps = number === 0 ? 'none' : String(number);
   if (known.needsLogin === true) return 'not logged in';
   if (known.problem === undefined) return apps;
-  if (known.seenAt === undefined) return 'controller unavailable';
+  if (known.seenAt === undefined) return software.lacks.includes('users') ? 'no answer' : 'controller unavailable';
   const seen = lastSeen(known);
   return seen === undefined ? apps : `${apps} · seen ${seen}`;
 }
@@ -156,7 +156,7 @@ function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
       ['State', state],
       ['Node', node],
       ['Release', release],
-      ['Unit', unitName],
+      ['Unit', cluster.software.lacks.includes('units') ? undefined : unitName],
     ]),
     screenReaderText: `Process, ${state}`,
   });

@@ -165,6 +165,10 @@ export const NodeStatus = v.object({
   members: v.array(Member),
   /** Apps answer at APP.domain. */
   domain: v.optional(v.string()),
+  /** When the node last learned of a change of members or apps, in milliseconds since the epoch. */
+  changedAt: v.optional(v.number()),
+  /** `at` of the last recovery that the node knows of. */
+  recoveredAt: v.optional(v.number()),
   /** Whether each part answers now. */
   parts: v.object({ docker: v.boolean(), router: v.boolean(), registry: v.boolean(), agent: v.boolean() }),
   containers: v.array(Container),
@@ -237,8 +241,8 @@ export const CALLS = {
   removeMember: { input: v.object({ nodeId: v.pipe(v.string(), v.regex(/^[a-z0-9]{1,64}$/)) }), result: Nothing },
   /** Forgets the swarm and stops this node's processes, without telling the others. Then the node can join again. */
   leave: { input: Nothing, result: Nothing },
-  /** After a lost quorum: makes this node the only manager, keeps the apps, and removes all other members. They leave, then join. */
-  recover: { input: Nothing, result: Nothing },
+  /** After a lost quorum: makes this node the only manager, keeps the apps, and removes all other members. They join again by themselves. */
+  recover: { input: v.object({ at: v.number() }), result: Nothing },
 } as const;
 
 const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };

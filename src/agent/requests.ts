@@ -4,27 +4,17 @@ import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from
 import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './apps/appJobs';
 import { sendLogs } from './apps/logs';
 import { runCommand } from './apps/oneOff';
-import { initSwarm, invite, joinSwarm, leaveSwarm, recoverQuorum, removeMember } from './cluster/membership';
+import { changeMembers, initSwarm, invite, joinSwarm, leaveSwarm, recoverQuorum, removeMember } from './cluster/membership';
 import { readApp, readRelease } from './cluster/records';
 import { AgentError } from './errors';
 import type { Job } from './job';
 import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from './protocol';
 import { readApps, readStatus } from './status';
-import { Queue } from './system/timing';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
 type Outcome<N extends Name> = keyof Result<N> extends never ? unknown : Result<N>;
 type Handlers = { [N in Name]: (agent: Agent, job: Job, input: Input<N>) => Promise<Outcome<N>> };
-
-const membership = new Queue();
-
-/** A request that is repeated after a lost connection waits for the first. `status` shows the change at once. */
-const changeMembers = (agent: Agent, work: () => Promise<void>): Promise<void> =>
-  membership.run(async () => {
-    await work();
-    await agent.view.refresh().catch(() => undefined);
-  });
 
 const HANDLERS: Handlers = {
   status: readStatus,
@@ -36,12 +26,12 @@ const HANDLERS: Handlers = {
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
 
-  init: (agent) => changeMembers(agent, () => initSwarm(agent.address)),
+  init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: (agent) => invite(agent.address),
-  join: (agent, _, invitation) => changeMembers(agent, () => joinSwarm(agent.address, invitation)),
-  removeMember: (agent, _, { nodeId }) => changeMembers(agent, () => removeMember(nodeId)),
-  leave: (agent) => changeMembers(agent, leaveSwarm),
-  recover: (agent) => changeMembers(agent, () => recoverQuorum(agent.address)),
+  join: (agent, _, invitation) => changeMembers(agent.view, () => joinSwarm(agent.address, invitation)),
+  removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
+  leave: (agent) => changeMembers(agent.view, leaveSwarm),
+  recover: (agent, _, { at }) => changeMembers(agent.view, () => recoverQuorum(agent.view, agent.address, at)),
 
   deployArchive,
   deployImage,

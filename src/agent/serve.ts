@@ -17,6 +17,7 @@ import { planRoutes } from './routing/routes';
 import { createSocketServer } from './socketServer';
 import { mustRun } from './system/program';
 import { Changes, repeat, SECOND } from './system/timing';
+import { rejoinAfterRecovery } from './cluster/rejoin';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router }: Agent): Promise<void> {
@@ -64,6 +65,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('router', SECOND, () => route(agent), routeHints);
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);
   repeat('upkeep', 3 * SECOND, () => upkeep.run());
+  repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);

@@ -15,12 +15,14 @@ import type { NodeContainers } from './routing/routes';
 import { readDisk } from './system/files';
 import { answersOk } from './system/http';
 import { SECOND } from './system/timing';
+import { readChangedAt } from './cluster/clusterView';
 
 export async function readStatus({ address, sha256, view, peers, containers, images }: Agent): Promise<NodeStatus> {
-  const [router, registry, disk] = await Promise.all([
+  const [router, registry, disk, changedAt] = await Promise.all([
     answersOk({ host: '127.0.0.1', port: PORTS.router }, HEALTH_PATH),
     answersOk(OWN_REGISTRY, '/v2/'),
     readDisk(),
+    readChangedAt(),
   ]);
   const { hasQuorum, known } = view;
   return {
@@ -34,6 +36,8 @@ export async function readStatus({ address, sha256, view, peers, containers, ima
       answers: peers.answers(member.address),
     })),
     domain: known.state.cluster?.domain,
+    changedAt,
+    recoveredAt: known.state.cluster?.recoveredAt,
     parts: { docker: containers.dockerAnswers, router, registry, agent: true },
     containers: containers.dockerAnswers ? containers.list : [],
     missingImages: images.missing,

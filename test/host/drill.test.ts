@@ -40,6 +40,7 @@ const plan: DrillPlan = {
   quorum: 'After this 3 of 5 etcd members are up; none may fail.',
   moving: ['deis-database.service'],
   stopping: [],
+  minutes: [5, 15],
   probed: 'shop.example.com',
   app: 'shop',
 };

@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import * as v from 'valibot';
 import { hasCode } from '../errors';
 import { Member } from '../protocol';
@@ -28,6 +29,9 @@ export async function readKnown(): Promise<Known> {
     return NOTHING;
   }
 }
+
+/** The file is written only when something in it has changed. */
+export const readChangedAt = async (): Promise<number | undefined> => (await stat(FILE).catch(() => undefined))?.mtimeMs;
 
 /** A node that is joining has no address yet. */
 export const addressesOf = (members: readonly SwarmMember[]): string[] => [

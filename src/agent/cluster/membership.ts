@@ -2,11 +2,21 @@ import * as v from 'valibot';
 import { ignoreMissing, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
 import { AgentError } from '../errors';
 import { PORTS, type Input, type Result } from '../protocol';
-import { MINUTE, now, SECOND, sleep } from '../system/timing';
+import { MINUTE, now, Queue, SECOND, sleep } from '../system/timing';
 import { readMembers, readOwnSwarm, SwarmNode } from './members';
-import { createClusterRecord } from './records';
+import { createClusterRecord, storeRecovery } from './records';
+import type { ClusterView } from './clusterView';
 
 const SLOW = { idleMs: 100 * SECOND };
+
+const membership = new Queue();
+
+/** A request that is repeated after a lost connection waits for the first. `status` shows the change at once. */
+export const changeMembers = (view: ClusterView, work: () => Promise<void>): Promise<void> =>
+  membership.run(async () => {
+    await work();
+    await view.refresh().catch(() => undefined);
+  });
 
 const addresses = (address: string) => ({
   ListenAddr: `${address}:${PORTS.swarm}`,
@@ -90,9 +100,12 @@ export async function leaveSwarm(): Promise<void> {
     await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
 }
 
-export async function recoverQuorum(address: string): Promise<void> {
+export async function recoverQuorum(view: ClusterView, address: string, at: number): Promise<void> {
+  if (view.hasQuorum && (view.known.state.cluster?.recoveredAt ?? 0) >= at) return;
   await tellDocker('/swarm/init', { json: { ...addresses(address), ForceNewCluster: true }, ...SLOW });
   await waitUntilManager();
   const { NodeID } = await readOwnSwarm();
   for (const { id } of await patiently(readMembers)) if (id !== NodeID) await removeMember(id);
+  // Last, so that no old manager reads it and takes itself for a member.
+  await patiently(() => storeRecovery(at));
 }

@@ -6,6 +6,7 @@ import { LogQuery, sendOwnLogs } from '../apps/ownLogs';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
 import { HOLD_MS, type Progress, type Report } from './peers';
+import { inviteOldManager } from './rejoin';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -18,6 +19,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     changes: [...agent.changes],
     freeBytes,
     missingImages: agent.images.missing,
+    recoveredAt: agent.view.known.state.cluster?.recoveredAt,
   };
 }
 
@@ -47,7 +49,11 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
       reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);
       return drained(reply);
     });
-  else reply.statusCode = 403;
+  else if (pathname === '/invitation' && isTrusted && agent.view.hasQuorum) {
+    const invitation = await inviteOldManager(agent.address, searchParams.get('address') ?? '');
+    if (invitation === undefined) reply.statusCode = 409;
+    else reply.write(JSON.stringify(invitation));
+  } else reply.statusCode = 403;
   reply.end();
 }
 

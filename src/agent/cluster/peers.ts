@@ -16,6 +16,7 @@ const Report = v.object({
   changes: v.array(v.string()),
   freeBytes: v.number(),
   missingImages: v.number(),
+  recoveredAt: v.optional(v.number()),
 });
 export type Report = v.InferOutput<typeof Report>;
 

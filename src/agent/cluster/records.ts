@@ -40,8 +40,8 @@ export type AppRecord = v.InferOutput<typeof AppRecord>;
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
 export type DomainRecord = v.InferOutput<typeof DomainRecord>;
 
-/** `secret` lets agents read each other's logs. */
-const ClusterRecord = v.looseObject({ kind: v.literal('cluster'), secret: v.string(), domain: v.optional(Domain) });
+/** `secret` lets agents read each other's logs and ask for an invitation. `recoveredAt` grows with each Recover Quorum. */
+const ClusterRecord = v.looseObject({ kind: v.literal('cluster'), secret: v.string(), domain: v.optional(Domain), recoveredAt: v.optional(v.number()) });
 
 export const State = v.object({
   cluster: v.optional(ClusterRecord),
@@ -130,6 +130,10 @@ export const createClusterRecord = (): Promise<boolean> =>
 
 export const storeClusterDomain = (domain: string): Promise<unknown> =>
   update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, domain }));
+
+/** The clock that gave `at` may be behind that of the last recovery. */
+export const storeRecovery = (at: number): Promise<unknown> =>
+  update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, recoveredAt: Math.max(at, (record.recoveredAt ?? 0) + 1) }));
 
 export const noSuchApp = (app: string): AgentError =>
   new AgentError('notFound', `There is no app named ${app}. Create it first.`);

@@ -15,6 +15,8 @@ export interface DrillUnit {
   readonly isRouter: boolean;
   /** The app whose process it is. */
   readonly app: string | undefined;
+  /** The processes of one type of an app stand in for each other. */
+  readonly kind: string;
   readonly isWeb: boolean;
 }
 
@@ -32,6 +34,7 @@ export function toDrillUnit(
     isGlobal,
     isRouter: !isGlobal && isRouter(cluster, name),
     app: process?.app,
+    kind: process === undefined ? name : `${process.app} ${process.type}`,
     isWeb: process !== undefined && WEB_TYPES.includes(process.type),
   };
 }

@@ -7,6 +7,7 @@ import { describeAddresses, namesOf, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
 export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement): string {
+  if (visited.port !== undefined) return `${describeAddresses(visited)}.`;
   const names = namesOf(visited, visited.addresses);
   const off = names.filter((name) => plan.nodes.includes(name));
   const changes = nameChanges.map(({ at, addresses }) => {
@@ -35,7 +36,8 @@ export function findAdvice(measured: DrillMeasurement): string[] {
 }
 
 function adviseOnName({ visited, plan }: DrillMeasurement): string | undefined {
-  const { addresses, nodes, isManaged } = visited;
+  const { addresses, nodes, isManaged, port } = visited;
+  if (port !== undefined) return undefined;
   if (addresses.length === 0 || addresses.some((address) => !nodes.has(address))) {
     return 'Run Check DNS to see whether the name leads to the routers.';
   }

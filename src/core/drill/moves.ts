@@ -41,11 +41,13 @@ export function findWaiting(placement: Placement, moved: readonly string[]): str
   return [...waiting.filter((unit) => !unit.isRouter), ...routers].map(({ name }) => name);
 }
 
-/** What ran before and does not run now: global units on each node, the others on any. */
-export const findMissing = ({ before }: Pick<Placement, 'before'>, now: readonly DrillUnit[]): string[] =>
-  before
-    .filter(
-      ({ name, node, isGlobal }) =>
-        !now.some((unit) => unit.isRunning && unit.name === name && (!isGlobal || unit.node === node)),
-    )
+/** What ran before and does not run now: global units on each node, the others on any. A process may return under another number. */
+export function findMissing({ before }: Pick<Placement, 'before'>, now: readonly DrillUnit[]): string[] {
+  const running = now.filter(({ isRunning }) => isRunning);
+  const count = (units: readonly DrillUnit[], { kind, node, isGlobal }: DrillUnit): number =>
+    units.filter((unit) => unit.kind === kind && (!isGlobal || unit.node === node)).length;
+  return before
+    .filter((unit) => unit.isGlobal || !running.some(({ name }) => name === unit.name))
+    .filter((unit) => count(running, unit) < count(before, unit))
     .map(({ name }) => name);
+}

@@ -11,7 +11,7 @@ import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
 import { findWaiting, lostUnits, placementOf, type Placement } from './moves';
 import { findRouterSites, type RouterSites } from './routerProbe';
-import { describeAddresses, type VisitedName } from './visitedName';
+import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
 import type { StoredDataState } from '../ports/drillSupport';
@@ -40,6 +40,8 @@ export interface DrillPlan {
   readonly apps?: readonly string[];
   /** Why the cluster is not healthy. A drill on it may cause an outage that a healthy cluster would not have. */
   readonly weakness?: string;
+  /** How long it takes, at least and at most. */
+  readonly minutes: readonly [number, number];
 }
 
 /** The plan, and what is needed to carry it out. */
@@ -105,9 +107,10 @@ export async function prepareDrill(
     plan: {
       ...choice,
       quorum,
+      minutes: drill.minutes,
       moving: waiting,
       stopping: lostUnits(placement).flatMap(({ name }) => (waiting.includes(name) ? [] : [name])),
-      probed: target.host ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
+      probed: (app && hostOf(visited)) ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
       addresses: describeAddresses(visited),
       ...(app === undefined ? {} : { app: app.name }),
       ...(apps.length < 2 ? {} : { apps: apps.map(({ name }) => name) }),
@@ -176,8 +179,10 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
 async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
   const domain = (await readDomain(run)) ?? domainOf(run);
   const name = `${app}.${domain}`;
+  const port = run.provider.computer?.appPort(nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress ?? '');
   return {
     name,
+    ...(port === undefined ? {} : { port }),
     addresses: (await lookUp(run, name)) ?? [],
     nodes: new Map(
       nodes.flatMap((node) => (node.publicAddress === undefined ? [] : [[node.publicAddress, node.name]])),

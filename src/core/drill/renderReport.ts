@@ -9,6 +9,7 @@ import { partsOf } from './parts';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS } from './visitor';
 import { unitWords } from '../model/units';
+import { hostOf } from './visitedName';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;
@@ -114,7 +115,7 @@ function describeRest({ facts: { notMoved }, measured }: Input): string | undefi
 
 function describeMethod({ facts, measured, availability, isBilled }: Input): string {
   const { target, visited, offAt, endedAt } = measured;
-  const page = code(`http://${visited.name}${pageOf(visited.name, target.host).path}`);
+  const page = code(`http://${hostOf(visited)}${pageOf(visited.name, target.host).path}`);
   const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
   const { before, unmeasuredMs } = availability('web');
   const { status = 200 } = target;

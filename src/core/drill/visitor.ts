@@ -3,7 +3,7 @@ import { isRefused } from '../model/isRefused';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { Run } from '../ports/step';
 import { readStatus } from '../nodes/readStatus';
-import type { VisitedName } from './visitedName';
+import { hostOf, type VisitedName } from './visitedName';
 import { ANSWER_MS, isGoodAnswer, pageOf, type PageAnswer, type WebProbe } from './webProbe';
 
 /** A server that is on accepts a connection sooner, even if a packet is lost. */
@@ -78,8 +78,8 @@ export class Visitor {
     const { provider, timeout, target, signal } = this.probe;
     return await timeout.run(ANSWER_MS, signal, async (until) => {
       const limit = provider.clock.deadline(CONNECT_MS, until);
-      const stream = await provider.dialer.connect(address, HTTP_PORT, limit.signal).finally(() => limit.dispose());
-      return await readStatus(stream, pageOf(this.visited.name, target.host), until);
+      const stream = await provider.dialer.connect(address, this.visited.port ?? HTTP_PORT, limit.signal).finally(() => limit.dispose());
+      return await readStatus(stream, { host: hostOf(this.visited), path: pageOf(address, target.host).path }, until);
     });
   }
 

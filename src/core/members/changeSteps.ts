@@ -31,7 +31,7 @@ export function changePlan(wanted: WantedChange, spec: ClusterSpec, platform: Pl
   const makeMachine = [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
   return [
     beginStep(wanted, platform),
-    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, deleteDropletStep(node)]),
+    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, deleteDropletStep(node, spec)]),
     ...between,
     ...(verb === 'remove' ? [] : [sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
     followNodesStep,
@@ -57,7 +57,7 @@ const beginStep = (wanted: WantedChange, platform: Platform): Step => ({
       await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
       await refuseOpenDroplet(run);
     }
-    const { memberId, maxRouters } = await platform.members.check(run, wanted, node);
+    const { memberId, maxRouters } = (await platform.members.check?.(run, wanted, node)) ?? {};
     await run.journal.change((journal) => {
       journal.maxRouters = maxRouters;
       journal.nodeChange = { ...wanted, ...(leaving === undefined ? {} : { leaving: { ...leaving, memberId } }) };

@@ -2,6 +2,7 @@ import { dnsChoiceOf } from '../dns/dnsChoice';
 import { nodeNamed } from '../nodes/nodes';
 import type { Run } from '../ports/step';
 import { readDomain } from '../nodes/readDomain';
+import { isOnComputer } from '../model/cluster';
 
 /** A node that has a new public address, or that was removed. */
 export interface MovedNode {
@@ -15,6 +16,7 @@ export interface MovedNode {
 
 /** Undefined if there is no platform, or if no DNS name points to the old address. */
 export async function adviseOnAddress(run: Run, name: string, oldAddress: string): Promise<MovedNode | undefined> {
+  if (isOnComputer(run.journal.data.spec)) return undefined;
   const exists = run.journal.data.nodes.some((node) => node.name === name);
   const newAddress = exists ? nodeNamed(run, name).publicAddress : undefined;
   const domain = (await readDomain(run).catch(() => undefined)) ?? run.journal.data.domain;

@@ -1,5 +1,5 @@
 import { effect, ensureSameAccount } from '../machines/account';
-import { isBilled } from '../model/cluster';
+import { isBilled, machineWord, type ClusterSpec } from '../model/cluster';
 import type { LeavingNode } from '../model/journal';
 import { nodeNamed } from '../nodes/nodes';
 import { waitFor } from '../plan/poll';
@@ -13,9 +13,9 @@ export const leavingOf = (run: Run): LeavingNode | undefined => run.journal.data
 export const hasLeft = (run: Run, name: string): boolean =>
   leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
 
-export const deleteDropletStep = (name: string): Step => ({
+export const deleteDropletStep = (name: string, spec: ClusterSpec): Step => ({
   id: `${name}.deleteDroplet`,
-  title: `Delete the old droplet of ${name}`,
+  title: `Delete the old ${machineWord(spec)} of ${name}`,
   observe: async (run) => (await findLeft(run)).length === 0,
   async apply(run) {
     let left = await findLeft(run);
@@ -23,7 +23,7 @@ export const deleteDropletStep = (name: string): Step => ({
     await waitFor(run, async () => (left = await findLeft(run)).length === 0, {
       timeoutMs: DELETE_MS,
       message: () =>
-        `The old droplet of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(run.journal.data.spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
+        `The old ${machineWord(spec)} of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
     });
     run.provider.nodes.forget(run.clusterId, name);
   },

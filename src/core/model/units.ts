@@ -11,6 +11,6 @@ export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') &&
 export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, 'platform' | 'units'>): boolean =>
   platform === undefined ? units.some(({ name }) => isDeisUnit(name)) : platform.state !== 'notInstalled';
 
-/** What moves between nodes, in the user's words: units, or the processes of apps where there are no units to manage. */
+/** What moves between nodes, in the user's words. */
 export const unitWords = ({ software }: Pick<ClusterSnapshot, 'software'>): { one: string; many: string } =>
   software.work === 'processes' ? { one: 'process', many: 'processes' } : { one: 'unit', many: 'units' };

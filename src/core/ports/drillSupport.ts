@@ -32,6 +32,8 @@ export interface DrillStorage {
 
 /** What a fault drill measures besides the visitor and the routers. */
 export interface DrillSupport {
+  /** How long a drill takes, at least and at most. */
+  readonly minutes: readonly [number, number];
   readonly probes: readonly DrillProbe[];
   /** The report's sentence on how the probes and the moves were measured. */
   readonly method: string;

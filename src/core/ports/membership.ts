@@ -38,7 +38,7 @@ export interface Membership {
     cluster: ClusterSnapshot,
   ): Promise<{ readonly votes: ChangeVotes; readonly routersLost: number }>;
   /** The last check before a change begins. Resolves with what the journal must keep, because it can't be told later. */
-  check(
+  check?(
     run: Run,
     change: WantedChange,
     node: JournalNode,

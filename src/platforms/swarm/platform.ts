@@ -9,6 +9,10 @@ import { domainStep, readCurrentDomain } from './setup/domainStep';
 import { swarmWatch } from './watch/swarmWatch';
 import { SWARM_UNIT_NAMES } from './watch/unitNames';
 import { swarmVotes } from './watch/votes';
+import { swarmDrill } from './members/drill';
+import { swarmMembership } from './members/membership';
+import { swarmRecovery } from './members/recovery';
+import { swarmRepairs } from './members/repairs';
 
 const members = {
   name: 'swarm',
@@ -25,6 +29,10 @@ const members = {
   watch: swarmWatch,
 
   // Change nodes
+  members: swarmMembership,
+  recovery: swarmRecovery,
+  repairs: swarmRepairs,
+  drill: swarmDrill,
 
   // Apps
   apps: swarmApps,

@@ -4,12 +4,12 @@ import { isRefused } from '../../core/model/isRefused';
 import { SSH_PORT } from '../../core/model/portNumbers';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
-import { LOOPBACK, publishedPorts } from './addresses';
+import { isAppPort, LOOPBACK, publishedPorts } from './addresses';
 
 /** Reaches nodes through their ports on 127.0.0.1, because Docker Desktop routes no address of a container. */
 export function createLocalDialer(clock: Clock): Dialer {
   const publishedPort = (address: string, port: number): number => {
-    const published = publishedPorts(address).get(port);
+    const published = address === LOOPBACK && isAppPort(port) ? port : publishedPorts(address).get(port);
     if (published === undefined)
       throw unreachable(`${address} port ${port}`, 'is not open to this computer', 'EHOSTUNREACH');
     return published;

@@ -6,9 +6,9 @@ import type {
   NodeChangeResult,
   NodeVerb,
 } from '../../core/members/memberOperations';
-import { isBilled, isSimulated } from '../../core/model/cluster';
+import { isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { Target } from '../target';
@@ -46,6 +46,10 @@ export async function confirmChange({ forecast, title, button, sentences }: Ques
   const detail = [...sentences, ...namesakes, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
   return (await vscode.window.showWarningMessage(title, { modal: true, detail }, button)) === button;
 }
+
+/** `droplet 1234`, as the control panel shows it. The id of a container is not Docker's. */
+export const nameMachine = (cluster: ClusterSnapshot, { name, dropletId }: NodeSnapshot): string =>
+  isOnComputer(cluster) ? `container ${name}` : `droplet ${dropletId}`;
 
 /** The price of one node: `$0.007 an hour ($5 a month)`. */
 export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeForecast): string {

@@ -2,9 +2,10 @@ import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
-import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
+import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { canBeChanged } from '../calls/canBeChanged';
 import type { Command } from '../calls/command';
+import { machineWord } from '../../core/model/cluster';
 
 export const removeNode: Command = async ({ operator }, call) => {
   if (call.by === 'program') {
@@ -24,8 +25,8 @@ export const removeNode: Command = async ({ operator }, call) => {
     const { routersLost } = forecast;
     const sentences = [
       node.state === 'gone'
-        ? 'Its droplet no longer exists.'
-        : `This permanently deletes droplet ${node.dropletId} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
+        ? `Its ${machineWord(cluster)} no longer exists.`
+        : `This permanently deletes ${nameMachine(cluster, node)} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
       routersLost === 0
         ? undefined
         : `This also removes ${count(routersLost, 'router')} of the platform, because no node is left for it.`,

@@ -7,6 +7,7 @@ import { resolveTarget } from '../target';
 import { count } from '../words';
 import { canBeChanged } from '../calls/canBeChanged';
 import type { Command } from '../calls/command';
+import { isOnComputer } from '../../core/model/cluster';
 
 const BUTTON = 'Repair Cluster';
 
@@ -47,21 +48,22 @@ const describeNothing = (name: string, { left }: Findings): string =>
   left.length === 0 ? `Nothing is missing on ${name}.` : left.join(' ');
 
 /** Whether something is missing and the user wants it restored. */
-async function askToRepair(repairs: RepairOperations, { id, name }: ClusterSnapshot): Promise<boolean> {
+async function askToRepair(repairs: RepairOperations, cluster: ClusterSnapshot): Promise<boolean> {
+  const { id, name } = cluster;
   for (;;) {
     const findings = await withProgress(`Checking ${name}`, (context) => repairs.find(id, context));
     if (findings.missing.length === 0) {
       void vscode.window.showInformationMessage(describeNothing(name, findings));
       return false;
     }
-    const answer = await ask(name, findings);
+    const answer = await ask(cluster, findings);
     if (answer !== 'keepRouters') return answer === 'repair';
     await withProgress(`Updating ${name}`, (context) => repairs.keepRouters(id, context));
   }
 }
 
 async function ask(
-  name: string,
+  cluster: ClusterSnapshot,
   { missing, left, routersToKeep }: Findings,
 ): Promise<'repair' | 'keepRouters' | undefined> {
   const keep = routersToKeep === undefined ? [] : [`Keep ${count(routersToKeep, 'Router')}`];
@@ -71,9 +73,9 @@ async function ask(
     ...(left.length === 0 ? [] : ['', ...left]),
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
-    'Existing firewall rules are not changed, and no droplets are deleted.',
+    isOnComputer(cluster) ? 'No containers are deleted.' : 'Existing firewall rules are not changed, and no droplets are deleted.',
   ].join('\n');
-  const button = await vscode.window.showWarningMessage(`Repair ${name}?`, { modal: true, detail }, BUTTON, ...keep);
+  const button = await vscode.window.showWarningMessage(`Repair ${cluster.name}?`, { modal: true, detail }, BUTTON, ...keep);
   if (button === undefined) return undefined;
   return button === BUTTON ? 'repair' : 'keepRouters';
 }

@@ -2,8 +2,9 @@ import type { NodeSnapshot } from '../../core/model/snapshot';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
-import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
+import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import type { Command } from '../calls/command';
+import { machineWord } from '../../core/model/cluster';
 
 const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
   isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';
@@ -29,9 +30,9 @@ export const replaceNode: Command = async ({ operator }, call) => {
     const forecast = await forecastChange(members, cluster, 'replace', node.name);
     const old =
       node.state === 'gone'
-        ? 'The old droplet no longer exists.'
-        : `This permanently deletes the old droplet ${node.dropletId} and all its data.`;
-    const sentences = [`A new droplet gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`];
+        ? `The old ${machineWord(cluster)} no longer exists.`
+        : `This permanently deletes the old ${nameMachine(cluster, node)} and all its data.`;
+    const sentences = [`A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`];
     const title = `Replace ${node.name}?`;
     if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;
   }

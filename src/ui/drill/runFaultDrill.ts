@@ -130,16 +130,16 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     `${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
-    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(speed)}.`,
+    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
     ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),
   ].join('\n\n');
 }
 
-/** 5 to 15 minutes in the time of the cluster. The requests need some time at any speed. */
-function describeDuration(speed: Speed = 'max'): string {
+/** The plan is in the time of the cluster. The requests need some time at any speed. */
+function describeDuration({ minutes: [least, most] }: DrillPlan, speed: Speed = 'max'): string {
   const minutes = (real: number, min: number): number => Math.max(min, speed === 'max' ? 0 : Math.round(real / speed));
-  return `${minutes(5, 1)} to ${minutes(15, 2)} minutes`;
+  return `${minutes(least, 1)} to ${minutes(most, 2)} minutes`;
 }
 
 async function offerToSave(cluster: ClusterSnapshot, report: DrillReport): Promise<void> {

@@ -14,6 +14,7 @@ const WEIGHTS: Readonly<Record<string, number>> = {
 const ROLE = /^deis-(database|controller|registry|store-gateway|builder|logger|router)[.@]/;
 
 export const drillSupport: DrillSupport = {
+  minutes: [5, 15],
   probes: [
     {
       id: 'controller',

@@ -27,6 +27,7 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
       nodes: ['deis-2', 'deis-4'],
       reason: 'deis-2 (etcd leader) and deis-4 (controller)',
       quorum: '',
+      minutes: [5, 15],
       moving: ['deis-controller.service'],
       stopping: ['deis-router@2.service'],
       probed: 'shop.example.com',

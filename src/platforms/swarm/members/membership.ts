@@ -1,0 +1,110 @@
+import type { Member } from '../../../agent/protocol';
+import { readMemberStatus, type MemberStatus } from '../../../core/machines/memberStatus';
+import { forecastVotes } from '../../../core/members/forecastVotes';
+import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
+import { ClusterError } from '../../../core/model/errors';
+import type { JournalNode } from '../../../core/model/journal';
+import { withNode } from '../../../core/nodes/nodes';
+import { waitFor } from '../../../core/plan/poll';
+import type { ChangeVotes, Membership } from '../../../core/ports/membership';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { callAgent, callCluster } from '../client';
+import { joinSteps } from '../setup/setup';
+import { readClusterStatus, readNodeStatus } from './rejoin';
+
+/** The images of all kept releases are copied from the other nodes. */
+const IMAGES_MS = 15 * 60_000;
+const PROCESSES_MS = 2 * 60_000;
+
+export const swarmMembership: Membership = {
+  minimumRule: 'Swarm needs 3 nodes to survive the loss of one',
+  countVotes: async (run, node) => toVotes(await readMemberStatus(run), node),
+  steps: ({ verb, node }) => ({
+    leave: [leaveStep(node)],
+    join: [...joinSteps(node), servingStep(node)],
+    settle: verb === 'add' ? [] : [processesStep],
+  }),
+};
+
+const toVotes = (
+  { members, inQuorum, outside = [] }: MemberStatus,
+  { name, privateAddress }: Pick<JournalNode, 'name' | 'privateAddress'>,
+): ChangeVotes => ({
+  members,
+  up: inQuorum.length,
+  isNodeMember: privateAddress !== undefined && !outside.includes(name),
+  isNodeUp: inQuorum.includes(name),
+});
+
+/** By address, which is the old machine's until the new one exists. A node that has joined twice is listed twice. */
+async function findOldMembers(run: Run, name: string): Promise<Member[]> {
+  if (hasLeft(run, name)) return [];
+  const { members } = await readClusterStatus(run, name);
+  return members.filter(({ address }) => address === leavingOf(run)?.privateAddress);
+}
+
+/** Swarm starts the node's processes elsewhere as soon as it is removed, and the other routers stop using it. */
+const leaveStep = (name: string): Step => ({
+  id: `${name}.leaveSwarm`,
+  title: `Remove ${name} from the swarm`,
+  observe: async (run) => (await findOldMembers(run, name)).length === 0,
+
+  async apply(run) {
+    const old = await findOldMembers(run, name);
+    const status = await readMemberStatus(run);
+    const votes = toVotes(status, { name, privateAddress: leavingOf(run)?.privateAddress });
+    const { refusal } = forecastVotes('Swarm', 'remove', votes);
+    const other = status.inQuorum.find((each) => each !== name);
+    if (refusal !== undefined || other === undefined) {
+      // Another node has failed since the change began. That one can be replaced only when no change is under way.
+      await run.journal.change((journal) => void delete journal.nodeChange);
+      throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
+    }
+    for (const { id } of old) await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
+  },
+
+  // The other agents learn of it within seconds.
+  verify: (run) =>
+    waitFor(run, async () => (await findOldMembers(run, name)).length === 0, {
+      timeoutMs: 60_000,
+      message: `Swarm accepted the removal of ${name} but still lists it. Run Resume Setup to try again.`,
+    }),
+});
+
+/** Before the DNS records lead to the node, and before the user relies on it. */
+const servingStep = (name: string): Step => ({
+  id: `${name}.images`,
+  title: `Copy the images of the apps to ${name}`,
+  observe: (run) => isServing(run, name),
+  apply: (run) =>
+    waitFor(run, () => isServing(run, name), {
+      timeoutMs: IMAGES_MS,
+      message: `${name} does not have all images after 15 minutes. Check the journal of deis-agent there, then run Resume Setup.`,
+    }),
+});
+
+async function isServing(run: Run, name: string): Promise<boolean> {
+  const { hasQuorum, parts, missingImages } = await readNodeStatus(run, name);
+  if (missingImages > 0) run.report(`${missingImages} left`);
+  return hasQuorum && parts.router && missingImages === 0;
+}
+
+const processesStep: Step = {
+  id: 'processes',
+  title: 'Wait for the processes of the apps',
+  observe: () => Promise.resolve(false),
+  async apply(run) {
+    const areUp = async (): Promise<boolean> => {
+      const { apps } = await callCluster(run, 'apps', {});
+      const waiting = apps.filter(({ processes }) => processes.some(({ state }) => state === 'down' || state === 'starting'));
+      if (waiting.length > 0) run.report(waiting.map(({ name }) => name).slice(0, 5).join(', '));
+      return waiting.length === 0;
+    };
+    const message = 'Not all processes of the apps run after 2 minutes.';
+    await waitFor(run, areUp, { timeoutMs: PROCESSES_MS, message }).catch((error: unknown) => {
+      if (!ClusterError.is(error, 'timedOut')) throw error;
+      run.log.warn(`${run.clusterId}: ${message}`);
+    });
+  },
+  verify: unverified, // An app that crashes must not keep the change from ending. The tree reports it.
+};

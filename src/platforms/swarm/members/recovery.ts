@@ -1,0 +1,78 @@
+import type { NodeStatus } from '../../../agent/protocol';
+import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/members/recoverSteps';
+import { runCommand } from '../../../core/nodes/command';
+import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
+import type { Recovery } from '../../../core/ports/recovery';
+import type { Run, Step } from '../../../core/ports/step';
+import { callAgent, failedWith, readStatus } from '../client';
+import { readNodeStatus, rejoin } from './rejoin';
+
+const SWARM_DATA = '/var/lib/docker/swarm';
+/** Copies the folder $1 to $2 once. Without quorum, nothing in it changes but the count of elections. */
+const BACK_UP = 'test -d "$2" || { rm -rf "$2.part" && cp -a --sparse=always "$1" "$2.part" && mv "$2.part" "$2"; }';
+
+const isRecovered = (run: Run, { hasQuorum, recoveredAt = 0 }: NodeStatus): boolean =>
+  hasQuorum && recoveredAt >= recoveryOf(run).startedAt;
+
+const forceStep: Step = {
+  id: 'recover.force',
+  title: 'Restart the swarm from the newest data',
+
+  observe: async (run) =>
+    (await isNewestNeedless(run)) || isRecovered(run, await readNodeStatus(run, recoveryOf(run).newest)),
+
+  async apply(run) {
+    const { signal } = run;
+    const { newest, startedAt, isForced = false } = recoveryOf(run);
+    const outcomes = await onEachNode(run, (node) => readStatus(node, signal));
+    const inQuorum = outcomes.filter((each) => 'value' in each && each.value.hasQuorum).map(({ name }) => name);
+    // A node that has quorum after a forced start may owe it to that start, which then has to be completed.
+    if (inQuorum.length > 0 && !(isForced && inQuorum.includes(newest))) throw await endRecovery(run);
+    await withNode(run, newest, async (node) => {
+      const backUp = ['sudo', 'sh', '-c', BACK_UP, 'sh', SWARM_DATA, `${SWARM_DATA}-before-recovery-${startedAt}`];
+      await runCommand(node, backUp, { signal, timeoutMs: 2 * 60_000 });
+      await updateRecovery(run, { isForced: true });
+      await callAgent(node, 'recover', { at: startedAt }, signal);
+    });
+  },
+};
+
+const rejoinStep: Step = {
+  id: 'recover.rejoin',
+  title: 'Add the other nodes to the swarm',
+  observe: (run) => Promise.resolve(recoveryOf(run).others.length === 0),
+  async apply(run) {
+    for (const name of recoveryOf(run).others) {
+      run.report(name);
+      if (await answers(run, name)) await rejoin(run, name);
+      await updateRecovery(run, { others: recoveryOf(run).others.filter((other) => other !== name) });
+    }
+  },
+};
+
+/** A node that does not answer joins by itself when it is back, or is replaced. */
+const answers = (run: Run, name: string): Promise<boolean> =>
+  readNodeStatus(run, name).then(
+    () => true,
+    (error: unknown) => {
+      run.signal.throwIfAborted();
+      if (!isNodeFailure(error)) throw error;
+      run.log.warn(`${run.clusterId}: ${name} does not answer and is skipped: ${String(error)}`);
+      return false;
+    },
+  );
+
+export const swarmRecovery: Recovery = {
+  async inspect(run, node) {
+    const status = await readStatus(node, run.signal).catch((error: unknown) => {
+      if (!failedWith(error, 'agentDown')) throw error;
+    });
+    if (status?.parts.docker !== true) return { is: 'mayReturn' };
+    const { hasQuorum, nodeId, members, changedAt = 0 } = status;
+    if (hasQuorum || nodeId === undefined) return { is: hasQuorum ? 'healthy' : 'empty' };
+    // Swarm tells no index without a leader. The node that has last seen a change has the newest copy.
+    const copy = { raftIndex: changedAt, writtenAt: changedAt };
+    return { is: 'survivor', copy, members: members.filter(({ isManager }) => isManager).map(({ address }) => address) };
+  },
+  steps: [forceStep, rejoinStep],
+};

@@ -1,0 +1,49 @@
+import type { NodeStatus } from '../../../agent/protocol';
+import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { waitFor } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { Run } from '../../../core/ports/step';
+import { AgentFailure, callAgent, callCluster, readStatus, readStatusInQuorum } from '../client';
+import { joinStep } from '../setup/swarmStep';
+
+/** Old managers join one at a time. */
+const REJOIN_MS = 5 * 60_000;
+
+export const readNodeStatus = (run: Run, name: string): Promise<NodeStatus> =>
+  withNode(run, name, (node) => readStatus(node, run.signal));
+
+/** The swarm as a node with quorum sees it, other than `except`. */
+export const readClusterStatus = (run: Run, except?: string): Promise<NodeStatus> =>
+  onAnyNode(run, async (node, name) => {
+    if (name === except) throw new AgentFailure('noQuorum', `No node but ${name} reaches a leader. ${tryAgain(run)}`);
+    return await readStatusInQuorum(node, run.signal);
+  });
+
+export const isManagerIn = (cluster: NodeStatus, { nodeId }: NodeStatus): boolean =>
+  cluster.members.some(({ id, isManager }) => isManager && id === nodeId);
+
+/** Makes a node a manager again that has left, or was demoted, removed or left behind by Recover Quorum. */
+export async function rejoin(run: Run, name: string): Promise<void> {
+  // In this order: a node that joins meanwhile is in the later list.
+  const own = await readNodeStatus(run, name);
+  const cluster = await readClusterStatus(run, name);
+  // The agent of an old manager joins by itself. To make it leave at that moment would cost the swarm a vote.
+  const isLeftBehind = own.nodeId !== undefined && own.recoveredAt !== cluster.recoveredAt;
+  if (!isLeftBehind && !isManagerIn(cluster, own)) {
+    const old = cluster.members.filter(
+      ({ id, address, state, isManager, isReachable }) =>
+        id === own.nodeId || (address === own.address && (isManager ? !isReachable : state === 'down')),
+    );
+    for (const { id } of old) await callCluster(run, 'removeMember', { nodeId: id });
+    if (own.nodeId !== undefined) await withNode(run, name, (node) => callAgent(node, 'leave', {}, run.signal));
+    await joinStep.apply({ ...run, scope: [name] });
+  }
+  const hasJoined = async (): Promise<boolean> => {
+    const now = await readNodeStatus(run, name);
+    return now.hasQuorum && isManagerIn(await readClusterStatus(run, name), now);
+  };
+  await waitFor(run, hasJoined, {
+    timeoutMs: REJOIN_MS,
+    message: `${name} did not join the swarm within 5 minutes. Check the journal of deis-agent there, or power it off and replace it later. ${tryAgain(run)}`,
+  });
+}

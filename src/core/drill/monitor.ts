@@ -204,10 +204,10 @@ export class Monitor {
 
   async #noteMove(name: string, node: string): Promise<void> {
     const run = { ...this.#run, signal: this.#signal };
-    const { readStart } = run.platform.drill;
+    const { watch } = run.platform;
     const noticedAt = await readExactTime(run.provider.clock, run.signal);
-    const startedAt =
-      readStart && (await withNode(run, node, (own) => readStart(own, name, run.signal)).catch(() => undefined));
+    const read = async (own: NodeConnection) => await watch.readStart?.(own, name, run.signal);
+    const startedAt = await withNode(run, node, read).catch(() => undefined);
     this.moved.set(name, { name, node, noticedAt, ...(startedAt === undefined ? {} : { startedAt }) });
   }
 }

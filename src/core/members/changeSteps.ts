@@ -21,6 +21,7 @@ import type { Platform } from '../ports/platform';
 import { ensureVotes } from './forecastVotes';
 import { deleteDropletStep } from './oldMachine';
 import { offers } from '../ports/cloud';
+import { nodeImageStep } from '../machines/nodeImageStep';
 
 const POLL_MS = 2_000;
 
@@ -33,7 +34,7 @@ export function changePlan(wanted: WantedChange, spec: ClusterSpec, platform: Pl
     beginStep(wanted, platform),
     ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, deleteDropletStep(node, spec)]),
     ...between,
-    ...(verb === 'remove' ? [] : [sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
+    ...(verb === 'remove' ? [] : [nodeImageStep, sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
     followNodesStep,
     ...settle,
     finishStep(wanted),

@@ -41,7 +41,5 @@ export interface DrillSupport {
   listUnits(run: Run, node: NodeConnection): Promise<readonly UnitInstance[]>;
   /** For a part of the platform that runs on one node: "database", and how much its loss interrupts. An app's process counts 3. */
   readonly describeUnit?: (unit: string) => { readonly role: string; readonly weight: number } | undefined;
-  /** Since when a unit runs, by the clock of its node. Absent: since the drill has noticed it. */
-  readonly readStart?: (node: NodeConnection, unit: string, signal: AbortSignal) => Promise<number | undefined>;
   readonly storage?: DrillStorage;
 }

@@ -1,6 +1,5 @@
 import type { DrillSupport } from '../../../core/ports/drillSupport';
 import { clientsOf } from '../clients/clients';
-import { readUnitStart } from '../../../core/nodes/systemctl';
 import { storage } from './storedData';
 
 /** Units whose loss interrupts the most. */
@@ -31,6 +30,5 @@ export const drillSupport: DrillSupport = {
     const role = ROLE.exec(unit)?.[1]?.replace('-', ' ');
     return role === undefined ? undefined : { role, weight: WEIGHTS[unit] ?? 0 };
   },
-  readStart: readUnitStart,
   storage,
 };

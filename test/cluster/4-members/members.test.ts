@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { appPortAt, publishedPorts } from '../../../src/providers/local/addresses';
+import { assertFormed, namesOf } from '../1-setup/formed';
+import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
+import { eventually } from '../rig/eventually';
+import { containers } from '../rig/nodes';
+import { context, sharedCluster, type OpenCluster } from '../rig/window';
+
+const NAMES = namesOf('shared', 5);
+
+/** Each test leaves five managers and the app. */
+describe('The nodes of a Swarm cluster', () => {
+  let cluster: OpenCluster;
+  let operator: OpenCluster['operator'];
+  let id: string;
+  before(async () => {
+    cluster = await sharedCluster();
+    ({ operator, id } = cluster);
+    await deploy(cluster, 'stays', siteOf('here'));
+  });
+  after(() => destroyApps(cluster, 'stays'));
+
+  /** Exactly these nodes are one swarm, and the router of each serves the app. */
+  const assertWhole = (names = NAMES): Promise<void> =>
+    eventually(async () => {
+      await assertFormed(cluster, names);
+      for (const { publicAddress = '' } of (await cluster.look()).nodes) {
+        const router = `http://127.0.0.1:${publishedPorts(publicAddress).get(80) ?? 0}/`;
+        assert.equal(await visit(router, `stays.localhost:${appPortAt(publicAddress) ?? 0}`), '200 here');
+      }
+    });
+
+  /** Behind the editor's back. */
+  async function setPower(names: readonly string[], verb: 'power_off' | 'power_on'): Promise<void> {
+    const nodes = (await cluster.look()).nodes.filter(({ name }) => names.includes(name));
+    await Promise.all(nodes.map(({ dropletId }) => containers.power(dropletId, verb)));
+  }
+
+  it('Repair Cluster starts parts that were stopped, and makes a demoted node a manager again', async () => {
+    await cluster.onNode('shared-2', 'sudo', 'systemctl', 'stop', 'docker-registry');
+    await cluster.onNode('shared-3', 'sudo', 'systemctl', 'stop', 'deis-agent');
+    await cluster.onNode('shared-1', 'docker', 'node', 'demote', 'shared-4');
+    const missing = [
+      'docker-registry.service on shared-2, which is not running',
+      'deis-agent.service on shared-3, which is not running',
+      'shared-4 as a manager of the swarm',
+    ];
+    await eventually(async () => assert.deepEqual(await operator.repairs.find(id, context), { missing, left: [] }), 30_000);
+
+    assert.deepEqual((await operator.repairs.restore(id, context)).missing, missing);
+
+    await assertWhole();
+    assert.deepEqual(await operator.repairs.find(id, context), { missing: [], left: [] });
+  });
+
+  it('Replace Node gives a dead node a new machine, which serves the apps', async () => {
+    const old = (await cluster.look()).nodes.find(({ name }) => name === 'shared-5');
+    const { sentence } = await operator.nodes.forecastPowerOff(id, 'shared-5', context.signal);
+    assert.equal(sentence, 'After this 4 of 5 Swarm members are up; 1 more may fail.');
+    await operator.nodes.power(id, 'shared-5', 'power_off', context);
+
+    const { cluster: replaced, advice } = await operator.members.replace(id, 'shared-5', context);
+
+    assert.notEqual(replaced.nodes.find(({ name }) => name === 'shared-5')?.dropletId, old?.dropletId);
+    assert.equal(advice, undefined);
+    await assertWhole();
+  });
+
+  it('Remove Node takes a running node out, and Add Node brings a new one', async () => {
+    const { sentence } = await operator.members.forecast(id, 'remove', 'shared-2');
+    assert.equal(sentence, '4 Swarm members need 3 for a majority, so 1 may fail.');
+
+    await operator.members.remove(id, 'shared-2', context);
+    await assertWhole(NAMES.filter((name) => name !== 'shared-2'));
+
+    assert.equal((await operator.members.add(id, context)).node, 'shared-2');
+    await assertWhole();
+  });
+
+  it('Recover Quorum goes on with two of five nodes, and the other three form no second swarm when they return', async () => {
+    const lost = ['shared-1', 'shared-3', 'shared-5'];
+    await setPower(lost, 'power_off');
+    const { mayReturn, canReturn } = await eventually(() => operator.recovery.forecast(id, context.signal));
+    assert.deepEqual([mayReturn, canReturn], [lost, true]);
+    await assert.rejects(operator.recovery.recover(id, context), /Power on or reboot shared-1, shared-3, shared-5/);
+
+    const { quorum } = await operator.recovery.recover(id, context, { force: true });
+
+    assert.deepEqual([quorum?.members, quorum?.isHeld], [2, true]);
+    await cluster.onNode('shared-2', 'sh', '-c', 'echo yes | docker config create after-recovery -');
+    await setPower(lost, 'power_on');
+    await assertWhole();
+    const names = (name: string) => cluster.onNode(name, 'docker', 'config', 'ls', '--format={{.Name}}');
+    for (const name of lost) assert.match(await names(name), /after-recovery/);
+    await cluster.onNode('shared-2', 'docker', 'config', 'rm', 'after-recovery');
+  });
+});

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import os from 'node:os';
+import path from 'node:path';
+import { it } from 'node:test';
+import { createOperator } from '../../../../src/core/createOperator';
+import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import { createObserver } from '../../../../src/core/watch/observer';
+import { SETTINGS, SPEC } from '../../../samples';
+import { TinyWorld } from './tinyWorld';
+
+const TINY: ClusterSpec = { ...SPEC, platform: 'swarm', prefix: 'tiny', image: 'tiny', bootstrap: 'static', domain: 'example.com' };
+const context = { signal: new AbortController().signal, report: () => undefined };
+
+it('Core runs a cluster of a platform that it has never heard of', async (story) => {
+  const world = new TinyWorld();
+  const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-tiny-'));
+  const secrets = new Map<string, string>();
+  const ignore = (): void => undefined;
+  const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+  const openProvider = () => Promise.resolve(world.provider);
+  const operator = await createOperator({
+    openProvider,
+    platformOf: () => world.platform,
+    accountOf: () => assert.fail('This provider has no accounts.'),
+    settings: () => SETTINGS,
+    storageFolder: folder,
+    secrets: {
+      get: (key) => Promise.resolve(secrets.get(key)),
+      store: (key, value) => Promise.resolve(void secrets.set(key, value)),
+      delete: (key) => Promise.resolve(void secrets.delete(key)),
+    },
+    log,
+    observer: createObserver({ providers: openProvider, log, cacheFolder: path.join(folder, 'seen') }),
+  });
+  story.after(async () => {
+    operator.dispose();
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+  });
+  const { id } = await operator.clusters.create(TINY, context);
+  async function look(): Promise<string> {
+    await operator.refresh(id);
+    return operator.snapshots().map(({ state, summary }) => `${state}: ${summary}`).join();
+  }
+  const HEALTHY = 'healthy: 5 of 5 club members are up; 2 may fail';
+
+  await story.test('creates it, and watches it in the words of the platform', async () => {
+    assert.equal(world.club.size, 5);
+    assert.equal(await look(), HEALTHY);
+  });
+
+  await story.test('drills the leader and the node of the app', async () => {
+    const { nodes, keptAnswering, moved, notBack, markdown } = await operator.drills.run(id, {}, context);
+
+    assert.deepEqual([nodes, keptAnswering, notBack], [['tiny-1', 'tiny-5'], true, []]);
+    assert.deepEqual(moved.map(({ unit, from, to }) => [unit, from, to]), [['shop_v1.web.1.service', 'tiny-5', 'tiny-4']]);
+    assert.match(markdown, /tiny-1 \(club leader\) and tiny-5 \(1 process of shop\).*The club was asked\./s);
+    assert.doesNotMatch(markdown, /etcd|fleet|Ceph|controller/i);
+    assert.equal(await look(), HEALTHY);
+  });
+
+  await story.test('replaces a dead node, but no living one that the quorum needs', async () => {
+    await operator.nodes.power(id, 'tiny-1', 'power_off', context);
+    await operator.nodes.power(id, 'tiny-2', 'power_off', context);
+    assert.equal(await look(), 'atRisk: 3 of 5 club members are up; none may fail');
+    await assert.rejects(operator.members.replace(id, 'tiny-3', context), /club would lose its majority/);
+
+    await operator.members.replace(id, 'tiny-2', context);
+
+    assert.deepEqual([...world.machines.keys()], [1, 3, 4, 5, 6]);
+    assert.deepEqual([...world.club], [1, 3, 4, 5, 6].map((host) => `192.0.2.${host}`));
+    assert.match(await look(), /^degraded: 4 of 5 club members are up/);
+  });
+});

@@ -7,9 +7,9 @@ import { createOperator } from '../../../../src/core/createOperator';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
-import { TinyWorld } from './tinyWorld';
+import { TinyWorld, unused } from './tinyWorld';
 
-const TINY: ClusterSpec = { ...SPEC, platform: 'swarm', prefix: 'tiny', image: 'tiny', bootstrap: 'static', domain: 'example.com' };
+const TINY: ClusterSpec = { ...SPEC, provider: 'local', platform: 'swarm', prefix: 'tiny', image: 'tiny', bootstrap: 'static' };
 const context = { signal: new AbortController().signal, report: () => undefined };
 
 it('Core runs a cluster of a platform that it has never heard of', async (story) => {
@@ -23,6 +23,7 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     openProvider,
     platformOf: () => world.platform,
     accountOf: () => assert.fail('This provider has no accounts.'),
+    deployTools: unused('deployTools'),
     settings: () => SETTINGS,
     storageFolder: folder,
     secrets: {
@@ -55,6 +56,7 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.deepEqual([nodes, keptAnswering, notBack], [['tiny-1', 'tiny-5'], true, []]);
     assert.deepEqual(moved.map(({ unit, from, to }) => [unit, from, to]), [['shop_v1.web.1.service', 'tiny-5', 'tiny-4']]);
     assert.match(markdown, /tiny-1 \(club leader\) and tiny-5 \(1 process of shop\).*The club was asked\./s);
+    assert.match(markdown, /shop\.localhost:8080 leads to this computer/);
     assert.doesNotMatch(markdown, /etcd|fleet|Ceph|controller/i);
     assert.equal(await look(), HEALTHY);
   });

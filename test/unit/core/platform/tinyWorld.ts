@@ -15,13 +15,14 @@ import type { UnitWatch } from '../../../../src/core/ports/unitWatch';
 import { FakeClock } from '../../fakes/fakeClock';
 
 /** Fails the test if core reads anything of it. */
-const unused = <T extends object>(name: string): T =>
+export const unused = <T extends object>(name: string): T =>
   new Proxy({} as T, {
     get(_target, key) {
       throw new Error(`Core has used ${name}.${String(key)}.`);
     },
   });
 
+const APP_PORT = 8080;
 const none = (): never[] => [];
 const addressOf = (node: NodeConnection): string => node.endpoint.address;
 
@@ -77,13 +78,19 @@ export class TinyWorld {
   readonly provider: Provider = {
     clock: new FakeClock(),
     cloud: this.#cloud,
+    computer: {
+      check: () => Promise.resolve({ id: 'engine', title: 'Tiny', problem: undefined }),
+      describe: none,
+      appPort: () => APP_PORT,
+      image: { isBuilt: () => Promise.resolve(true), build: () => Promise.resolve(), listUnused: () => Promise.resolve([]), removeUnused: () => Promise.resolve() },
+    },
     discovery: unused('discovery'),
     outside: unused('outside'),
-    names: { resolve: () => Promise.resolve(['192.0.2.3']), ask: () => Promise.resolve(200) },
+    names: { resolve: () => Promise.resolve(['127.0.0.1']), ask: () => Promise.resolve(200) },
     dialer: {
       probe: (address) => Promise.resolve(this.#isOn(address)),
-      connect: (address) =>
-        this.#reach(address, () => {
+      connect: (address, port) =>
+        this.#reach(port === APP_PORT ? (this.#up[0] ?? '') : address, () => {
           const page: Duplex = new Duplex({ read: none, write: () => page.push('HTTP/1.1 200 OK\r\n\r\n') });
           return page;
         }),
@@ -140,7 +147,7 @@ export class TinyWorld {
     consensus: 'club',
     unitNames: { work: 'processes', router: 'door' },
     ports: { public: [80], private: [], peer: 7000 },
-    routing: { readDomain: () => Promise.resolve('example.com'), readRunning: () => Promise.resolve({ routers: this.#up, apps: ['shop'] }) },
+    routing: { readDomain: () => Promise.resolve('localhost'), readRunning: () => Promise.resolve({ routers: this.#up, apps: ['shop'] }) },
     planning: {
       ...{ images: ['tiny'], sizeSlug: 'tiny', minDiskGb: 1, checkValues: none, checkSize: none, checkImage: none },
       suggest: () => ({ baseTitle: 'Tiny', bootstrap: 'static' }),

@@ -4,7 +4,15 @@ import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from
 import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './apps/appJobs';
 import { sendLogs } from './apps/logs';
 import { runCommand } from './apps/oneOff';
-import { changeMembers, initSwarm, invite, joinSwarm, leaveSwarm, recoverQuorum, removeMember } from './cluster/membership';
+import {
+  changeMembers,
+  initSwarm,
+  invite,
+  joinSwarm,
+  leaveSwarm,
+  recoverQuorum,
+  removeMember,
+} from './cluster/membership';
 import { readApp, readRelease } from './cluster/records';
 import { AgentError } from './errors';
 import type { Job } from './job';

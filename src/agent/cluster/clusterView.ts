@@ -31,7 +31,8 @@ export async function readKnown(): Promise<Known> {
 }
 
 /** The file is written only when something in it has changed. */
-export const readChangedAt = async (): Promise<number | undefined> => (await stat(FILE).catch(() => undefined))?.mtimeMs;
+export const readChangedAt = async (): Promise<number | undefined> =>
+  (await stat(FILE).catch(() => undefined))?.mtimeMs;
 
 /** A node that is joining has no address yet. */
 export const addressesOf = (members: readonly SwarmMember[]): string[] => [

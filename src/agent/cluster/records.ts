@@ -41,7 +41,12 @@ const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, 
 export type DomainRecord = v.InferOutput<typeof DomainRecord>;
 
 /** `secret` lets agents read each other's logs and ask for an invitation. `recoveredAt` grows with each Recover Quorum. */
-const ClusterRecord = v.looseObject({ kind: v.literal('cluster'), secret: v.string(), domain: v.optional(Domain), recoveredAt: v.optional(v.number()) });
+const ClusterRecord = v.looseObject({
+  kind: v.literal('cluster'),
+  secret: v.string(),
+  domain: v.optional(Domain),
+  recoveredAt: v.optional(v.number()),
+});
 
 export const State = v.object({
   cluster: v.optional(ClusterRecord),
@@ -133,7 +138,10 @@ export const storeClusterDomain = (domain: string): Promise<unknown> =>
 
 /** The clock that gave `at` may be behind that of the last recovery. */
 export const storeRecovery = (at: number): Promise<unknown> =>
-  update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, recoveredAt: Math.max(at, (record.recoveredAt ?? 0) + 1) }));
+  update(CLUSTER_NAME, ClusterRecord, (record) => ({
+    ...record,
+    recoveredAt: Math.max(at, (record.recoveredAt ?? 0) + 1),
+  }));
 
 export const noSuchApp = (app: string): AgentError =>
   new AgentError('notFound', `There is no app named ${app}. Create it first.`);

@@ -179,7 +179,9 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
 async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
   const domain = (await readDomain(run)) ?? domainOf(run);
   const name = `${app}.${domain}`;
-  const port = run.provider.computer?.appPort(nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress ?? '');
+  const port = run.provider.computer?.appPort(
+    nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress ?? '',
+  );
   return {
     name,
     ...(port === undefined ? {} : { port }),

@@ -21,7 +21,8 @@ export const namesOf = ({ nodes }: VisitedName, addresses: readonly string[]): s
 
 /** `shop.example.com points only to deis-1`. */
 export function describeAddresses(visited: VisitedName): string {
-  if (visited.port !== undefined) return `${hostOf(visited)} leads to this computer, which passes each request to a living node`;
+  if (visited.port !== undefined)
+    return `${hostOf(visited)} leads to this computer, which passes each request to a living node`;
   const names = namesOf(visited, visited.addresses);
   if (names.length === 0) return `${visited.name} does not resolve on this computer`;
   return `${visited.name} points ${names.length === 1 ? 'only ' : ''}to ${joinNames(names)}`;

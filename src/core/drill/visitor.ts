@@ -78,7 +78,9 @@ export class Visitor {
     const { provider, timeout, target, signal } = this.probe;
     return await timeout.run(ANSWER_MS, signal, async (until) => {
       const limit = provider.clock.deadline(CONNECT_MS, until);
-      const stream = await provider.dialer.connect(address, this.visited.port ?? HTTP_PORT, limit.signal).finally(() => limit.dispose());
+      const stream = await provider.dialer
+        .connect(address, this.visited.port ?? HTTP_PORT, limit.signal)
+        .finally(() => limit.dispose());
       return await readStatus(stream, { host: hostOf(this.visited), path: pageOf(address, target.host).path }, until);
     });
   }

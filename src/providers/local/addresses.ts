@@ -40,7 +40,8 @@ export function appPortAt(address: string): number | undefined {
   return block === undefined ? undefined : appPortOf(block);
 }
 
-export const isAppPort = (port: number): boolean => port >= FIRST_PORT && port < appPortOf(BLOCKS) && port % PORTS_OF_BLOCK === 0;
+export const isAppPort = (port: number): boolean =>
+  port >= FIRST_PORT && port < appPortOf(BLOCKS) && port % PORTS_OF_BLOCK === 0;
 
 /** The port on 127.0.0.1 for each published port of the node. Empty for an address that is not a node's. */
 export function publishedPorts(address: string): Map<number, number> {

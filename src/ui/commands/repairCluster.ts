@@ -73,9 +73,16 @@ async function ask(
     ...(left.length === 0 ? [] : ['', ...left]),
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
-    isOnComputer(cluster) ? 'No containers are deleted.' : 'Existing firewall rules are not changed, and no droplets are deleted.',
+    isOnComputer(cluster)
+      ? 'No containers are deleted.'
+      : 'Existing firewall rules are not changed, and no droplets are deleted.',
   ].join('\n');
-  const button = await vscode.window.showWarningMessage(`Repair ${cluster.name}?`, { modal: true, detail }, BUTTON, ...keep);
+  const button = await vscode.window.showWarningMessage(
+    `Repair ${cluster.name}?`,
+    { modal: true, detail },
+    BUTTON,
+    ...keep,
+  );
   if (button === undefined) return undefined;
   return button === BUTTON ? 'repair' : 'keepRouters';
 }

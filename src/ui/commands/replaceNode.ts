@@ -32,7 +32,9 @@ export const replaceNode: Command = async ({ operator }, call) => {
       node.state === 'gone'
         ? `The old ${machineWord(cluster)} no longer exists.`
         : `This permanently deletes the old ${nameMachine(cluster, node)} and all its data.`;
-    const sentences = [`A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`];
+    const sentences = [
+      `A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`,
+    ];
     const title = `Replace ${node.name}?`;
     if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;
   }

@@ -46,7 +46,10 @@ describe('The nodes of a Swarm cluster', () => {
       'deis-agent.service on shared-3, which is not running',
       'shared-4 as a manager of the swarm',
     ];
-    await eventually(async () => assert.deepEqual(await operator.repairs.find(id, context), { missing, left: [] }), 30_000);
+    await eventually(
+      async () => assert.deepEqual(await operator.repairs.find(id, context), { missing, left: [] }),
+      30_000,
+    );
 
     assert.deepEqual((await operator.repairs.restore(id, context)).missing, missing);
 

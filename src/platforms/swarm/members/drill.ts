@@ -4,11 +4,20 @@ import type { DrillSupport } from '../../../core/ports/drillSupport';
 import { callAgent, readStatus } from '../client';
 import { processUnit } from '../watch/unitNames';
 
-const running = (name: string, machineId: string): UnitInstance => ({ name, machineId, load: 'loaded', active: 'active', sub: 'running', hash: '' });
+const running = (name: string, machineId: string): UnitInstance => ({
+  name,
+  machineId,
+  load: 'loaded',
+  active: 'active',
+  sub: 'running',
+  hash: '',
+});
 
 export const swarmDrill: DrillSupport = {
   minutes: [2, 5],
-  probes: [{ id: 'swarm', title: 'Swarm', maxWaiting: 3, isUp: (run, node) => run.platform.votes.hasQuorum(node, run.signal) }],
+  probes: [
+    { id: 'swarm', title: 'Swarm', maxWaiting: 3, isUp: (run, node) => run.platform.votes.hasQuorum(node, run.signal) },
+  ],
   method:
     'Swarm and the processes were asked over SSH, through the agents of nodes that stayed on. An agent notices a change up to 4 s late.',
 

@@ -60,7 +60,8 @@ const leaveStep = (name: string): Step => ({
       await run.journal.change((journal) => void delete journal.nodeChange);
       throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
     }
-    for (const { id } of old) await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
+    for (const { id } of old)
+      await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
   },
 
   // The other agents learn of it within seconds.
@@ -96,8 +97,16 @@ const processesStep: Step = {
   async apply(run) {
     const areUp = async (): Promise<boolean> => {
       const { apps } = await callCluster(run, 'apps', {});
-      const waiting = apps.filter(({ processes }) => processes.some(({ state }) => state === 'down' || state === 'starting'));
-      if (waiting.length > 0) run.report(waiting.map(({ name }) => name).slice(0, 5).join(', '));
+      const waiting = apps.filter(({ processes }) =>
+        processes.some(({ state }) => state === 'down' || state === 'starting'),
+      );
+      if (waiting.length > 0)
+        run.report(
+          waiting
+            .map(({ name }) => name)
+            .slice(0, 5)
+            .join(', '),
+        );
       return waiting.length === 0;
     };
     const message = 'Not all processes of the apps run after 2 minutes.';

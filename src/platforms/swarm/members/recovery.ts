@@ -72,7 +72,11 @@ export const swarmRecovery: Recovery = {
     if (hasQuorum || nodeId === undefined) return { is: hasQuorum ? 'healthy' : 'empty' };
     // Swarm tells no index without a leader. The node that has last seen a change has the newest copy.
     const copy = { raftIndex: changedAt, writtenAt: changedAt };
-    return { is: 'survivor', copy, members: members.filter(({ isManager }) => isManager).map(({ address }) => address) };
+    return {
+      is: 'survivor',
+      copy,
+      members: members.filter(({ isManager }) => isManager).map(({ address }) => address),
+    };
   },
   steps: [forceStep, rejoinStep],
 };

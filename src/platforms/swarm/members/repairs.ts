@@ -41,7 +41,9 @@ const nodeParts: Part = {
     const nodes = await findFaults(run);
     return {
       missing: nodes.flatMap(({ faults = [] }) => faults),
-      left: nodes.flatMap(({ name, faults }) => (faults === undefined ? `Can't check ${name}: it does not answer.` : [])),
+      left: nodes.flatMap(({ name, faults }) =>
+        faults === undefined ? `Can't check ${name}: it does not answer.` : [],
+      ),
     };
   },
 
@@ -61,7 +63,10 @@ const managers: Part = {
   id: 'managers',
   title: 'Make every node a manager again',
   needsQuorum: true,
-  find: async (run) => ({ missing: (await findOutsiders(run)).map((name) => `${name} as a manager of the swarm`), left: [] }),
+  find: async (run) => ({
+    missing: (await findOutsiders(run)).map((name) => `${name} as a manager of the swarm`),
+    left: [],
+  }),
   async restore(run) {
     for (const name of await findOutsiders(run)) await rejoin(run, name);
   },

@@ -9,7 +9,14 @@ import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
 
-const TINY: ClusterSpec = { ...SPEC, provider: 'local', platform: 'swarm', prefix: 'tiny', image: 'tiny', bootstrap: 'static' };
+const TINY: ClusterSpec = {
+  ...SPEC,
+  provider: 'local',
+  platform: 'swarm',
+  prefix: 'tiny',
+  image: 'tiny',
+  bootstrap: 'static',
+};
 const context = { signal: new AbortController().signal, report: () => undefined };
 
 it('Core runs a cluster of a platform that it has never heard of', async (story) => {
@@ -41,7 +48,10 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
   const { id } = await operator.clusters.create(TINY, context);
   async function look(): Promise<string> {
     await operator.refresh(id);
-    return operator.snapshots().map(({ state, summary }) => `${state}: ${summary}`).join();
+    return operator
+      .snapshots()
+      .map(({ state, summary }) => `${state}: ${summary}`)
+      .join();
   }
   const HEALTHY = 'healthy: 5 of 5 club members are up; 2 may fail';
 
@@ -54,7 +64,10 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     const { nodes, keptAnswering, moved, notBack, markdown } = await operator.drills.run(id, {}, context);
 
     assert.deepEqual([nodes, keptAnswering, notBack], [['tiny-1', 'tiny-5'], true, []]);
-    assert.deepEqual(moved.map(({ unit, from, to }) => [unit, from, to]), [['shop_v1.web.1.service', 'tiny-5', 'tiny-4']]);
+    assert.deepEqual(
+      moved.map(({ unit, from, to }) => [unit, from, to]),
+      [['shop_v1.web.1.service', 'tiny-5', 'tiny-4']],
+    );
     assert.match(markdown, /tiny-1 \(club leader\) and tiny-5 \(1 process of shop\).*The club was asked\./s);
     assert.match(markdown, /shop\.localhost:8080 leads to this computer/);
     assert.doesNotMatch(markdown, /etcd|fleet|Ceph|controller/i);
@@ -70,7 +83,10 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     await operator.members.replace(id, 'tiny-2', context);
 
     assert.deepEqual([...world.machines.keys()], [1, 3, 4, 5, 6]);
-    assert.deepEqual([...world.club], [1, 3, 4, 5, 6].map((host) => `192.0.2.${host}`));
+    assert.deepEqual(
+      [...world.club],
+      [1, 3, 4, 5, 6].map((host) => `192.0.2.${host}`),
+    );
     assert.match(await look(), /^degraded: 4 of 5 club members are up/);
   });
 });

@@ -44,8 +44,18 @@ export class TinyWorld {
 
   #units(): UnitInstance[] {
     if (!this.#up.includes(this.#processAt)) this.#processAt = this.#up.at(-1) ?? '';
-    const running = (name: string, machineId: string) => ({ name, machineId, load: 'loaded', active: 'active', sub: 'running', hash: '' });
-    return [...this.#up.map((address) => running('door.service', address)), running('shop_v1.web.1.service', this.#processAt)];
+    const running = (name: string, machineId: string) => ({
+      name,
+      machineId,
+      load: 'loaded',
+      active: 'active',
+      sub: 'running',
+      hash: '',
+    });
+    return [
+      ...this.#up.map((address) => running('door.service', address)),
+      running('shop_v1.web.1.service', this.#processAt),
+    ];
   }
 
   readonly #cloud: Machines = {
@@ -57,7 +67,11 @@ export class TinyWorld {
         names.map((name) => {
           const id = ++this.#count;
           const place = { regionSlug, sizeSlug, publicAddress: `192.0.2.${id}`, privateAddress: `192.0.2.${id}` };
-          const bill = { createdAt: new Date(this.provider.clock.now()).toISOString(), priceHourly: 0, priceMonthly: 0 };
+          const bill = {
+            createdAt: new Date(this.provider.clock.now()).toISOString(),
+            priceHourly: 0,
+            priceMonthly: 0,
+          };
           const machine: Droplet = { id, name, tags, status: 'active', isLocked: false, ...place, ...bill };
           this.machines.set(id, machine);
           return machine;
@@ -81,8 +95,15 @@ export class TinyWorld {
     computer: {
       check: () => Promise.resolve({ id: 'engine', title: 'Tiny', problem: undefined }),
       describe: none,
+      has: () => Promise.resolve(true),
+      removeAll: () => Promise.resolve(),
       appPort: () => APP_PORT,
-      image: { isBuilt: () => Promise.resolve(true), build: () => Promise.resolve(), listUnused: () => Promise.resolve([]), removeUnused: () => Promise.resolve() },
+      image: {
+        isBuilt: () => Promise.resolve(true),
+        build: () => Promise.resolve(),
+        listUnused: () => Promise.resolve([]),
+        removeUnused: () => Promise.resolve(),
+      },
     },
     discovery: unused('discovery'),
     outside: unused('outside'),
@@ -104,7 +125,16 @@ export class TinyWorld {
           const result = { exitCode: 0, signal: null, stdout: 'ssh-ed25519 AAAA\n', stderr: '' };
           const exec = () => this.#reach(endpoint.address, () => result);
           const never = () => Promise.reject(new Error('This platform has no API and no shell.'));
-          return { endpoint, hostKey: '', isOpen: true, exec, request: never, openShell: never, onClose: () => ({ dispose: none }), dispose: none };
+          return {
+            endpoint,
+            hostKey: '',
+            isOpen: true,
+            exec,
+            request: never,
+            openShell: never,
+            onClose: () => ({ dispose: none }),
+            dispose: none,
+          };
         }),
     },
   };
@@ -112,7 +142,8 @@ export class TinyWorld {
   readonly #joinStep: Step = {
     id: 'club',
     title: 'Join the club',
-    observe: (run) => Promise.resolve(nodesInScope(run).every(({ privateAddress = '' }) => this.club.has(privateAddress))),
+    observe: (run) =>
+      Promise.resolve(nodesInScope(run).every(({ privateAddress = '' }) => this.club.has(privateAddress))),
     apply: async (run) => {
       for (const { privateAddress = '' } of nodesInScope(run)) this.club.add(privateAddress);
       await run.journal.change((journal) => void (journal.isFormed = true));
@@ -128,7 +159,8 @@ export class TinyWorld {
 
   readonly #watch: UnitWatch = {
     schema: v.object({ machines: v.array(v.object({ id: v.string(), primaryIp: v.string() })) }),
-    readCluster: (look) => Promise.resolve(look.update(() => ({ machines: this.#up.map((id) => ({ id, primaryIp: id })) }))),
+    readCluster: (look) =>
+      Promise.resolve(look.update(() => ({ machines: this.#up.map((id) => ({ id, primaryIp: id })) }))),
     readNode: () => Promise.resolve(),
     describe: (_seen, { nodes }) => ({
       units: this.#units().map((unit) => ({
@@ -147,7 +179,10 @@ export class TinyWorld {
     consensus: 'club',
     unitNames: { work: 'processes', router: 'door' },
     ports: { public: [80], private: [], peer: 7000 },
-    routing: { readDomain: () => Promise.resolve('localhost'), readRunning: () => Promise.resolve({ routers: this.#up, apps: ['shop'] }) },
+    routing: {
+      readDomain: () => Promise.resolve('localhost'),
+      readRunning: () => Promise.resolve({ routers: this.#up, apps: ['shop'] }),
+    },
     planning: {
       ...{ images: ['tiny'], sizeSlug: 'tiny', minDiskGb: 1, checkValues: none, checkSize: none, checkImage: none },
       suggest: () => ({ baseTitle: 'Tiny', bootstrap: 'static' }),
@@ -158,22 +193,39 @@ export class TinyWorld {
       form: () => [this.#joinStep],
       install: none,
       answeringPorts: () => Promise.resolve([80]),
-      afterBoot: { votes: { id: 'club', title: () => 'Wait for the club', holds: () => Promise.resolve(true) }, withQuorum: [] },
+      afterBoot: {
+        votes: { id: 'club', title: () => 'Wait for the club', holds: () => Promise.resolve(true) },
+        withQuorum: [],
+      },
     },
     votes: {
       hasQuorum: (node) => this.#reach(addressOf(node), () => this.#up.length >= quorumSize(this.club.size)),
-      readRole: (node) => this.#reach(addressOf(node), () => ({ memberId: addressOf(node), leaderId: this.#up[0] ?? '' })),
-      listMembers: (node) => this.#reach(addressOf(node), () => [...this.club].map((id) => ({ id, machineId: id, addresses: [id], hasStarted: true }))),
+      readRole: (node) =>
+        this.#reach(addressOf(node), () => ({ memberId: addressOf(node), leaderId: this.#up[0] ?? '' })),
+      listMembers: (node) =>
+        this.#reach(addressOf(node), () =>
+          [...this.club].map((id) => ({ id, machineId: id, addresses: [id], hasStarted: true })),
+        ),
       electionMs: () => 0,
     },
     watch: this.#watch,
     members: {
       minimumRule: 'The club needs 3 nodes',
       countVotes: (_run, { privateAddress = '' }) =>
-        Promise.resolve({ members: this.club.size, up: this.#up.length, isNodeMember: this.club.has(privateAddress), isNodeUp: this.#up.includes(privateAddress) }),
+        Promise.resolve({
+          members: this.club.size,
+          up: this.#up.length,
+          isNodeMember: this.club.has(privateAddress),
+          isNodeUp: this.#up.includes(privateAddress),
+        }),
       steps: ({ node }) => ({ leave: [this.#leaveStep], join: [inScope([node], this.#joinStep)] }),
     },
-    drill: { minutes: [1, 2], probes: [], method: 'The club was asked.', listUnits: () => Promise.resolve(this.#units()) },
+    drill: {
+      minutes: [1, 2],
+      probes: [],
+      method: 'The club was asked.',
+      listUnits: () => Promise.resolve(this.#units()),
+    },
     recovery: unused('recovery'),
     repairs: unused('repairs'),
     apps: unused('apps'),

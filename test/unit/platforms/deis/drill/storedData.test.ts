@@ -19,7 +19,15 @@ import { waitForData } from '../../../../../src/core/drill/waitForData';
 import { DEIS } from '../../../../software';
 
 const MINUTE = 60_000;
-const plan = { nodes: ['deis-4'], reason: '', quorum: '', moving: [], stopping: [], probed: '', minutes: [5, 15] as const };
+const plan = {
+  nodes: ['deis-4'],
+  reason: '',
+  quorum: '',
+  moving: [],
+  stopping: [],
+  probed: '',
+  minutes: [5, 15] as const,
+};
 
 describe("The platform's data in a fault drill", () => {
   let store: Store;

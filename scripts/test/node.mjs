@@ -58,9 +58,12 @@ async function findBundles(kind, isSelected) {
       ...(await buildTests(kind, (name) => isSelected(name) && !isUnit(name))),
     ];
   }
-  if (kind !== 'ui') return await buildTests(kind, isSelected);
-  const files = globSync(path.join(ROOT, 'test', 'ui'), (name) => name.endsWith('.test.mjs') && isSelected(name));
-  return files.map((source) => ({ source, bundle: source }));
+  if (kind !== 'ui' && kind !== 'cluster') return await buildTests(kind, isSelected);
+  // Tests that drive a window are not bundled.
+  const files = globSync(path.join(ROOT, 'test', kind), (name) => name.endsWith('.test.mjs') && isSelected(name));
+  const windows = files.map((source) => ({ source, bundle: source }));
+  if (kind === 'ui') return windows;
+  return [...windows, ...(await buildTests(kind, isSelected))].sort((a, b) => (a.source < b.source ? -1 : 1));
 }
 
 /** Without `isLive` the output comes when the runner has ended. */

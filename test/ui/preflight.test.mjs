@@ -94,4 +94,13 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await page.locator('.quick-input-widget .quick-input-title').filter({ hasText: '(1/6)' }).waitFor();
     await page.keyboard.press('Escape');
   });
+
+  it('the same dialog offers Docker Swarm, whose plan needs none of the images', async () => {
+    await answerWithDefaults();
+    await ui.answerDialog(page, 'Use Docker Swarm');
+    for (const step of [1, 2, 3, 4, 5, 6]) await ui.acceptDefault(page, `(${step}/6)`);
+    await ui.question(page, /Create 5 droplets for .* a month\)\?/);
+    await ui.webview(page).getByText('Docker Swarm, HAProxy and a registry').waitFor();
+    await ui.pick(page, 'Cancel');
+  });
 });

@@ -60,6 +60,7 @@ async function offerToRemoveImage(core: Operator, { name, provider }: ClusterSna
   const kept = 'The image of the nodes is kept, so the next cluster starts faster.';
   if ((await vscode.window.showInformationMessage(`${done} ${kept}`, 'Remove Image')) === undefined) return;
   await withProgress('Removing the image of the nodes', ({ signal }) => images.remove(signal));
+  void vscode.window.showInformationMessage('The image of the nodes is removed.');
 }
 
 /** Refreshes first: the account is not polled while the tree is hidden. */

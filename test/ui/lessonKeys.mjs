@@ -11,7 +11,7 @@ export async function command(page, title) {
     try {
       await page.keyboard.press('F1');
       await quickInput(page).locator('input[type=text]:focus').waitFor({ timeout });
-      await page.keyboard.type(title);
+      await page.keyboard.insertText(title); // After each single key, the palette would filter all commands.
       await focusedRow(page, title).first().waitFor({ timeout });
     } catch (error) {
       await page.keyboard.press('Escape');

@@ -34,7 +34,7 @@ describe('etcdctl in its v2 mode', { skip, ...SUITE_LIMIT }, () => {
   const own = (command: string, etcd: EtcdClient): Promise<RunResult> =>
     run('sh', ['-c', command], { environment: { ETCDCTL_API: '2', ETCDCTL_ENDPOINTS: etcd.url, HOME: folder } });
   const onNode = (command: string): Promise<RunResult> =>
-    practice.nodes.run('alone', `export ETCDCTL_ENDPOINTS=${practice.url}; ${command}`);
+    practice.run(`export ETCDCTL_ENDPOINTS=${practice.url}; ${command}`);
 
   async function compare(list: readonly string[], place: string, program: (command: string) => Promise<RunResult>) {
     const differences: object[] = [];

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import path from 'node:path';
 import { freePort, Nodes } from '../nodes';
-import { startPractice, until, type Practice } from '../support';
+import { startPractice, until, type Practice, type RunResult } from '../support';
 
 /** An etcd with one member that clients on this machine reach. */
 export interface Etcd {
@@ -42,7 +42,8 @@ export async function startRealEtcd(folder: string): Promise<Etcd> {
 }
 
 export interface PracticeEtcd extends Etcd {
-  readonly nodes: Nodes;
+  /** Runs a command on its node. All share the connection of the forwarding: a login costs more than most commands. */
+  run(command: string): Promise<RunResult>;
 }
 
 /** One of the practice cloud, alone on its node; its client URL is the near end of a forwarding. */
@@ -52,12 +53,13 @@ export async function startPracticeEtcd(folder: string): Promise<PracticeEtcd> {
   const port = await freePort();
   await nodes.create(['alone'], { userData: userData(port) });
   await nodes.until('alone', 'etcdctl cluster-health', /^cluster is healthy$/m);
-  const tunnel = await nodes.start('alone', ['-N', '-L', `127.0.0.1:${port}:127.0.0.1:${port}`], []);
+  const shared = ['-S', path.join(folder, 'ssh')];
+  const tunnel = await nodes.start('alone', [...shared, '-M', '-N', '-L', `127.0.0.1:${port}:127.0.0.1:${port}`], []);
   const url = `http://127.0.0.1:${port}`;
   await answers(url);
   return {
     url,
-    nodes,
+    run: (command) => nodes.run('alone', command, '', shared),
     async stop() {
       await ended(tunnel);
       await practice.kill();

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Duplex } from 'node:stream';
 import * as v from 'valibot';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createNodeGateway } from '../../../src/adapters/ssh/gateway';
@@ -38,12 +39,20 @@ export async function withLogin<T>(
   node: { readonly name: string; readonly address: string },
   use: (connection: NodeConnection) => Promise<T>,
 ): Promise<T> {
-  const gateway = createNodeGateway({ dialer, clock: createClock(), keepaliveMs: () => 10_000 });
+  const streams: Duplex[] = [];
+  const connect: Dialer['connect'] = async (...to) => {
+    const stream = await dialer.connect(...to);
+    streams.push(stream);
+    return stream;
+  };
+  const gateway = createNodeGateway({ dialer: { connect }, clock: createClock(), keepaliveMs: () => 10_000 });
   try {
     return await use(
       await eventually(() => gateway.connect({ clusterId: 'rig', name: node.name, address: node.address, ...keys })),
     );
   } finally {
     gateway.dispose();
+    // If the node loses power before it has closed them, they keep the test's process for 40 seconds.
+    for (const stream of streams) stream.destroy();
   }
 }

@@ -1,4 +1,4 @@
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import {
   claimDomain,
   createAppRecord,

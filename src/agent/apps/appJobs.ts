@@ -1,9 +1,9 @@
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import { readRelease, type AppRecord } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { stagedName, type Source } from '../images/builder';
-import { checkRoom, waitForCopies } from '../images/distribute';
+import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
 import type { Input, Result } from '../protocol';
 import { changeApp } from './change';

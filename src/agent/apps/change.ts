@@ -2,7 +2,7 @@
  * The one path of every change to what an app runs: lock, prepare, start the processes, and only then write the record.
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import {
   newId,
   readApp,
@@ -47,7 +47,8 @@ const lockLost = (app: string): AgentError =>
   );
 
 async function lock(name: string, change: NonNullable<AppRecord['change']>, signal: AbortSignal): Promise<AppRecord> {
-  for (const end = now() + LOCK_WAIT_MS; ; await sleep(250, signal)) {
+  const end = now() + LOCK_WAIT_MS;
+  for (;;) {
     const app = await updateApp(name, (record) => (record.change === undefined ? { ...record, change } : record));
     if (app.change?.id === change.id) return app;
     if (now() > end)
@@ -55,6 +56,7 @@ async function lock(name: string, change: NonNullable<AppRecord['change']>, sign
         'busy',
         `Another change of ${name} is under way (${app.change?.job ?? ''}). Try again when it has ended.`,
       );
+    await sleep(250, signal);
   }
 }
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import { askPeer } from '../cluster/peers';
 import { noSuchApp } from '../cluster/records';
 import type { Job } from '../job';
@@ -70,11 +70,13 @@ export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: I
     }
   };
   // A node that returns or joins is taken up where it was left.
-  for (; isKnown(); await sleep(SECOND, job.signal))
+  while (isKnown()) {
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);
       void followNode(address)
         .catch(() => undefined)
         .finally(() => followed.delete(address));
     }
+    await sleep(SECOND, job.signal);
+  }
 }

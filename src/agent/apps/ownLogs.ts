@@ -41,13 +41,17 @@ async function sendContainer(
 export async function sendOwnLogs(query: LogQuery, signal: AbortSignal, send: Send): Promise<void> {
   setMaxListeners(0, signal);
   const seen = new Set<string>();
-  for (; ; await sleep(SECOND, signal)) {
+  for (;;) {
     const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
     const added = all.filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''));
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.
     const sent = Promise.allSettled(added.map((container) => sendContainer(container, query, signal, send)));
-    if (query.after === undefined) return void (await sent);
+    if (query.after === undefined) {
+      await sent;
+      return;
+    }
     await send();
+    await sleep(SECOND, signal);
   }
 }

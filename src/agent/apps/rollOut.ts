@@ -1,4 +1,4 @@
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
@@ -83,7 +83,8 @@ export async function rollOut(
 
   await apply();
   const starting = new Durations();
-  for (let [shown, changedAt, busyAt] = [-1, now(), now()]; targets.length > 0; await sleep(250, signal)) {
+  let [shown, changedAt, busyAt] = [-1, now(), now()];
+  while (targets.length > 0) {
     const tasks = await patiently(() => tasksOf(app), signal);
     const fresh = tasks.filter(
       (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
@@ -119,5 +120,6 @@ export async function rollOut(
       await apply();
       busyAt = now();
     }
+    await sleep(250, signal);
   }
 }

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { ignoreMissing, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
 import { AgentError } from '../errors';
 import { PORTS, type Input, type Result } from '../protocol';
-import { MINUTE, now, Queue, SECOND, sleep } from '../system/timing';
+import { every, MINUTE, Queue, SECOND } from '../system/timing';
 import { readMembers, readOwnSwarm, SwarmNode } from './members';
 import { createClusterRecord, storeRecovery } from './records';
 import type { ClusterView } from './clusterView';
@@ -25,8 +25,10 @@ const addresses = (address: string) => ({
 });
 
 async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
-  for (const end = now() + MINUTE; !(await holds().catch(() => false)); await sleep(200))
-    if (now() > end) throw new Error(`${what} within a minute. Try again.`);
+  for await (const waited of every(200)) {
+    if (await holds().catch(() => false)) return;
+    if (waited > MINUTE) throw new Error(`${what} within a minute. Try again.`);
+  }
 }
 
 const waitUntilManager = (): Promise<void> =>

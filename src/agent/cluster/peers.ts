@@ -1,4 +1,4 @@
-/** What agents ask each other on the private network. None of it needs a quorum. `peerServer.ts` answers. */
+/** What agents ask each other on the private network. None of it needs a quorum. `service/peerServer.ts` answers. */
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { Container, PORTS } from '../protocol';

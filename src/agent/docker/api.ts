@@ -73,12 +73,14 @@ export const removeFromDocker = (path: string, query: DockerAsk['query'] = {}): 
 
 /** Repeats `work` through an election, and when another node wrote first. The work must be safe to repeat. */
 export async function patiently<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-  for (const end = now() + 45 * SECOND; ; await sleep(300, signal)) {
+  const end = now() + 45 * SECOND;
+  for (;;) {
     try {
       return await work();
     } catch (error) {
       if (now() > end || !(hasCode(error, 'noQuorum') || isConflict(error))) throw error;
     }
+    await sleep(300, signal);
   }
 }
 

@@ -47,7 +47,9 @@ export async function unpackArchive(job: Job, folder: string, freeBytes: number)
     folder,
   ];
   const said: string[] = [];
-  const onLine = (text: string): void => void (said.length < 10 && said.push(text));
+  const onLine = (text: string): void => {
+    if (said.length < 10) said.push(text);
+  };
   const code = await within({ ms: MINUTE, late: cutOff(), signal: job.signal }, (signal, extend) =>
     runProgram(tar, { stdin: checked(job.body, freeBytes, extend), signal, onLine }),
   );

@@ -1,7 +1,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
-import { parseProcfile, type Procfile } from '../apps/procfile';
+import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Job } from '../job';
 import type { Input } from '../protocol';

@@ -6,7 +6,7 @@ import { AGENT_PATH, CALL_PATH, encodeRequest, NodeStatus, SOCKET_PATH, UNITS } 
 import { readIfPresent, replaceFile, RUN_FOLDER } from '../system/files';
 import { open, readJson } from '../system/http';
 import { mustRun } from '../system/program';
-import { MINUTE, now, sleep } from '../system/timing';
+import { every, MINUTE } from '../system/timing';
 import { DAEMON_JSON, nodeFiles } from './nodeFiles';
 
 /** The units that an install has yet to restart. One that is cut off leaves the file for the next; a reboot settles it too. */
@@ -55,10 +55,10 @@ export async function install(program: string, address: string, user: string): P
   }
   await systemctl('start', ...Object.values(UNITS));
 
-  for (const end = now() + MINUTE; ; await sleep(150)) {
+  for await (const waited of every(150)) {
     const silent = await findSilentParts();
     if (silent.length === 0) return;
-    if (now() > end)
+    if (waited > MINUTE)
       throw new Error(`These parts of the node don't answer: ${silent.join(', ')}. See journalctl on the node.`);
   }
 }

@@ -9,6 +9,15 @@ export const now = (): number => performance.now();
 
 export const sleep = (ms: number, signal?: AbortSignal): Promise<void> => delay(ms, undefined, { signal });
 
+/** For a loop that looks again and again: yields at once, then after each pause. Gives the time since its start. */
+export async function* every(pauseMs: number, signal?: AbortSignal): AsyncGenerator<number> {
+  const start = now();
+  for (;;) {
+    yield now() - start;
+    await sleep(pauseMs, signal);
+  }
+}
+
 /** Writes to the journal. */
 export function log(text: string): void {
   process.stderr.write(`${text}\n`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseProcfile } from '../../../src/agent/apps/procfile';
+import { parseProcfile } from '../../../src/agent/images/procfile';
 import { changeConfig, describeBuild, withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Image } from '../../../src/agent/docker/images';

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { Agent } from './agent';
-import { AgentError, errorEvent } from './errors';
-import type { Job } from './job';
-import { CALLS, JOB_PATH, JOBS, type JobEvent } from './protocol';
+import type { Agent } from '../apps/agent';
+import { AgentError, errorEvent } from '../errors';
+import type { Job } from '../job';
+import { CALLS, JOB_PATH, JOBS, type JobEvent } from '../protocol';
 import { handleRequest, parseRequest } from './requests';
-import { LIMITS } from './rules';
-import { drained, signalOf } from './system/http';
-import { SECOND } from './system/timing';
+import { LIMITS } from '../rules';
+import { drained, signalOf } from '../system/http';
+import { SECOND } from '../system/timing';
 
 /** A client that has left this much unread counts as gone. */
 const MOST_UNREAD_BYTES = 2 ** 24;

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
-import type { Agent } from './agent';
-import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from './apps/appCalls';
-import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './apps/appJobs';
-import { sendLogs } from './apps/logs';
-import { runCommand } from './apps/oneOff';
+import type { Agent } from '../apps/agent';
+import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from '../apps/appCalls';
+import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appJobs';
+import { sendLogs } from '../apps/logs';
+import { runCommand } from '../apps/oneOff';
 import {
   changeMembers,
   initSwarm,
@@ -12,11 +12,11 @@ import {
   leaveSwarm,
   recoverQuorum,
   removeMember,
-} from './cluster/membership';
-import { readApp, readRelease } from './cluster/records';
-import { AgentError } from './errors';
-import type { Job } from './job';
-import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from './protocol';
+} from '../cluster/membership';
+import { readApp, readRelease } from '../cluster/records';
+import { AgentError } from '../errors';
+import type { Job } from '../job';
+import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
 import { readApps, readStatus } from './status';
 
 type Name = CallName | JobName;

@@ -1,16 +1,16 @@
 /** The agent's command line. `protocol.ts` describes the commands that the extension uses. */
 import { pipeline } from 'node:stream/promises';
 import * as v from 'valibot';
-import { runInTerminal } from './apps/oneOff';
-import { addressesOf, readKnown } from './cluster/clusterView';
-import { AgentError, errorEvent, messageOf } from './errors';
-import { applyFirewall } from './node/firewall';
-import { install } from './node/install';
-import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, type JobEvent } from './protocol';
+import { runInTerminal } from '../apps/oneOff';
+import { addressesOf, readKnown } from '../cluster/clusterView';
+import { AgentError, errorEvent, messageOf } from '../errors';
+import { applyFirewall } from '../node/firewall';
+import { install } from '../node/install';
+import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, type JobEvent } from '../protocol';
 import { parseInput } from './requests';
 import { serve } from './serve';
-import { open } from './system/http';
-import { log } from './system/timing';
+import { open } from '../system/http';
+import { log } from '../system/timing';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
@@ -34,7 +34,7 @@ async function relayJob(): Promise<void> {
 }
 
 /** Resolves with the exit code, or with undefined if the process goes on. */
-async function run([program = '', command, ...words]: readonly string[]): Promise<number | undefined> {
+async function run([program = '', command = '', ...words]: readonly string[]): Promise<number | undefined> {
   try {
     switch (command) {
       case 'serve':

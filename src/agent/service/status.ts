@@ -1,6 +1,6 @@
-import type { Agent } from './agent';
-import { readState, type State } from './cluster/records';
-import { OWN_REGISTRY } from './images/registry';
+import type { Agent } from '../apps/agent';
+import { readState, type State } from '../cluster/records';
+import { OWN_REGISTRY } from '../images/registry';
 import {
   HEALTH_PATH,
   OLDEST_CLIENT,
@@ -10,12 +10,12 @@ import {
   type NodeStatus,
   type Process,
   type Result,
-} from './protocol';
-import type { NodeContainers } from './routing/routes';
-import { readDisk } from './system/files';
-import { answersOk } from './system/http';
-import { SECOND } from './system/timing';
-import { readChangedAt } from './cluster/clusterView';
+} from '../protocol';
+import type { NodeContainers } from '../routing/routes';
+import { readDisk } from '../system/files';
+import { answersOk } from '../system/http';
+import { SECOND } from '../system/timing';
+import { readChangedAt } from '../cluster/clusterView';
 
 export async function readStatus({ address, sha256, view, peers, containers, images }: Agent): Promise<NodeStatus> {
   const [router, registry, disk, changedAt] = await Promise.all([

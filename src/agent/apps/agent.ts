@@ -1,12 +1,12 @@
-import type { ClusterView } from './cluster/clusterView';
-import type { Peers } from './cluster/peers';
-import type { Builder } from './images/builder';
-import type { ImageStore } from './images/imageStore';
-import type { OwnContainers } from './routing/ownContainers';
-import type { Router } from './routing/router';
-import type { Changes } from './system/timing';
+import type { ClusterView } from '../cluster/clusterView';
+import type { Peers } from '../cluster/peers';
+import type { Builder } from '../images/builder';
+import type { ImageStore } from '../images/imageStore';
+import type { OwnContainers } from '../routing/ownContainers';
+import type { Router } from '../routing/router';
+import type { Changes } from '../system/timing';
 
-/** The parts of the agent's service. `serve.ts` makes them and keeps them going. */
+/** The parts of the agent's service. `service/serve.ts` makes them and keeps them going. */
 export interface Agent {
   /** Private. */
   readonly address: string;

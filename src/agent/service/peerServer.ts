@@ -1,12 +1,12 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import * as v from 'valibot';
-import type { Agent } from '../agent';
+import type { Agent } from '../apps/agent';
 import { LogQuery, sendOwnLogs } from '../apps/ownLogs';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
-import { HOLD_MS, type Progress, type Report } from './peers';
-import { inviteOldManager } from './rejoin';
+import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
+import { inviteOldManager } from '../cluster/rejoin';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 

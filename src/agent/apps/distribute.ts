@@ -1,10 +1,10 @@
-import type { Agent } from '../agent';
+import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import { AgentError } from '../errors';
 import type { Job } from '../job';
 import { LIMITS } from '../rules';
 import { megabytes } from '../system/files';
-import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
+import { Durations, every, MINUTE, SECOND } from '../system/timing';
 
 /** A node keeps an image unpacked, and packed to about half of that. */
 const UNPACKED_AND_PACKED = 1.5;
@@ -29,7 +29,7 @@ export function checkRoom(agent: Agent, bytes: number): void {
 export async function waitForCopies(agent: Agent, job: Job, app: string, tag: string): Promise<void> {
   const failing = new Durations();
   let shown = '';
-  for (const end = now() + 15 * MINUTE; ; await sleep(150, job.signal)) {
+  for await (const waited of every(150, job.signal)) {
     const nodes = await Promise.all(
       agent.peers.living.map(async (address) => ({ address, progress: await readProgress(address, app) })),
     );
@@ -41,7 +41,7 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
     const text = `Copying the image: on ${holders} of ${nodes.length} nodes`;
     if (text !== shown) job.send({ event: 'step', step: 'copy', text: (shown = text) });
     const areStuck = lacking.every(({ progress }) => progress === undefined || progress.imageProblem !== undefined);
-    if (failing.longerThan(20 * SECOND, areStuck ? ['all'] : []).length === 0 && now() < end) continue;
+    if (failing.longerThan(20 * SECOND, areStuck ? ['all'] : []).length === 0 && waited < 15 * MINUTE) continue;
 
     const reasons = lacking.map(
       ({ address, progress }) => `${nameOf(agent, address)}: ${progress?.imageProblem ?? 'No copy in time.'}`,

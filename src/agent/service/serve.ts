@@ -1,23 +1,23 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { chmod, readFile, rm } from 'node:fs/promises';
-import type { Agent } from './agent';
-import { removeAbandonedCommands } from './apps/oneOff';
-import { addressesOf, ClusterView, readKnown } from './cluster/clusterView';
-import { Peers } from './cluster/peers';
-import { createPeerServer } from './cluster/peerServer';
-import { Upkeep } from './cluster/upkeep';
-import { Builder } from './images/builder';
-import { ImageStore } from './images/imageStore';
-import { applyFirewall } from './node/firewall';
-import { AGENT_PATH, PORTS, SOCKET_PATH } from './protocol';
-import { OwnContainers } from './routing/ownContainers';
-import { Router } from './routing/router';
-import { planRoutes } from './routing/routes';
+import type { Agent } from '../apps/agent';
+import { removeAbandonedCommands } from '../apps/oneOff';
+import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
+import { Peers } from '../cluster/peers';
+import { createPeerServer } from './peerServer';
+import { Upkeep } from './upkeep';
+import { Builder } from '../images/builder';
+import { ImageStore } from '../images/imageStore';
+import { applyFirewall } from '../node/firewall';
+import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
+import { OwnContainers } from '../routing/ownContainers';
+import { Router } from '../routing/router';
+import { planRoutes } from '../routing/routes';
 import { createSocketServer } from './socketServer';
-import { mustRun } from './system/program';
-import { Changes, repeat, SECOND } from './system/timing';
-import { rejoinAfterRecovery } from './cluster/rejoin';
+import { mustRun } from '../system/program';
+import { Changes, repeat, SECOND } from '../system/timing';
+import { rejoinAfterRecovery } from '../cluster/rejoin';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router }: Agent): Promise<void> {

@@ -7,10 +7,10 @@ import {
   type Service,
   type Task,
 } from '../apps/services';
-import type { Agent } from '../agent';
+import type { Agent } from '../apps/agent';
 import { isConflict } from '../docker/api';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import { readRelease, readState, releaseDomain, removeUnusedReleases, updateApp, type AppRecord } from './records';
+import { readRelease, readState, releaseDomain, removeUnusedReleases, updateApp, type AppRecord } from '../cluster/records';
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;

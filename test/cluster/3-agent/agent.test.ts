@@ -1,26 +1,22 @@
-/** What only the nodes themselves show. Three nodes are enough for it, and start sooner than five. */
+/** What only the nodes themselves show. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { pack } from 'tar-stream';
-import * as v from 'valibot';
-import { type CallName, type Input, installCommand, PORTS, UPLOAD_COMMAND } from '../../src/agent/protocol';
-import { clusterTag } from '../../src/core/model/cluster';
-import { runCommand } from '../../src/core/nodes/command';
-import type { NodeConnection } from '../../src/core/ports/nodeConnection';
-import { callAgent, type Progress, runJob, runProgram } from '../../src/platforms/swarm/client';
-import { LOOPBACK, publishedPorts } from '../../src/providers/local/addresses';
-import type { Container } from '../../src/providers/local/containers';
-import { eventually } from './rig/eventually';
-import { withLogin } from './rig/login';
-import { bareNodes, containers, dialer, onNode } from './rig/nodes';
+import { type CallName, type Input, PORTS } from '../../../src/agent/protocol';
+import { clusterTag } from '../../../src/core/model/cluster';
+import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
+import { callAgent, type Progress, runJob } from '../../../src/platforms/swarm/client';
+import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
+import type { Container } from '../../../src/providers/local/containers';
+import { eventually } from '../rig/eventually';
+import { containers } from '../rig/nodes';
+import { sharedCluster } from '../rig/window';
 
-const CLUSTER = 'agent';
 const app = 'echo';
 const { signal } = new AbortController();
 
@@ -34,13 +30,24 @@ exec cat`;
 /** Prints which of its arguments, each `ADDRESS:PORT`, accept a connection. */
 const PROBE = 'for t; do busybox nc -w 3 "${t%:*}" "${t#*:}" -e true 2> /dev/null && echo "open $t" & done; wait';
 
-const use = <T>(node: Container, work: (connection: NodeConnection) => Promise<T>) => withLogin(dialer, node, work);
+const cluster = await sharedCluster();
+const nodes = await containers.list(clusterTag(cluster.id));
+const onNode = (node: Container, ...command: string[]): Promise<string> => cluster.onNode(node.name, ...command);
+
+async function use<T>(node: Container, work: (connection: NodeConnection) => Promise<T>): Promise<T> {
+  const connection = await cluster.operator.nodes.connect(cluster.id, node.name);
+  return await work(connection).finally(() => connection.dispose());
+}
+
 const call = <Name extends CallName>(node: Container, name: Name, input: Input<Name>) =>
   use(node, (connection) => callAgent(connection, name, input));
 
+const processesOn = async (node: Container) =>
+  (await call(node, 'apps', {})).apps.find(({ name }) => name === app)?.processes ?? [];
+
 function archive(version: string, steps = ''): Promise<Buffer> {
   const tar = pack();
-  const dockerfile = `# syntax=docker/dockerfile:1\nFROM busybox\nCOPY . /\n${steps}\nCMD ["nc", "-ll", "-p", "80", "-e", "/server"]`;
+  const dockerfile = `# syntax=docker/dockerfile:1\n# check=error=true\nFROM busybox\nCOPY <<END /note\ntext\nEND\nCOPY . /\n${steps}\nCMD ["nc", "-ll", "-p", "80", "-e", "/server"]`;
   for (const [name, content] of Object.entries({ Dockerfile: dockerfile, server: SERVER, probe: PROBE, version }))
     tar.entry({ name, mode: 0o755 }, content);
   tar.finalize();
@@ -73,35 +80,22 @@ async function get(node: Container, headers?: Record<string, string>): Promise<s
   return await text(reply);
 }
 
-async function formCluster(): Promise<[Container, Container, Container]> {
-  const [first, second, third] = await bareNodes(CLUSTER, 3);
-  assert.ok(first && second && third);
-  const stdin = await readFile('dist/agent.cjs', 'utf8');
-  const install = (node: Container) =>
-    use(node, async (connection) => {
-      await runCommand(connection, UPLOAD_COMMAND, { stdin });
-      await runProgram(connection, installCommand(node.address), v.unknown(), { signal, timeoutMs: 300_000 });
-    });
-  await Promise.all([first, second, third].map(install));
-  await call(first, 'init', {});
-  for (const node of [second, third]) await call(node, 'join', await call(first, 'invite', {}));
-  await call(first, 'setClusterDomain', { domain: 'localhost' });
-  await call(first, 'createApp', { app });
-  return [first, second, third];
-}
-
 it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
-  t.after(() => containers.destroy(clusterTag(CLUSTER)));
-  const [leader, node, other] = await formCluster();
+  t.after(() => cluster.operator.dispose());
+  const { members } = await call(nodes[0] ?? assert.fail(), 'status', {});
+  const leads = ({ address }: Container) => members.some((member) => member.isLeader && member.address === address);
+  const leader = nodes.find(leads) ?? assert.fail('The cluster has no leader.');
+  const [node = assert.fail(), other = assert.fail()] = nodes.filter((each) => each !== leader);
+  await call(node, 'createApp', { app });
 
-  // Stand-ins on another node, under addresses that are not a member's.
-  const [linkLocal, neighbour] = ['169.254.77.1', other.address.replace(/\d+$/, '200')];
+  // Stand-ins under addresses that are not a member's. They are on the leader, and go when it is powered off.
+  const [linkLocal, neighbour] = ['169.254.77.1', leader.address.replace(/\d+$/, '200')];
   const [metadata, database, joining] = [`${linkLocal}:8080`, `${neighbour}:8080`, `${neighbour}:${PORTS.peers}`];
   for (const address of [linkLocal, neighbour])
-    await onNode(other, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
+    await onNode(leader, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
   for (const target of [metadata, database, joining])
-    await onNode(other, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
-  await onNode(node, 'sudo', 'busybox', 'ip', 'route', 'add', linkLocal, 'via', other.address);
+    await onNode(leader, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
+  await onNode(node, 'sudo', 'busybox', 'ip', 'route', 'replace', linkLocal, 'via', leader.address);
   const onBoth = (ports: number[]) => [node, other].flatMap(({ address }) => ports.map((port) => `${address}:${port}`));
   const allowed = [...onBoth([PORTS.router]), database];
   const targets = [
@@ -112,12 +106,13 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
   ];
   const probe = `sh /probe ${targets.join(' ')}`;
   const built = await deploy(node, await archive('one', `RUN ${probe}`));
+  await use(node, (connection) => runJob(connection, 'scale', { app, counts: { web: nodes.length } }, { signal }));
 
   await t.test(
     'builds, processes and commands reach the routers and a database, and nothing of the platform',
     async () => {
       const open = (output: string) => [...output.matchAll(/open (\S+)/g)].map(([, target]) => target).sort();
-      const id = (await call(node, 'status', {})).containers[0]?.id ?? assert.fail('The node has no process.');
+      const id = (await call(node, 'status', {})).containers.find((each) => each.app === app)?.id ?? assert.fail('No process.');
       const [fromNode, fromProcess, fromCommand] = await Promise.all([
         onNode(node, 'sh', '-c', PROBE, 'probe', ...targets),
         onNode(node, 'sudo', 'docker', 'exec', id, 'sh', '-c', probe),
@@ -149,10 +144,11 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
 
   await t.test('a web process without a published port is ended', async () => {
     const labels = ['app=lost', 'type=web'].flatMap((label) => ['--label', `deis.${label}`]);
-    const image = await onNode(node, 'sudo', 'docker', 'images', '--quiet', '127.0.0.1:5000/apps');
+    const image = await onNode(node, 'sudo', 'docker', 'ps', '--filter', `label=deis.app=${app}`, '--format', '{{.Image}}');
     const health = ['--health-cmd', 'true', '--health-interval', '500ms'];
     const id = await onNode(node, 'sudo', 'docker', 'run', '--detach', ...labels, ...health, image, 'sleep', '600');
     assert.equal(await onNode(node, 'sudo', 'docker', 'wait', id), '137');
+    await onNode(node, 'sudo', 'docker', 'rm', id);
   });
 
   await t.test('routers serve through an election, and the dead node is not shown as working', async () => {
@@ -163,20 +159,22 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
       assert.deepEqual([hasQuorum, dead?.isLeader, dead?.answers, dead?.state], [true, false, false, 'down']);
     });
     assert.deepEqual([await get(node), await get(other)], ['one', 'one']);
-    assert.ok((await call(node, 'apps', {})).apps[0]?.processes.every((process) => process.node !== leader.address));
+    assert.ok((await processesOn(node)).every((process) => process.node !== leader.address));
   });
 
   await t.test('a node that was off copies the new image and gets a process again', async () => {
     await deploy(node, await archive('two'));
     await containers.power(leader.id, 'power_on');
     await eventually(async () => {
-      const processes = (await call(node, 'apps', {})).apps[0]?.processes.filter(({ state }) => state === 'up');
+      const processes = (await processesOn(node)).filter(({ state }) => state === 'up');
       assert.deepEqual(
-        processes?.map((process) => `${process.node ?? ''} v${process.version}`).sort(),
-        [leader, node, other].map(({ address }) => `${address} v2`),
+        processes.map((process) => `${process.node ?? ''} v${process.version}`).sort(),
+        nodes.map(({ address }) => `${address} v2`).sort(),
       );
     });
     assert.equal(await get(leader), 'two');
     assert.equal((await call(leader, 'status', {})).missingImages, 0);
   });
+
+  await call(node, 'destroyApp', { app });
 });

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { choose } from './choose';
 import { ClusterError } from '../core/model/errors';
-import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
+import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import type { LazyOperator } from './lazyOperator';
 import { withProgress } from './progress';
@@ -86,6 +86,8 @@ export interface TargetOptions {
   readonly needsState?: boolean;
   /** The command calls the Deis controller: it is refused if the platform is stopped or not installed. Absent: false. */
   readonly needsController?: boolean;
+  /** The part of a platform that the command needs. A program that names another cluster is refused by the operator. */
+  readonly needs?: (typeof ABILITIES)[number];
   /** The message when there is nothing to choose from. */
   readonly none?: string;
 }
@@ -180,7 +182,8 @@ async function refreshChoices(
 }
 
 const matchesCluster = (cluster: ClusterSnapshot, options: TargetOptions): boolean =>
-  options.cluster?.(cluster) ?? true;
+  (options.needs === undefined || !cluster.software.lacks.includes(options.needs)) &&
+  (options.cluster?.(cluster) ?? true);
 
 const hasChoice = ({ nodes }: ClusterSnapshot, { node }: TargetOptions): boolean =>
   node === undefined || nodes.some(node);

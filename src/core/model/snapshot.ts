@@ -145,6 +145,8 @@ export interface Software extends UnitNames {
   /** The program whose members vote. */
   readonly consensus: string;
   readonly lacks: readonly (typeof ABILITIES)[number][];
+  /** The ports of its routers. */
+  readonly publicPorts: readonly number[];
 }
 
 export interface ClusterSnapshot {

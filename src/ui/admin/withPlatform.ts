@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { canBeChanged } from '../calls/canBeChanged';
 import type { TargetOptions } from '../target';
 
-const hasPlatform = (cluster: ClusterSnapshot): boolean =>
+export const hasPlatform = (cluster: ClusterSnapshot): boolean =>
   // Before the cluster was checked, nothing is known.
   canBeChanged(cluster) && (isPlatformInstalled(cluster) || cluster.units.length === 0);
 
@@ -11,6 +11,7 @@ const hasPlatform = (cluster: ClusterSnapshot): boolean =>
 export const withPlatform = (question: string): TargetOptions => ({
   question,
   cluster: hasPlatform,
+  needs: 'users',
   none: 'There is no cluster with a platform.',
 });
 

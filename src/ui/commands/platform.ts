@@ -54,7 +54,11 @@ export function platformCommand(verb: Verb): Command {
     if (call.by === 'program') {
       call.args.allow('cluster', 'confirmed');
     }
-    const found = await resolveTarget(operator, call, { question: texts.question, cluster: canBeChanged });
+    const found = await resolveTarget(operator, call, {
+      question: texts.question,
+      cluster: canBeChanged,
+      needs: 'installation',
+    });
     if (found === undefined || (call.by === 'user' && !(await isConfirmed(texts, found.cluster.name)))) {
       return;
     }

@@ -11,6 +11,7 @@ export const registerSwap: Command = async ({ operator }, call) => {
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to register swapon.service on?',
     cluster: canBeChanged,
+    needs: 'installation',
   });
   if (found === undefined) {
     return;

@@ -27,10 +27,15 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
     question: `Which cluster's unit do you want to ${verb}?`,
     cluster: ({ units }) => units.length > 0,
     needsState: true,
+    needs: 'units',
     none: 'There are no units yet.',
   });
   if (found === undefined) return undefined;
   const { cluster } = found;
+  if (cluster.software.lacks.includes('units')) {
+    const message = `${cluster.software.title} has no commands for single units. Run Show App Logs, or open a terminal on the node.`;
+    throw new ClusterError(message, { code: 'invalidInput' });
+  }
   if (call.by === 'program') {
     const unit = call.args.string('unit');
     if (!cluster.units.some(({ name }) => name === unit) && !cluster.missingUnits.includes(unit)) {

@@ -11,6 +11,7 @@ import { lastSeen } from '../lastSeen';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';
+import { platformSuffix } from './rowContext';
 
 const READING = 'reading…';
 /** Older releases are offered by Roll Back. */
@@ -150,7 +151,7 @@ function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
     // A problem comes first, because a narrow sidebar cuts off the end.
     description: (health === 'running' ? place : [state, ...place]).join(' · '),
     icon: UNIT_ICONS[health],
-    context: 'appProcess',
+    context: `appProcess${platformSuffix(cluster)}`,
     target: new Target(cluster.id, node, unitName, { name: app, processType: type }),
     tooltip: tooltip(`${app} ${type}.${number}`, [
       ['State', state],

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { SecuritySeen } from '../../core/manage/securityFiles';
-import { hasControlPanel, reachedFrom } from '../../core/model/cluster';
+import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -10,7 +10,6 @@ import { age, count, list } from '../words';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
 import { dnsFacts } from '../dns/dnsFacts';
 import { Row } from './row';
-import { DEIS_PORTS } from '../../platforms/deis/model/ports';
 
 /** One thing that protects the cluster, as last observed. */
 interface Fact {
@@ -41,7 +40,7 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
   if (cluster.state === 'creating' || cluster.state === 'destroying') return undefined;
   const seen = operator.admin.seen(cluster.id);
   const facts: Fact[] = [
-    ...cloudFacts(cluster),
+    ...(isOnComputer(cluster) ? [LOCAL_PORTS] : cloudFacts(cluster)),
     ...platformFacts(cluster, seen),
     hostKeyFact(cluster, seen),
     ...dnsFacts(cluster, operator),
@@ -53,12 +52,19 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
     label: 'Security',
     description: wrong.length > 0 ? count(wrong.length, 'problem') : isKnown ? 'no problems' : 'not checked yet',
     icon: groupIcon('shield', wrong.length > 0 ? 'starting' : undefined),
-    context: isPlatformInstalled(cluster) ? 'security' : 'security.bare',
+    context: contextOf(cluster),
     target: new Target(cluster.id),
     tooltip: ['Who can reach the cluster and its platform.', ...wrong.map(({ explanation }) => explanation)].join('\n'),
     children: () => facts.map((fact) => factRow(cluster, fact)),
   });
 }
+
+function contextOf(cluster: ClusterSnapshot): string {
+  if (!isPlatformInstalled(cluster) || isOnComputer(cluster)) return 'security.bare';
+  return hasUsers(cluster) ? 'security' : 'security.no-users';
+}
+
+const hasUsers = ({ software }: ClusterSnapshot): boolean => !software.lacks.includes('users');
 
 function factRow({ id }: ClusterSnapshot, fact: Fact): Row {
   const { remedy } = fact;
@@ -85,11 +91,19 @@ const unread = (id: string, label: string, explanation: string): Fact => ({
   explanation,
 });
 
+const LOCAL_PORTS: Fact = {
+  id: 'localPorts',
+  label: 'Open ports',
+  text: 'this computer only',
+  state: 'good',
+  explanation: 'The nodes publish their ports on 127.0.0.1. Other computers cannot reach them.',
+};
+
 function cloudFacts(cluster: ClusterSnapshot): Fact[] {
   const { exposure } = cluster;
   const firewall = { id: 'firewall', label: 'Cloud firewall' };
   const ports = { id: 'ports', label: 'Open ports' };
-  const protects = 'It blocks etcd, the database and other services that need no password.';
+  const protects = `It blocks ${cluster.software.consensus}${hasUsers(cluster) ? ', the database' : ''} and other services that need no password.`;
   if (exposure?.publicPorts === undefined) {
     return [
       unread(firewall.id, firewall.label, protects),
@@ -152,7 +166,7 @@ function explainPorts(
   cluster: ClusterSnapshot,
   ports: readonly number[],
 ): Pick<Fact, 'explanation'> & Partial<Pick<Fact, 'remedy'>> {
-  const closed = DEIS_PORTS.public.filter((port) => !ports.includes(port));
+  const closed = cluster.software.publicPorts.filter((port) => !ports.includes(port));
   if (closed.length === 0 || !isPlatformInstalled(cluster)) {
     const open = ports.map((port) => PORT_USES[port] ?? String(port));
     return {
@@ -166,7 +180,7 @@ function explainPorts(
 }
 
 function platformFacts(cluster: ClusterSnapshot, seen: SecuritySeen | undefined): Fact[] {
-  return isPlatformInstalled(cluster) ? [adminFact(seen), registrationFact(seen)] : [];
+  return isPlatformInstalled(cluster) && hasUsers(cluster) ? [adminFact(seen), registrationFact(seen)] : [];
 }
 
 function adminFact(seen: SecuritySeen | undefined): Fact {

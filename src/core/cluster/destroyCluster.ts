@@ -1,5 +1,4 @@
-import type { ClusterStore } from './clusterStore';
-import { destroyDamaged, type DestroyDeps } from './destroyDamaged';
+import { destroyDamaged } from './destroyDamaged';
 import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError, DESTROYING } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
@@ -7,21 +6,17 @@ import { Deletions } from '../machines/deletions';
 import { compareOwner, wrongOwner } from '../machines/owner';
 import { destroyPlan } from '../machines/destroySteps';
 import { beginDestroy, endFailedDestroy } from '../machines/partlyDeleted';
-import type { Jobs } from './jobs';
 import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
-import type { Operations } from '../plan/operations';
 import type { Cloud } from '../ports/cloud';
-
-interface Parts {
-  readonly deps: DestroyDeps;
-  readonly clusterStore: ClusterStore;
-  readonly jobs: Jobs;
-  readonly operations: Operations;
-}
+import type { OperatorParts } from './operatorParts';
 
 /** Cancels a running operation, then deletes the cluster's resources in the account and its files on this computer. */
-export async function destroyCluster(parts: Parts, clusterId: string, context: OperationContext): Promise<void> {
+export async function destroyCluster(
+  parts: OperatorParts,
+  clusterId: string,
+  context: OperationContext,
+): Promise<void> {
   const { deps, clusterStore, jobs, operations } = parts;
   let journal: Journal;
   try {
@@ -57,7 +52,11 @@ export async function destroyCluster(parts: Parts, clusterId: string, context: O
 }
 
 /** A destroy that can't begin must not cancel the running operation. That operation owns the journal, so this only reads. */
-async function openOwnAccount({ deps, clusterStore }: Parts, journal: Journal, signal: AbortSignal): Promise<Cloud> {
+async function openOwnAccount(
+  { deps, clusterStore }: OperatorParts,
+  journal: Journal,
+  signal: AbortSignal,
+): Promise<Cloud> {
   const { cloud, computer } = await deps.openProvider(journal.spec.provider);
   // In another engine, the containers would look deleted.
   if (computer !== undefined && (await computer.check(0, signal)).id !== journal.accountUuid) {

@@ -1,5 +1,4 @@
 import { readFile } from 'node:fs/promises';
-import type { ClusterStore } from './clusterStore';
 import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../machines/owner';
@@ -10,22 +9,12 @@ import type { OperationContext } from '../model/requests';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
-import type { SecretStore } from '../ports/secrets';
 import { waitUntil } from '../plan/poll';
 import { clusterSecrets } from '../model/secretKeys';
+import { readByTagAndIds } from '../machines/readDroplets';
+import type { OperatorParts } from './operatorParts';
 
-export interface DestroyDeps {
-  openProvider(name: ProviderName): Promise<Provider>;
-  /** False for a provider that can't have clusters, because it was never used here. */
-  mayHaveClusters?(name: ProviderName): boolean;
-  readonly secrets: SecretStore;
-  readonly log: Log;
-}
-
-interface Parts {
-  readonly deps: DestroyDeps;
-  readonly clusterStore: ClusterStore;
-}
+type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 
 interface Lost {
   readonly id: string;
@@ -102,7 +91,7 @@ interface Found {
 
 /** `failure`: the account can't be read, for example without a token. The search continues in the others. */
 async function open(
-  deps: DestroyDeps,
+  deps: Parts['deps'],
   name: ProviderName,
   signal: AbortSignal,
 ): Promise<Found | { readonly failure: Error }> {
@@ -167,10 +156,8 @@ async function destroyFound(
 
 /** By tag, and by the ids that the journal names. A damaged id may be that of a droplet of the user. */
 async function findDroplets(cloud: Cloud, { id, dropletIds }: Lost, signal: AbortSignal): Promise<Droplet[]> {
-  const tagged = await cloud.listDropletsByTag(clusterTag(id), signal);
-  const others = dropletIds.filter((dropletId) => !tagged.some((droplet) => droplet.id === dropletId));
-  const named = await Promise.all(others.map((dropletId) => cloud.getDroplet(dropletId, signal)));
-  return [...tagged, ...named.filter((droplet) => droplet !== undefined).filter((droplet) => mayBelongTo(id, droplet))];
+  const { tagged, others } = await readByTagAndIds(cloud, id, dropletIds, signal);
+  return [...tagged, ...others.filter((droplet) => mayBelongTo(id, droplet))];
 }
 
 /** The names of droplets that may belong to the cluster, although neither a tag nor the journal says so. */

@@ -5,6 +5,7 @@ import type { Run } from '../ports/step';
 import { firewallName } from '../model/names';
 import { compareOwner, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
+import { dropletIds, readDroplets } from './readDroplets';
 
 /**
  * With another team's token, running droplets would look deleted, and new ones would be created in the wrong account.
@@ -17,7 +18,7 @@ export async function ensureSameAccount(run: Run): Promise<void> {
     case 'same':
       return;
     case 'another':
-      throw wrongAccount(run, account);
+      throw wrongOwner(run.clusterId, account, { consequence: 'Nothing was changed.' });
     case 'unknown':
       await saveOwner(run, account);
   }
@@ -58,25 +59,18 @@ async function isSeen(run: Run): Promise<boolean> {
   if ((await cloud.hasTag?.(clusterTag(run.clusterId), run.signal)) === true) {
     return true;
   }
-  const droplets = await Promise.all(dropletIds(run).map((id) => cloud.getDroplet(id, run.signal)));
-  if (droplets.some((droplet) => droplet !== undefined)) {
+  if ((await readDroplets(run)).length > 0) {
     return true;
   }
   const firewalls = (await cloud.listFirewalls?.(run.signal)) ?? [];
   return firewalls.some(({ id, name }) => id === firewallId || name === firewallName(run.clusterId));
 }
 
-const dropletIds = (run: Run): number[] => run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
-
 const mayHaveDroplets = (run: Run): boolean =>
-  dropletIds(run).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
-
-function wrongAccount(run: Run, account: Account): ClusterError {
-  return wrongOwner(run.clusterId, account, { consequence: 'Nothing was changed.' });
-}
+  dropletIds(run.journal.data).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
 
 function unknownOwner(run: Run, account: Account): ClusterError {
-  const ids = dropletIds(run);
+  const ids = dropletIds(run.journal.data);
   const droplets = ids.length === 0 ? 'its droplets' : `its droplets ${ids.join(', ')}`;
   return wrongOwner(run.clusterId, account, {
     cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${droplets}.`,

@@ -2,8 +2,8 @@ import { ClusterError, type ErrorCode } from '../model/errors';
 import type { Run } from '../ports/step';
 import { effect } from './account';
 
-/** The API refused the call, so nothing was deleted. */
-const REFUSED: readonly ErrorCode[] = [
+/** The API refused the call, so it had no effect. */
+export const REFUSED: readonly ErrorCode[] = [
   'tokenMissing',
   'tokenRejected',
   'tokenForbidden',

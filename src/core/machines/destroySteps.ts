@@ -10,6 +10,7 @@ import type { Deletions } from './deletions';
 import { mayStillAppear } from './droplets';
 import { findFirewall } from './firewall';
 import { partOf } from '../ports/cloud';
+import { dropletIds, readByTagAndIds } from './readDroplets';
 
 const TIMEOUT_MS = 5 * 60_000;
 /** The API shows a delete or an earlier create after a moment. */
@@ -17,14 +18,10 @@ const RECHECK_MS = 3_000;
 
 /** Existing droplets with the cluster's tag or with an id from the journal. */
 async function findRemaining(run: Run): Promise<Droplet[]> {
-  const { cloud } = run.provider;
-  const listed = await cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal);
-  const ids = new Set(listed.map(({ id }) => id));
-  const others = run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []).filter((id) => !ids.has(id));
-  const untagged = await Promise.all(others.map((id) => cloud.getDroplet(id, run.signal)));
+  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, dropletIds(run.journal.data), run.signal);
   // Checked last, because the token may have changed: in another account every droplet looks deleted.
   await ensureSameAccount(run);
-  return [...listed, ...untagged.filter((droplet) => droplet !== undefined)];
+  return [...found.tagged, ...found.others];
 }
 
 /** Whether the resource is deleted, after checking that the token still belongs to the cluster's account. */

@@ -7,6 +7,7 @@ import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from '.
 import { nodesInScope } from '../nodes/nodes';
 import type { PlatformSetup } from '../ports/platformSetup';
 import { offers } from '../ports/cloud';
+import { REFUSED } from './deletions';
 
 const POLL_MS = 2_000;
 
@@ -74,17 +75,7 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     created = await effect(run, (signal) => run.provider.cloud.createDroplets(request, signal));
   } catch (error) {
     // The API refused the call, so no droplets will appear. After a cancel or a lost reply they may.
-    if (
-      ClusterError.is(
-        error,
-        'cloudRefused',
-        'tokenForbidden',
-        'tokenRejected',
-        'tokenMissing',
-        'wrongAccount',
-        'rateLimited',
-      )
-    ) {
+    if (ClusterError.is(error, ...REFUSED)) {
       await forgetRequest(run);
     } else {
       // The call that had no reply may have left minutes after the first note: the rate limit can delay it.

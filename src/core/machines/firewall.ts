@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
 import { clusterTag } from '../model/cluster';
-import type { Droplet, Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
+import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
 import { coversDroplet, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
 import { SSH_PORT } from '../model/portNumbers';
 import type { Journal } from '../model/journal';
@@ -9,6 +9,7 @@ import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
 import { effect } from './account';
 import { firewallName } from '../model/names';
 import { offers, partOf } from '../ports/cloud';
+import { readDroplets } from './readDroplets';
 
 const ANYWHERE = ['0.0.0.0/0', '::/0'];
 /** The step's id. Journals of earlier versions record opened ports only by this step. */
@@ -138,12 +139,6 @@ export async function refuseOpenDroplet(run: Run): Promise<void> {
       { code: 'invalidInput' },
     );
   }
-}
-
-async function readDroplets(run: Run): Promise<Droplet[]> {
-  const ids = run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
-  const droplets = await Promise.all(ids.map((id) => run.provider.cloud.getDroplet(id, run.signal)));
-  return droplets.filter((droplet) => droplet !== undefined);
 }
 
 /** What all firewalls together allow from the Internet. Undefined when the cluster has no droplets or its provider no firewalls. */

@@ -5,6 +5,7 @@ import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
+import { dropletIds, readDroplets } from './readDroplets';
 
 /** The API may list a deleted droplet for a moment. */
 const RECHECK_MS = 3_000;
@@ -23,7 +24,7 @@ export async function beginDestroy(run: Run, deletions: Deletions): Promise<read
   const wasMarked = journal.data.isDestroying;
   // An earlier destroy may have deleted something, whatever this one does.
   if (wasMarked) deletions.result = 'unknown';
-  const ids = wasMarked ? knownDroplets(run) : await findDroplets(run).catch(() => knownDroplets(run));
+  const ids = wasMarked ? dropletIds(journal.data) : await findDroplets(run).catch(() => dropletIds(journal.data));
   run.signal.throwIfAborted();
   await journal.change((data) => {
     if (!data.isDestroying) {
@@ -106,14 +107,9 @@ async function isSeenTwice(run: Run, isSeen: () => Promise<boolean>): Promise<bo
   return await isSeen();
 }
 
-const knownDroplets = ({ journal }: Run): number[] => journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
-
 /** The ids of the cluster's droplets that exist. A droplet is locked while it is being deleted. */
-async function findDroplets(run: Run): Promise<number[]> {
-  const { cloud } = run.provider;
-  const droplets = await Promise.all(knownDroplets(run).map((id) => cloud.getDroplet(id, run.signal)));
-  return droplets.flatMap((droplet) => (droplet === undefined || droplet.isLocked ? [] : [droplet.id]));
-}
+const findDroplets = async (run: Run): Promise<number[]> =>
+  (await readDroplets(run)).flatMap(({ id, isLocked }) => (isLocked ? [] : id));
 
 /** The steps and the problem to show. Those of a destroy count only while it runs: its window may have been killed. */
 export function shownState(journal: Journal, isBeingDestroyed: boolean): Pick<Journal, 'steps' | 'problem'> {

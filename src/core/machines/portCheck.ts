@@ -57,34 +57,31 @@ export function createPortCheck(setup: PlatformSetup): PortCheck {
   };
 }
 
-/** Finds private ports that answer. Checks again for a while, because a new firewall takes effect with a delay. */
-async function findExposed(run: Run): Promise<string[]> {
-  const privatePorts = [DOCKER_PORT, ...run.platform.ports.private.flatMap(({ ports }) => ports)];
+/** Checks again for a while, because a new firewall or rule takes effect with a delay. */
+async function findLasting(run: Run, find: () => Promise<string[]>, report?: Run['report']): Promise<string[]> {
   const stopwatch = new Stopwatch(run.provider.clock);
   for (;;) {
-    const nodes = await probePorts(run, privatePorts, waitUntilClosed);
-    const open = nodes.filter(({ ports }) => ports.length > 0);
-    if (open.length === 0 || stopwatch.elapsedMs > PROPAGATION_MS) {
-      return open.map(
-        ({ name, ports }) => `${name} answers from the Internet on port ${ports.join(', ')}, which must be closed.`,
-      );
-    }
+    const problems = await find();
+    if (problems[0] === undefined || stopwatch.elapsedMs > PROPAGATION_MS) return problems;
+    report?.(problems[0]);
     await run.provider.clock.sleep(2_000, run.signal);
   }
 }
 
-/** Finds public ports that don't answer. Checks again for a while, because new rules take effect with a delay. */
-async function waitForAnswers(run: Run, setup: PlatformSetup): Promise<string[]> {
-  const stopwatch = new Stopwatch(run.provider.clock);
-  for (;;) {
-    const silent = await findSilent(run, setup);
-    if (silent.length === 0 || stopwatch.elapsedMs > PROPAGATION_MS) {
-      return silent;
-    }
-    run.report(silent[0] ?? '');
-    await run.provider.clock.sleep(2_000, run.signal);
-  }
-}
+const findExposed = (run: Run): Promise<string[]> =>
+  findLasting(run, async () => {
+    const privatePorts = [DOCKER_PORT, ...run.platform.ports.private.flatMap(({ ports }) => ports)];
+    return (await probePorts(run, privatePorts, waitUntilClosed))
+      .filter(({ ports }) => ports.length > 0)
+      .map(({ name, ports }) => `${name} answers from the Internet on port ${ports.join(', ')}, which must be closed.`);
+  });
+
+const waitForAnswers = (run: Run, setup: PlatformSetup): Promise<string[]> =>
+  findLasting(
+    run,
+    () => findSilent(run, setup),
+    (problem) => run.report(problem),
+  );
 
 async function findSilent(run: Run, setup: PlatformSetup): Promise<string[]> {
   const firewall = await findFirewall(run);

@@ -5,23 +5,18 @@ import type { Run, Step } from '../ports/step';
 import { effect } from './account';
 import { tryAgain } from '../plan/tryAgain';
 import { partOf } from '../ports/cloud';
+import { dropletIds, readByTagAndIds } from './readDroplets';
 
 /**
  * Existing droplets of the journal that lack the cluster's tag. Deleting a tag removes it from every droplet. Lists by
  * tag and the cloud firewall then miss them.
  */
 export async function findUntagged(run: Run): Promise<Droplet[]> {
-  const { cloud } = run.provider;
-  const tag = clusterTag(run.clusterId);
-  const known = run.journal.data.nodes.flatMap(({ dropletId }) => dropletId ?? []);
-  if (known.length === 0) {
-    return [];
-  }
-  const tagged = new Set((await cloud.listDropletsByTag(tag, run.signal)).map(({ id }) => id));
-  const others = known.filter((id) => !tagged.has(id));
-  const droplets = await Promise.all(others.map((id) => cloud.getDroplet(id, run.signal)));
+  const known = dropletIds(run.journal.data);
+  if (known.length === 0) return [];
+  const { others } = await readByTagAndIds(run.provider.cloud, run.clusterId, known, run.signal);
   // The list may be outdated.
-  return droplets.filter((droplet) => droplet !== undefined).filter(({ tags }) => !tags.includes(tag));
+  return others.filter(({ tags }) => !tags.includes(clusterTag(run.clusterId)));
 }
 
 /** Creates the tag if it is missing and adds it to the cluster's droplets. Returns the droplets that lacked it. */

@@ -1,3 +1,4 @@
+import { once, setMaxListeners } from 'node:events';
 import type { DomainRecord } from '../model/dnsRecords';
 import { ClusterError } from '../model/errors';
 import type { Account, Image, Region, Size } from '../model/cloud';
@@ -5,7 +6,6 @@ import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
 import type { Finding } from '../ports/outside';
 import type { Provider } from '../ports/provider';
-import { startTimeLimit, type TimeLimit } from './timeLimit';
 import { partOf } from '../ports/cloud';
 import type { Findings, Planning } from '../ports/planning';
 
@@ -43,14 +43,16 @@ export async function takeSurvey(
   limitMs = SURVEY_MS,
 ): Promise<Survey> {
   context.report('Checking the account, the images and the downloads');
-  const limit = startTimeLimit(limitMs, context.signal);
+  const timeUp = new AbortController();
+  const timer = setTimeout(() => timeUp.abort(new ClusterError('no answer in time', { code: 'timedOut' })), limitMs);
+  const signal = AbortSignal.any([context.signal, timeUp.signal]);
+  setMaxListeners(0, signal);
   try {
-    return await askAll(provider, planning, spec, limit);
-  } catch (error) {
+    const survey = await askAll(provider, planning, spec, signal);
     context.signal.throwIfAborted();
-    throw error;
+    return survey;
   } finally {
-    limit.dispose();
+    clearTimeout(timer);
   }
 }
 
@@ -58,24 +60,23 @@ async function askAll(
   provider: Provider,
   { images: bases, downloads }: Planning,
   spec: ClusterSpec,
-  limit: TimeLimit,
+  signal: AbortSignal,
 ): Promise<Survey> {
   const { cloud, discovery, outside } = provider;
   const [accounts, catalogue] = [partOf(provider, 'account'), partOf(provider, 'catalogue')];
-  const { signal } = limit;
   const { dnsZone } = spec;
   return await allOf({
-    account: answer(limit, () => accounts.getAccount(signal)),
-    dropletCount: answer(limit, () => accounts.countDroplets(signal)),
-    dropletNames: answer(limit, () => accounts.listDropletNames(signal)),
-    regions: answer(limit, () => catalogue.listRegions(signal)),
-    sizes: answer(limit, () => catalogue.listSizes(signal)),
-    image: answer(limit, () => catalogue.getImage(spec.image, signal)),
-    availableBases: answer(limit, () => findOffered(provider, bases, signal)),
-    discovery: answer(limit, () => (spec.bootstrap === 'discovery' ? discovery.check?.(signal) : undefined)),
-    dnsRecords: answer(limit, () => (dnsZone === undefined ? undefined : cloud.listDomainRecords?.(dnsZone, signal))),
-    images: findEach(limit, downloads?.images(spec) ?? [], ({ name }) => outside.findImage(name, signal)),
-    files: findEach(limit, downloads?.files(spec) ?? [], ({ url }) => outside.findFile(url, signal)),
+    account: answer(signal, () => accounts.getAccount(signal)),
+    dropletCount: answer(signal, () => accounts.countDroplets(signal)),
+    dropletNames: answer(signal, () => accounts.listDropletNames(signal)),
+    regions: answer(signal, () => catalogue.listRegions(signal)),
+    sizes: answer(signal, () => catalogue.listSizes(signal)),
+    image: answer(signal, () => catalogue.getImage(spec.image, signal)),
+    availableBases: answer(signal, () => findOffered(provider, bases, signal)),
+    discovery: answer(signal, () => (spec.bootstrap === 'discovery' ? discovery.check?.(signal) : undefined)),
+    dnsRecords: answer(signal, () => (dnsZone === undefined ? undefined : cloud.listDomainRecords?.(dnsZone, signal))),
+    images: findEach(signal, downloads?.images(spec) ?? [], ({ name }) => outside.findImage(name, signal)),
+    files: findEach(signal, downloads?.files(spec) ?? [], ({ url }) => outside.findFile(url, signal)),
   });
 }
 
@@ -95,29 +96,26 @@ async function allOf<T extends Record<string, Promise<unknown>>>(asked: T): Prom
   return Object.fromEntries(entries) as { [K in keyof T]: Awaited<T[K]> };
 }
 
-const TIMEOUT_REASON = 'no answer in time';
-
-async function answer<T>(limit: TimeLimit, question: () => Promise<T> | T): Promise<Answer<T>> {
+/** Ends with the signal, even if the question ignores it. */
+async function answer<T>(signal: AbortSignal, question: () => Promise<T> | T): Promise<Answer<T>> {
   try {
-    return { value: await limit.within(question()) };
+    signal.throwIfAborted();
+    const aborted = once(signal, 'abort').then(() => Promise.reject(signal.reason as Error));
+    return { value: await Promise.race([aborted, (async () => await question())()]) };
   } catch (error) {
-    if (limit.hasPassed) {
-      return { failure: new ClusterError(TIMEOUT_REASON, { code: 'timedOut' }) };
-    }
-    if (!limit.signal.aborted && ClusterError.is(error)) {
-      return { failure: error };
-    }
-    throw error;
+    const failure: unknown = signal.aborted ? signal.reason : error;
+    if (ClusterError.is(failure)) return { failure };
+    throw failure;
   }
 }
 
 async function findEach<T extends { readonly name: string }>(
-  limit: TimeLimit,
+  signal: AbortSignal,
   wanted: readonly T[],
   find: (item: T) => Promise<Finding>,
 ): Promise<ReadonlyMap<string, Finding>> {
   const findings = wanted.map(async (item): Promise<readonly [string, Finding]> => {
-    const found = await answer(limit, () => find(item));
+    const found = await answer(signal, () => find(item));
     return [item.name, 'value' in found ? found.value : { state: 'unknown', reason: found.failure.message }];
   });
   return new Map(await Promise.all(findings));

@@ -1,6 +1,5 @@
 import { untilDestroyed } from '../plan/untilDestroyed';
 import { ClusterError, isCancelled } from '../model/errors';
-import { withoutSuffix } from '../model/units';
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
 import type { OperationContext } from '../model/requests';
@@ -18,6 +17,7 @@ import { waitForData } from './waitForData';
 import { waitForRecovery } from './waitForRecovery';
 import { offers } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
+import { withoutSuffix } from '../model/units';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;

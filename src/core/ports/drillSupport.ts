@@ -1,6 +1,6 @@
-import type { UnitInstance } from '../model/snapshot';
 import type { NodeConnection } from './nodeConnection';
 import type { Run } from './step';
+import type { UnitInstance } from '../model/snapshot';
 
 /** A part of the platform that is asked once a second, through a node that stays on. */
 export interface DrillProbe {

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { hasCode } from '../model/errors';
 import { writeFileAtomically } from '../plan/atomicFile';
 import type { Log } from '../ports/log';
-import type { Observation } from './observation';
+import { cachedObservation, type Observation } from './observation';
 import type { UnitWatch } from '../ports/unitWatch';
 
 /** Stores the last known state of each cluster, so that a new window can show it at once. The files can be deleted safely. */
@@ -15,81 +15,7 @@ export interface Cache {
 }
 
 const VERSION = 2;
-const number = v.number();
-const text = v.string();
-const someNumber = v.exactOptional(number);
-const someText = v.exactOptional(text);
-
-const droplet = v.object({
-  id: number,
-  name: text,
-  status: v.picklist(['new', 'active', 'off', 'archive', 'gone']),
-  hasTag: v.boolean(),
-  tags: v.exactOptional(v.array(text)),
-  createdOn: number,
-  listedOn: number,
-  activeOn: someNumber,
-  priceHourly: number,
-  priceMonthly: number,
-  pastPrices: v.exactOptional(
-    v.array(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) })),
-  ),
-  goneOn: someNumber,
-  publicAddress: someText,
-  privateAddress: someText,
-});
-
-const node = v.object({
-  isAnswering: v.boolean(),
-  seenAt: someNumber,
-  seenOn: someNumber,
-  failure: someText,
-  hasOtherHostKey: v.exactOptional(v.boolean()),
-  machineId: someText,
-  vote: v.exactOptional(
-    v.object({
-      isUp: v.boolean(),
-      memberId: someText,
-      leaderId: someText,
-      unhealthyLooks: number,
-    }),
-  ),
-  vitals: v.exactOptional(
-    v.object({
-      memoryTotalMb: number,
-      memoryAvailableMb: number,
-      swapTotalMb: number,
-      swapUsedMb: number,
-      diskTotalMb: number,
-      diskFreeMb: number,
-      load: someNumber,
-    }),
-  ),
-  vitalsAt: someNumber,
-});
-
-const service = v.object({ program: text, ports: v.array(number), isPlatform: v.boolean() });
-const exposure = v.object({
-  bare: v.array(text),
-  opened: v.array(v.object({ firewall: text, services: v.array(service) })),
-  sshFrom: v.exactOptional(v.array(text)),
-  publicPorts: v.exactOptional(v.array(number)),
-});
-
-const file = v.object({
-  version: v.literal(VERSION),
-  seen: v.object({
-    droplets: v.array(droplet),
-    cloudSeenAt: someNumber,
-    cloudProblem: someText,
-    exposure: v.exactOptional(exposure),
-    areNodesSeparated: v.exactOptional(v.boolean()),
-    nodes: v.record(text, node),
-    members: v.array(v.object({ id: text, addresses: v.array(text), machineId: someText, hasStarted: v.boolean() })),
-    units: v.exactOptional(v.unknown()),
-    unitsAt: someNumber,
-  }),
-});
+const file = v.object({ version: v.literal(VERSION), seen: cachedObservation });
 
 export function createCache(folder: string, log: Log): Cache {
   // Ids that are not safe as a file name get no file.

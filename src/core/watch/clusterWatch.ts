@@ -7,14 +7,17 @@ import type { Provider } from '../ports/provider';
 import type { Cache } from './cache';
 import { describeCluster } from './describe';
 import { compareSnapshots } from './difference';
-import { checkCluster, type CheckReads } from './checkCluster';
+import { checkCluster, type Answering } from './checkCluster';
 import { NOTHING_SEEN, without, type Observation } from './observation';
 import type { FirewallList } from './firewallList';
-import { watchHeartbeats } from './heartbeat';
 import { createPollInterval, type UserTime } from './pollInterval';
 import { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 import { ReadOrder } from './readOrder';
+import { checkHeartbeats, HEARTBEAT_MS } from './heartbeat';
+import type { Check } from './check';
+import { checkCloud } from './checkCloud';
+import type { Failover } from './failover';
 
 type CheckKind = 'poll' | 'refresh';
 
@@ -39,7 +42,9 @@ export interface WatchDeps {
 export class ClusterWatch implements Disposable {
   readonly #deps: WatchDeps;
   readonly #lifetime = new AbortController();
-  readonly #reads: CheckReads = { cloud: new SharedReads(), nodes: new SharedReads(), units: new ReadOrder() };
+  readonly #cloudReads = new SharedReads();
+  readonly #nodeReads = new SharedReads<Failover<Answering>>();
+  readonly #unitReads = new ReadOrder();
   readonly #heartbeats = new SharedReads();
   #cluster: TrackedCluster;
   #seen: Observation = NOTHING_SEEN;
@@ -98,21 +103,7 @@ export class ClusterWatch implements Disposable {
       this.#aging?.abort();
       this.#loop = new AbortController();
       void this.#run(this.#loop.signal);
-      void watchHeartbeats(
-        {
-          time: this.#deps.time,
-          log: this.#deps.log,
-          provider: () => this.#provider,
-          cluster: () => this.#cluster,
-          seen: () => this.#seen,
-          update: (change) => {
-            this.#update(change(this.#seen));
-            this.#pause?.abort(); // Check the consequences at once.
-          },
-          reads: this.#heartbeats,
-        },
-        this.#loop.signal,
-      );
+      void this.#listen(this.#loop.signal);
     }
   }
 
@@ -164,6 +155,24 @@ export class ClusterWatch implements Disposable {
     }
   }
 
+  async #listen(signal: AbortSignal): Promise<void> {
+    const update: Check['update'] = (change) => {
+      this.#update(change(this.#seen));
+      this.#pause?.abort(); // Check the consequences at once.
+    };
+    for (;;) {
+      await this.#deps.time.sleep(HEARTBEAT_MS, signal);
+      if (signal.aborted) return;
+      if (this.#provider !== undefined) checkHeartbeats({ ...this.#checkOf(this.#provider), update, signal }, this.#heartbeats);
+    }
+  }
+
+  #checkOf(provider: Provider): Check {
+    const { time, log } = this.#deps;
+    const update: Check['update'] = (change) => this.#update(change(this.#seen));
+    return { cluster: this.#cluster, provider, time, log, signal: this.#lifetime.signal, seen: () => this.#seen, update };
+  }
+
   /** Waits for a check for a limited time. The check continues until its own deadlines. */
   async #checkWithin(kind: CheckKind, signal: AbortSignal): Promise<void> {
     const start = this.#deps.time.now();
@@ -187,23 +196,14 @@ export class ClusterWatch implements Disposable {
     }
     try {
       // Opened for each check, because a new token or a restarted practice cloud needs a new provider.
-      const provider = await this.#deps.providers(this.#cluster.spec.provider);
-      this.#provider = provider;
-      await checkCluster(
-        {
-          provider,
-          time: this.#deps.time,
-          log: this.#deps.log,
-          seen: () => this.#seen,
-          update: (change) => this.#update(change(this.#seen)),
-          reads: this.#reads,
-          isCloudDue: this.#isCloudDue() || kind === 'refresh',
-          firewalls: this.#deps.firewalls,
-          onAnswer: (tookMs) => (this.#slowestMs = Math.max(this.#slowestMs, tookMs)),
-        },
-        this.#cluster,
-        this.#lifetime.signal,
-      );
+      this.#provider = await this.#deps.providers(this.#cluster.spec.provider);
+      const check = this.#checkOf(this.#provider);
+      const cloud =
+        this.#isCloudDue() || kind === 'refresh'
+          ? this.#cloudReads.run('droplets', () => checkCloud(check, this.#deps.firewalls))
+          : Promise.resolve();
+      const onAnswer = (tookMs: number): number => (this.#slowestMs = Math.max(this.#slowestMs, tookMs));
+      await checkCluster({ ...check, nodeReads: this.#nodeReads, unitReads: this.#unitReads, onAnswer }, cloud);
       this.#markCurrent();
     } catch (error) {
       this.#fail(error);
@@ -228,8 +228,8 @@ export class ClusterWatch implements Disposable {
 
   /** The next check asks everything again, and takes no answer to a call that is already on its way. */
   #expire(): void {
-    this.#reads.cloud.expire();
-    this.#reads.nodes.expire();
+    this.#cloudReads.expire();
+    this.#nodeReads.expire();
     this.#cloudAskedAt = -Infinity;
     if (this.#seen.namesakesAt !== undefined) this.#seen = without(this.#seen, 'namesakesAt');
     this.#deps.firewalls.expire(this.#cluster.spec.provider);

@@ -1,19 +1,13 @@
 import { isBilled, machineWord } from '../model/cluster';
-import { accruedCost, addPrices, isWorthACent } from '../model/cost';
+import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
-import {
-  voteOf,
-  type ClusterSnapshot,
-  type CostSnapshot,
-  type NodeSnapshot,
-  type QuorumSnapshot,
-} from '../model/snapshot';
+import type { ClusterSnapshot, CostSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { countQuorum, evaluate, isMember, type Quorum } from './verdict';
+import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
 import { describeSoftware } from './software';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
@@ -79,10 +73,8 @@ function findTagLosses({ droplets, exposure }: Observation): string[] {
 
 /** Whether quorum is surely lost, even if no member answers: too many of them are powered off or deleted. */
 function isPoweredDown({ members }: Quorum, nodes: readonly NodeSnapshot[], seen: Observation): boolean {
-  const lost = nodes.filter(
-    (node) => (node.state === 'off' || node.state === 'gone') && voteOf(node) === 'down' && isMember(node, seen),
-  );
-  return lost.length > 0 && members - lost.length < quorumSize(members);
+  const lost = countDown(nodes.filter(({ state }) => state === 'off' || state === 'gone'), seen);
+  return lost > 0 && members - lost < quorumSize(members);
 }
 
 const describeQuorum = ({ members, up, isProven }: Quorum): QuorumSnapshot => ({
@@ -102,10 +94,7 @@ function lastSeen(seen: Observation): number | undefined {
 
 /** Powered-off droplets are still billed; deleted ones are not. */
 export function describeCost(droplets: readonly DropletSeen[], providerNow: number): CostSnapshot {
-  const priceOf = (droplet: DropletSeen): { hourly: number; monthly: number } => ({
-    hourly: droplet.priceHourly,
-    monthly: droplet.priceMonthly,
-  });
+  const priceOf = ({ priceHourly: hourly, priceMonthly: monthly }: DropletSeen): Price => ({ hourly, monthly });
   const sinceCreation = droplets
     .map((droplet) =>
       accruedCost(

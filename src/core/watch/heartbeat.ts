@@ -1,78 +1,49 @@
 import { ClusterError } from '../model/errors';
 import type { ClusterNode } from '../model/cluster';
-import type { Log } from '../ports/log';
-import type { Provider } from '../ports/provider';
-import { currentStatus, withNode, type Observation } from './observation';
-import { waitForAnswer, type UserTime } from './pollInterval';
-import type { SharedReads } from './sharedReads';
-import type { TrackedCluster } from './tracked';
+import { currentStatus, withNode } from './observation';
+import { waitForAnswer } from './pollInterval';
 import type { Role } from '../ports/votes';
+import { isHung, type Check } from './check';
+import type { SharedReads } from './sharedReads';
 
 /** Full checks may be 15 seconds apart and wait long for a slow node. These limits detect a dead node within ten seconds. */
-const INTERVAL_MS = 2_000;
+export const HEARTBEAT_MS = 2_000;
 const MIN_AGE_MS = 1_000;
 const ANSWER_MS = 2_000;
 const PING_MS = 3_000;
 
-export interface HeartbeatDeps {
-  readonly time: UserTime;
-  readonly log: Log;
-  provider(): Provider | undefined;
-  cluster(): TrackedCluster;
-  seen(): Observation;
-  /** Called only if something has changed. */
-  update(change: (seen: Observation) => Observation): void;
-  /** By node name. */
-  readonly reads: SharedReads;
+/** Asks between two full checks whether the nodes that answered last time still do. Updates only what has changed. */
+export function checkHeartbeats(check: Check, reads: SharedReads): void {
+  if (check.cluster.activity === 'destroying') return;
+  for (const node of check.cluster.nodes) if (isDue(check, node)) void reads.run(node.name, () => checkNode(check, node));
 }
 
-/** Checks between two full checks whether the nodes that answered last time still do. */
-export async function watchHeartbeats(deps: HeartbeatDeps, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    await deps.time.sleep(INTERVAL_MS, signal);
-    const provider = deps.provider();
-    if (signal.aborted) {
-      return;
-    }
-    if (provider !== undefined && deps.cluster().activity !== 'destroying') {
-      const nodes = deps.cluster().nodes.filter((node) => isDue(deps, node));
-      nodes.forEach((node) => void deps.reads.run(node.name, () => checkNode(deps, provider, node, signal)));
-    }
-  }
+function isDue(check: Check, { dropletId }: ClusterNode): boolean {
+  const hasPower = currentStatus(check.seen(), dropletId) !== 'off';
+  const node = check.seen().nodes[dropletId];
+  return hasPower && node?.isAnswering === true && check.time.now() - (node.seenAt ?? 0) >= MIN_AGE_MS;
 }
 
-function isDue(deps: HeartbeatDeps, { dropletId }: ClusterNode): boolean {
-  const hasPower = currentStatus(deps.seen(), dropletId) !== 'off';
-  const node = deps.seen().nodes[dropletId];
-  return hasPower && node?.isAnswering === true && deps.time.now() - (node.seenAt ?? 0) >= MIN_AGE_MS;
-}
-
-async function checkNode(
-  deps: HeartbeatDeps,
-  provider: Provider,
-  node: ClusterNode,
-  signal: AbortSignal,
-): Promise<void> {
-  const wait: UserTime['sleep'] = (ms, until) => waitForAnswer(provider.clock, deps.time, ms, until);
-  const role = await withTimeout(wait, ANSWER_MS, signal, (until) => askForRole(deps, node, until));
-  const address = deps.seen().droplets.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
+async function checkNode(check: Check, node: ClusterNode): Promise<void> {
+  const role = await withTimeout(check, ANSWER_MS, (until) => askForRole(check, node, until));
+  const address = check.seen().droplets.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
   if (role !== undefined || address === undefined) {
-    noteRole(deps, node, role);
+    noteRole(check, node, role);
     return;
   }
   // A node that swaps may answer everything late except this.
-  const isAlive = await withTimeout(wait, PING_MS, signal, (until) => provider.dialer.probe(address, until));
-  if (isAlive !== true && !signal.aborted && provider.clock.isHung?.() !== true) {
-    deps.log.debug(`${deps.cluster().name}: ${node.name} no longer answers.`);
-    deps.update((seen) => withNode(seen, node, { isAnswering: false, failure: 'It does not answer over SSH.' }));
+  const isAlive = await withTimeout(check, PING_MS, (until) => check.provider.dialer.probe(address, until));
+  if (isAlive !== true && !check.signal.aborted && !isHung(check)) {
+    check.log.debug(`${check.cluster.name}: ${node.name} no longer answers.`);
+    check.update((seen) => withNode(seen, node, { isAnswering: false }));
   }
 }
 
 /** Asks the node for its leader. Empty if its member is down. */
-async function askForRole(deps: HeartbeatDeps, node: ClusterNode, until: AbortSignal): Promise<Partial<Role>> {
-  const connection = await deps.cluster().connect(node.name, until);
+async function askForRole(check: Check, node: ClusterNode, until: AbortSignal): Promise<Partial<Role>> {
+  const connection = await check.cluster.connect(node.name, until);
   try {
-    return await deps.cluster().platform.votes.readRole(connection, until);
+    return await check.cluster.platform.votes.readRole(connection, until);
   } catch (error) {
     if (ClusterError.is(error, 'sshUnreachable', 'sshClosed') || until.aborted) {
       throw error;
@@ -83,27 +54,19 @@ async function askForRole(deps: HeartbeatDeps, node: ClusterNode, until: AbortSi
   }
 }
 
-function noteRole(deps: HeartbeatDeps, node: ClusterNode, role: Partial<Role> = {}): void {
-  const before = deps.seen().nodes[node.dropletId]?.vote;
+function noteRole(check: Check, node: ClusterNode, role: Partial<Role> = {}): void {
+  const before = check.seen().nodes[node.dropletId]?.vote;
   const hasChanged = (key: 'leaderId' | 'isCutOff'): boolean => role[key] !== undefined && role[key] !== before?.[key];
   if (before !== undefined && (hasChanged('leaderId') || hasChanged('isCutOff'))) {
-    deps.update((seen) => withNode(seen, node, { isAnswering: true, vote: { ...before, ...role } }));
+    check.update((seen) => withNode(seen, node, { isAnswering: true, vote: { ...before, ...role } }));
   }
 }
 
 /** Undefined if there was no answer in time. */
-async function withTimeout<T>(
-  wait: UserTime['sleep'],
-  ms: number,
-  signal: AbortSignal,
-  ask: (until: AbortSignal) => Promise<T>,
-): Promise<T | undefined> {
+async function withTimeout<T>(check: Check, ms: number, ask: (until: AbortSignal) => Promise<T>): Promise<T | undefined> {
   const over = new AbortController();
-  const until = AbortSignal.any([signal, over.signal]);
+  const until = AbortSignal.any([check.signal, over.signal]);
   const answer = ask(until).catch(() => undefined);
-  try {
-    return await Promise.race([answer, wait(ms, until).then(() => undefined)]);
-  } finally {
-    over.abort();
-  }
+  const timeout = waitForAnswer(check.provider.clock, check.time, ms, until).then(() => undefined);
+  return await Promise.race([answer, timeout]).finally(() => over.abort());
 }

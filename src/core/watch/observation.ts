@@ -1,84 +1,122 @@
-import type { DropletStatus } from '../model/cloud';
-import type { PriceHistory } from '../model/cost';
-import type { Exposure } from '../model/exposure';
-import type { NodeVitals } from '../model/snapshot';
-import type { Member } from '../model/members';
+import * as v from 'valibot';
 import type { UnitsSeen } from '../ports/unitWatch';
 import type { Role } from '../ports/votes';
 
-/**
- * The observed state of one cluster, as plain JSON that is also the content of the cache file. Times called `…At` are this
- * computer's, times called `…On` the provider's, which may run faster.
- */
-export interface Observation {
-  readonly droplets: readonly DropletSeen[];
-  readonly cloudSeenAt?: number;
-  readonly cloudProblem?: string;
+const number = v.number();
+const text = v.string();
+const someNumber = v.exactOptional(number);
+const someText = v.exactOptional(text);
+const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
+
+const droplet = v.object({
+  id: number,
+  name: text,
+  status: v.picklist(['new', 'active', 'off', 'archive', 'gone']),
+  hasTag: v.boolean(),
+  tags: v.exactOptional(list(text)),
+  createdOn: number,
+  /** When the provider last listed it. A deleted droplet costs nothing after that. */
+  listedOn: number,
+  /** When it was first found deleted. */
+  goneOn: someNumber,
+  /** Since when it has been active. A booting droplet gets some minutes to answer. */
+  activeOn: someNumber,
+  priceHourly: number,
+  priceMonthly: number,
+  pastPrices: v.exactOptional(list(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) }))),
+  publicAddress: someText,
+  privateAddress: someText,
+});
+export type DropletSeen = v.InferOutput<typeof droplet>;
+
+const vote = v.object({
+  /** True if the member answers. */
+  isUp: v.boolean(),
+  memberId: someText,
+  leaderId: someText,
+  /** Number of consecutive checks in which the member had no quorum. 1 as long as an election may take. 0: it has quorum. */
+  unhealthyLooks: number,
+});
+
+export interface VoteSeen extends v.InferOutput<typeof vote>, Pick<Role, 'isCutOff'> {
+  /** The time of the first check without quorum, in the provider's time. */
+  readonly unhealthySince?: number;
+  /** The first answer since which it has had quorum, or has had none. */
+  readonly sinceAt?: number;
+  /** When it was last asked. */
+  readonly askedAt?: number;
+}
+
+const node = v.object({
+  isAnswering: v.boolean(),
+  seenAt: someNumber,
+  seenOn: someNumber,
+  /** Why it does not answer, in one sentence. Absent: it is silent. */
+  failure: someText,
+  /** It answers with another host key, as a rebuilt droplet does. */
+  hasOtherHostKey: v.exactOptional(v.boolean()),
+  machineId: someText,
+  vote: v.exactOptional(vote),
+  vitals: v.exactOptional(
+    v.object({
+      memoryTotalMb: number,
+      memoryAvailableMb: number,
+      swapTotalMb: number,
+      swapUsedMb: number,
+      diskTotalMb: number,
+      diskFreeMb: number,
+      load: someNumber,
+    }),
+  ),
+  vitalsAt: someNumber,
+});
+
+export interface NodeSeen extends v.InferOutput<typeof node> {
+  readonly vote?: VoteSeen;
+}
+
+const service = v.object({ program: text, ports: list(number), isPlatform: v.boolean() });
+const exposure = v.object({
+  bare: list(text),
+  opened: list(v.object({ firewall: text, services: list(service) })),
+  sshFrom: v.exactOptional(list(text)),
+  publicPorts: v.exactOptional(list(number)),
+});
+
+/** The part of an observation that the next window gets. */
+export const cachedObservation = v.object({
+  droplets: list(droplet),
+  cloudSeenAt: someNumber,
+  cloudProblem: someText,
   /** Absent until the firewalls have been read. */
-  readonly exposure?: Exposure;
+  exposure: v.exactOptional(exposure),
   /** The cluster's firewall lacks the rules by which the nodes reach each other. */
-  readonly areNodesSeparated?: boolean;
-  /** Names of deleted nodes that a droplet without the tag has, and when they were read. Not cached. */
-  readonly untaggedNamesakes?: readonly string[];
-  readonly namesakesAt?: number;
+  areNodesSeparated: v.exactOptional(v.boolean()),
+  nodes: v.record(text, node),
+  /** The configured members, as last read. */
+  members: list(v.object({ id: text, addresses: list(text), machineId: someText, hasStarted: v.boolean() })),
+  units: v.exactOptional(v.unknown()),
+  /** When the units of the whole cluster were last read. */
+  unitsAt: someNumber,
+});
+
+/**
+ * The observed state of one cluster, as plain JSON. Times called `…At` are this computer's, times called `…On` the provider's,
+ * which may run faster.
+ */
+export interface Observation extends Readonly<v.InferOutput<typeof cachedObservation>> {
   /** By droplet id. */
   readonly nodes: Readonly<Record<string, NodeSeen>>;
-  /** The configured members, as last read. */
-  readonly members: readonly Member[];
   readonly units?: UnitsSeen;
-  /** When the units of the whole cluster were last read, and the number of failed checks since then. */
-  readonly unitsAt?: number;
+  /** Number of checks since `unitsAt` in which the units could not be read. */
   readonly missedLooks?: number;
-  /** The platform's domain. Not cached: without an answer, the journal's counts. */
+  /** Names of deleted nodes that a droplet without the tag has, and when they were read. */
+  readonly untaggedNamesakes?: readonly string[];
+  readonly namesakesAt?: number;
+  /** The platform's domain. Without an answer, the journal's counts. */
   readonly domain?: string;
   /** True for a state from the cache or from an unfinished first check. It is shown as last known. */
   readonly isRemembered: boolean;
-}
-
-export interface DropletSeen extends PriceHistory {
-  readonly id: number;
-  readonly name: string;
-  readonly status: DropletStatus | 'gone';
-  readonly hasTag: boolean;
-  readonly tags?: readonly string[];
-  readonly createdOn: number;
-  /** When the provider last listed it. A deleted droplet costs nothing after that. */
-  readonly listedOn: number;
-  /** When it was first found deleted. */
-  readonly goneOn?: number;
-  /** Since when it has been active. A booting droplet gets some minutes to answer. */
-  readonly activeOn?: number;
-  readonly priceHourly: number;
-  readonly priceMonthly: number;
-  readonly publicAddress?: string;
-  readonly privateAddress?: string;
-}
-
-export interface NodeSeen {
-  readonly isAnswering: boolean;
-  readonly seenAt?: number;
-  readonly seenOn?: number;
-  /** Why it does not answer, in one sentence. */
-  readonly failure?: string;
-  /** It answers with another host key, as a rebuilt droplet does. */
-  readonly hasOtherHostKey?: boolean;
-  readonly machineId?: string;
-  readonly vote?: VoteSeen;
-  readonly vitals?: NodeVitals;
-  readonly vitalsAt?: number;
-}
-
-export interface VoteSeen extends Partial<Role> {
-  /** True if the member answers. */
-  readonly isUp: boolean;
-  /** Number of consecutive checks in which the member had no quorum. 1 as long as an election may take. 0: it has quorum. */
-  readonly unhealthyLooks: number;
-  /** The time of the first of these checks, in the provider's time. */
-  readonly unhealthySince?: number;
-  /** The first answer since which it has had quorum, or has had none. Not cached. */
-  readonly sinceAt?: number;
-  /** When it was last asked. Not cached. */
-  readonly askedAt?: number;
 }
 
 export const NOTHING_SEEN: Observation = { droplets: [], nodes: {}, members: [], isRemembered: true };

@@ -1,15 +1,10 @@
-import type { ProviderName } from '../model/cluster';
-import type { Log } from '../ports/log';
-import type { Provider } from '../ports/provider';
 import { createCache } from './cache';
-import { ClusterWatch } from './clusterWatch';
+import { ClusterWatch, type WatchDeps } from './clusterWatch';
 import { FirewallList } from './firewallList';
 import { realTime, type UserTime } from './pollInterval';
 import type { Observer } from './tracked';
 
-export interface ObserverDeps {
-  readonly providers: (name: ProviderName) => Promise<Provider>;
-  readonly log: Log;
+export interface ObserverDeps extends Pick<WatchDeps, 'providers' | 'log'> {
   readonly cacheFolder: string;
   /** For tests; the default is this computer's time. */
   readonly time?: UserTime;

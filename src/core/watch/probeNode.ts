@@ -5,47 +5,35 @@ import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo } from '../parse/proc';
 import { readExactTime } from '../plan/readExactTime';
 import type { NodeConnection } from '../ports/nodeConnection';
-import type { Provider } from '../ports/provider';
 import type { VoteSeen } from './observation';
-import type { UserTime } from './pollInterval';
-import type { Role, Votes } from '../ports/votes';
+import type { Role } from '../ports/votes';
+import { isHung, withDeadline, type Check } from './check';
+import type { ClusterNode } from '../model/cluster';
 
 /** Login can take long on a node that swaps. A node without power never answers. */
 const CONNECT_MS = 15_000;
 const COMMAND_MS = 10_000;
 
-export interface Probe {
+interface Probe {
   readonly connection: NodeConnection;
   readonly vote: VoteSeen;
 }
 
-interface Question {
-  readonly provider: Provider;
-  readonly votes: Votes;
-  readonly connect: (signal: AbortSignal) => Promise<NodeConnection>;
-  readonly before: VoteSeen | undefined;
-  readonly time: UserTime;
-  /** How long the members may be without a leader. */
-  readonly electionMs: number;
-  readonly signal: AbortSignal;
-}
-
 /** Checks one node within its own deadline. Rejects if the node does not answer, but not if only its member is down. */
-export async function probeNode(question: Question): Promise<Probe> {
-  try {
-    return await probeOnce(question);
-  } catch (error) {
-    if (ClusterError.is(error, 'sshClosed')) {
-      return await probeOnce(question); // The cached connection was dead. This opens a new one.
-    }
-    throw error;
-  }
+export function probeNode(check: Check, node: ClusterNode): Promise<Probe> {
+  const seen = check.seen().nodes[node.dropletId];
+  const before = seen?.isAnswering === true ? seen.vote : undefined; // After a boot it needs time to find the others.
+  return probeOnce(check, node, before).catch((error: unknown) => {
+    if (!ClusterError.is(error, 'sshClosed')) throw error;
+    return probeOnce(check, node, before); // The cached connection was dead. This opens a new one.
+  });
 }
 
 /** The calls have their own deadlines, so that the adapter can tell a dead node from a slow one. */
-async function probeOnce({ provider, votes, connect, before, time, electionMs, signal }: Question): Promise<Probe> {
-  const connection = await withDeadline(provider, CONNECT_MS, signal, connect);
-  const { clock } = provider;
+async function probeOnce(check: Check, { name }: ClusterNode, before: VoteSeen | undefined): Promise<Probe> {
+  const { cluster, time, signal } = check;
+  const [{ clock }, { votes }] = [check.provider, cluster.platform];
+  const connection = await withDeadline(check, CONNECT_MS, (until) => cluster.connect(name, until));
   // An election lasts a moment of real time in a fast provider, so an estimate of its time is not good enough.
   const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());
   const askedOn = before?.unhealthyLooks === 1 ? await readTime() : clock.now();
@@ -58,7 +46,7 @@ async function probeOnce({ provider, votes, connect, before, time, electionMs, s
     const isAsBefore = before?.isUp === true && isHealthy === (before.unhealthyLooks === 0);
     const sinceAt = (isAsBefore ? before.sinceAt : undefined) ?? time.now();
     const unhealthySince = isHealthy ? undefined : (before?.unhealthySince ?? (await readTime()));
-    const mayBeElecting = askedOn - (unhealthySince ?? askedOn) < electionMs;
+    const mayBeElecting = askedOn - (unhealthySince ?? askedOn) < votes.electionMs(cluster.spec);
     const unhealthyLooks = isHealthy
       ? 0
       : Math.max(role.isCutOff === true ? 2 : 1, countUnhealthy(before, mayBeElecting));
@@ -66,10 +54,7 @@ async function probeOnce({ provider, votes, connect, before, time, electionMs, s
     return { connection, vote: { isUp: true, sinceAt, askedAt, unhealthyLooks, ...since, ...role } };
   } catch (error) {
     signal.throwIfAborted();
-    if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged')) {
-      throw error;
-    }
-    if (clock.isHung?.() === true) throw error;
+    if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged') || isHung(check)) throw error;
     // A node without power also keeps the connection silent. Only a command shows the difference.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
     return { connection, vote: { isUp: false, unhealthyLooks: 0 } };
@@ -104,27 +89,5 @@ function readLoad(line: string): number | undefined {
     return parseLoadAverage(line)[0];
   } catch {
     return undefined;
-  }
-}
-
-/** Runs one call with a deadline in provider time. Rejects with timedOut after it. */
-export async function withDeadline<T>(
-  provider: Provider,
-  ms: number,
-  signal: AbortSignal,
-  run: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  signal.throwIfAborted();
-  const deadline = provider.clock.deadline(ms, signal);
-  try {
-    return await run(deadline.signal);
-  } catch (error) {
-    signal.throwIfAborted();
-    if (deadline.hasPassed) {
-      throw new ClusterError('No answer within the time limit.', { code: 'timedOut', remedy: 'refresh', cause: error });
-    }
-    throw error;
-  } finally {
-    deadline.dispose();
   }
 }

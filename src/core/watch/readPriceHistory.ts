@@ -1,16 +1,10 @@
 import type { Droplet } from '../model/cloud';
 import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';
 import type { Provider } from '../ports/provider';
+import type { DropletSeen } from './observation';
 
 /** After a longer pause, a droplet with its last price may have had another size meanwhile. */
 const MAX_PAUSE_MS = 3_600_000;
-
-/** A droplet as it was last listed. */
-interface Listed extends PriceHistory {
-  readonly listedOn: number;
-  readonly priceHourly: number;
-  readonly priceMonthly: number;
-}
 
 /**
  * The prices that a droplet had before its present one. Its actions tell when it was resized, but not to which size. A droplet that
@@ -18,7 +12,7 @@ interface Listed extends PriceHistory {
  */
 export async function readPriceHistory(
   { cloud, clock }: Provider,
-  { droplet, last, firstSize }: { droplet: Droplet; last: Listed | undefined; firstSize: string },
+  { droplet, last, firstSize }: { droplet: Droplet; last: DropletSeen | undefined; firstSize: string },
   signal: AbortSignal,
 ): Promise<PriceHistory> {
   const [from, to] = [last?.listedOn ?? Date.parse(droplet.createdAt), clock.now()];

@@ -36,10 +36,10 @@ export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapsho
   return { members, up: isLost ? answering.length : up, isProven: isProven && !isLost, isLost, isImpossible };
 }
 
-const countDown = (nodes: readonly NodeSnapshot[], seen: Observation): number =>
+export const countDown = (nodes: readonly NodeSnapshot[], seen: Observation): number =>
   nodes.filter((node) => voteOf(node) === 'down' && isMember(node, seen)).length;
 
-export const isMember = (node: NodeSnapshot, seen: Observation): boolean =>
+const isMember = (node: NodeSnapshot, seen: Observation): boolean =>
   seen.members.length === 0 || memberOf(seen.members, node) !== undefined;
 
 export interface Verdict {

@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import type { Deployed } from '../../core/apps/deployOperations';
 import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import { ClusterError, isCancelled } from '../../core/model/errors';
-import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
 import type { Command } from '../calls/command';
@@ -14,6 +13,7 @@ import { askForDeploy } from './deployQuestions';
 import { readDeployArguments } from './deployArguments';
 import { deployOutput } from './deployOutput';
 import { settlePort } from './deployPort';
+import { isPlatformInstalled } from '../../core/model/units';
 
 /** Deploys the open folder, the sample app or an image. */
 export const deployApp: Command = async (services, call) => {

@@ -1,12 +1,55 @@
 import * as vscode from 'vscode';
 import type { Services } from './services';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Disposable } from '../../core/ports/disposable';
+import { pagesFolder } from '../webPage';
 
-/** A webview for a cluster. It disposes itself with its panel. */
-export interface ClusterPanel {
-  reveal(): void;
+/** A webview for a cluster. It disposes itself with its panel, which closes when the cluster is destroyed. */
+export abstract class ClusterPanel {
+  protected readonly owned: Disposable[] = [];
+  protected isDisposed = false;
+  /** Changes within this time are shown together. */
+  protected abstract readonly debounceMs: number;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    protected readonly services: Services,
+    readonly panel: vscode.WebviewPanel,
+    protected readonly clusterId: string,
+  ) {
+    this.owned.push(
+      panel.webview.onDidReceiveMessage((message: unknown) => {
+        if (typeof message === 'object' && message !== null && 'type' in message) this.receive(message);
+      }),
+      panel.onDidDispose(() => {
+        this.isDisposed = true;
+        clearTimeout(this.#timer);
+        this.owned.forEach((each) => each.dispose());
+      }),
+      services.operator.onDidChange(() => this.changed()),
+    );
+  }
+
+  protected get cluster(): ClusterSnapshot | undefined {
+    return this.services.operator.find(this.clusterId);
+  }
+
+  protected abstract receive(message: { readonly type: unknown }): void;
+  protected abstract send(): Promise<void>;
+
+  protected changed(): void {
+    if (this.cluster === undefined) {
+      this.panel.dispose();
+    } else if (this.panel.visible) {
+      this.#timer ??= setTimeout(() => {
+        this.#timer = undefined;
+        void this.send();
+      }, this.debounceMs);
+    }
+  }
 }
 
-type Create = (services: Services, panel: vscode.WebviewPanel, clusterId: string) => ClusterPanel;
+type PanelClass = new (services: Services, panel: vscode.WebviewPanel, clusterId: string) => ClusterPanel;
 
 /** The webviews of one type, of which each cluster has at most one. */
 export class ClusterPanels {
@@ -15,13 +58,13 @@ export class ClusterPanels {
   constructor(
     private readonly viewType: string,
     private readonly title: string,
-    private readonly create: Create,
+    private readonly Panel: PanelClass,
   ) {}
 
   show(services: Services, clusterId: string): void {
     const known = this.#open.get(clusterId);
     if (known !== undefined) {
-      known.reveal();
+      known.panel.reveal();
       return;
     }
     this.#add(
@@ -43,7 +86,10 @@ export class ClusterPanels {
   }
 
   #add(services: Services, panel: vscode.WebviewPanel, clusterId: string): void {
+    panel.title = `${this.title}: ${services.operator.find(clusterId)?.name ?? clusterId}`;
+    panel.iconPath = vscode.Uri.joinPath(services.context.extensionUri, 'media', 'icon.png');
+    panel.webview.options = { enableScripts: true, localResourceRoots: [pagesFolder(services.context)] };
     panel.onDidDispose(() => this.#open.delete(clusterId));
-    this.#open.set(clusterId, this.create(services, panel, clusterId));
+    this.#open.set(clusterId, new this.Panel(services, panel, clusterId));
   }
 }

@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import { choose } from '../choose';
 import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { withoutSuffix } from '../../core/model/units';
 import type { UnitVerb } from '../../core/ports/units';
 import type { Services } from '../calls/services';
 import { withProgress } from '../progress';
@@ -11,6 +10,7 @@ import { resolveTarget, Target, type Call } from '../target';
 import { openNodeTerminal } from '../terminals/openNodeTerminal';
 import type { Command } from '../calls/command';
 import { followJournal } from '../../core/nodes/journalctl';
+import { withoutSuffix } from '../../core/model/units';
 
 const JOURNAL_LINES = 200;
 

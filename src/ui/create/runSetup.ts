@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
 import { hasFinished } from '../../core/cluster/finishedSetup';
-import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
 import type { Services } from '../calls/services';
@@ -12,6 +11,7 @@ import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { describeCancelled } from './describeCancelled';
 import { isOnComputer, isSimulated } from '../../core/model/cluster';
+import { isPlatformInstalled } from '../../core/model/units';
 
 interface Setup {
   readonly title: string;

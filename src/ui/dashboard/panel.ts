@@ -3,54 +3,34 @@ import { nodesOf } from '../../core/history/sampler';
 import type { Sample } from '../../core/history/sample';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../calls/services';
-import { ClusterPanels, type ClusterPanel } from '../calls/clusterPanels';
+import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';
 import { Target } from '../target';
-import { pageOf, pagesFolder } from '../webPage';
+import { pageOf } from '../webPage';
 import { ACTIONS, describeHistory, type Action, type DashboardData } from './data';
 
-/** Changes within this time are shown together. */
-const DEBOUNCE_MS = 1_000;
 /** Another window may take the samples. */
 const READ_INTERVAL_MS = 60_000;
 /** The first page does not need its data again. */
 const MAX_AGE_MS = 3_000;
 
-class Dashboard implements ClusterPanel {
-  readonly #owned: Disposable[] = [];
+class Dashboard extends ClusterPanel {
+  protected readonly debounceMs = 1_000;
   #samples: Promise<readonly Sample[]> | undefined;
   /** The time of the data in the HTML, which VS Code loads again each time the tab is shown. */
   #htmlAt = 0;
   #watching: Disposable | undefined;
-  #timer: NodeJS.Timeout | undefined;
   #readTimer: NodeJS.Timeout | undefined;
-  #isDisposed = false;
 
-  constructor(
-    private readonly services: Services,
-    private readonly panel: vscode.WebviewPanel,
-    private readonly clusterId: string,
-  ) {
-    const { context, operator } = services;
-    panel.title = `Dashboard: ${operator.find(clusterId)?.name ?? clusterId}`;
-    panel.iconPath = vscode.Uri.joinPath(context.extensionUri, 'media', 'icon.png');
-    panel.webview.options = { enableScripts: true, localResourceRoots: [pagesFolder(context)] };
-    this.#owned.push(
-      panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)),
-      panel.onDidChangeViewState(() => this.#followVisibility()),
-      panel.onDidDispose(() => this.#dispose()),
-      operator.onDidChange(() => this.#changed()),
-    );
+  constructor(services: Services, panel: vscode.WebviewPanel, clusterId: string) {
+    super(services, panel, clusterId);
+    this.owned.push(panel.onDidChangeViewState(() => this.#follow(panel.visible)), { dispose: () => this.#follow(false) });
     void this.#load();
-  }
-
-  reveal(): void {
-    this.panel.reveal();
   }
 
   /** The first data is part of the page, so that it needs no second request. Polling begins after that. */
   async #load(): Promise<void> {
     const data = await this.#describe();
-    if (this.#isDisposed) return;
+    if (this.isDisposed) return;
     this.#htmlAt = Date.now();
     this.panel.webview.html = pageOf(this.panel.webview, this.services.context, {
       name: 'dashboard',
@@ -60,13 +40,12 @@ class Dashboard implements ClusterPanel {
     const subscription = this.services.operator.loaded?.history.onDidSample((id) => {
       if (id === this.clusterId) this.#readAgain();
     });
-    if (subscription !== undefined) this.#owned.push(subscription);
-    this.#followVisibility();
+    if (subscription !== undefined) this.owned.push(subscription);
+    this.#follow(this.panel.visible);
   }
 
   /** VS Code ends the page of a hidden tab and loads it again when it is shown. The page then asks for news. */
-  #followVisibility(): void {
-    const isVisible = this.panel.visible;
+  #follow(isVisible: boolean): void {
     if (isVisible === (this.#watching !== undefined)) return;
     this.#watching?.dispose();
     this.#watching = undefined;
@@ -81,30 +60,19 @@ class Dashboard implements ClusterPanel {
 
   #readAgain(): void {
     this.#samples = undefined;
-    this.#changed();
+    this.changed();
   }
 
-  #changed(): void {
-    if (this.services.operator.find(this.clusterId) === undefined) {
-      this.panel.dispose(); // The cluster was destroyed, and its history with it.
-    } else if (this.panel.visible) {
-      this.#timer ??= setTimeout(() => {
-        this.#timer = undefined;
-        void this.#send();
-      }, DEBOUNCE_MS);
-    }
-  }
-
-  async #send(): Promise<void> {
+  protected async send(): Promise<void> {
     const data = await this.#describe();
-    if (data !== undefined && !this.#isDisposed) await this.panel.webview.postMessage(data);
+    if (data !== undefined && !this.isDisposed) await this.panel.webview.postMessage(data);
   }
 
   /** Undefined if the cluster no longer exists. */
   async #describe(): Promise<DashboardData | undefined> {
     this.#samples ??= this.#read();
     const samples = await this.#samples;
-    const cluster = this.services.operator.find(this.clusterId);
+    const { cluster } = this;
     if (cluster === undefined) return undefined;
     const now = Date.now();
     return describeHistory(cluster, samples, nodesOf(cluster, now), now);
@@ -120,28 +88,15 @@ class Dashboard implements ClusterPanel {
     }
   }
 
-  #receive(message: unknown): void {
-    if (typeof message !== 'object' || message === null || !('type' in message)) return;
-    if (message.type === 'ready' && Math.abs(Date.now() - this.#htmlAt) > MAX_AGE_MS) void this.#send();
+  protected receive(message: { readonly type: unknown }): void {
+    if (message.type === 'ready' && Math.abs(Date.now() - this.#htmlAt) > MAX_AGE_MS) void this.send();
     const action = 'action' in message ? message.action : undefined;
     if (message.type !== 'run' || !isAction(action)) return;
     const node = 'node' in message && typeof message.node === 'string' ? message.node : undefined;
     void vscode.commands.executeCommand(ACTIONS[action], new Target(this.clusterId, node));
   }
-
-  #dispose(): void {
-    this.#isDisposed = true;
-    clearTimeout(this.#timer);
-    clearInterval(this.#readTimer);
-    this.#watching?.dispose();
-    this.#owned.forEach((each) => each.dispose());
-  }
 }
 
 const isAction = (value: unknown): value is Action => typeof value === 'string' && Object.hasOwn(ACTIONS, value);
 
-export const dashboardPanels = new ClusterPanels(
-  'deis.dashboard',
-  'Dashboard',
-  (services, panel, clusterId) => new Dashboard(services, panel, clusterId),
-);
+export const dashboardPanels = new ClusterPanels('deis.dashboard', 'Dashboard', Dashboard);

@@ -1,73 +1,36 @@
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Disposable } from '../../core/ports/disposable';
 import type { Services } from '../calls/services';
 import { reportError } from '../reportError';
-import { ClusterPanels, type ClusterPanel } from '../calls/clusterPanels';
+import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';
 import { Target } from '../target';
-import { pageOf, pagesFolder } from '../webPage';
+import { pageOf } from '../webPage';
 import { describeQuorum } from './describeQuorum';
 import { showNodeMenu } from './nodeMenu';
 import type { QuorumData } from './pageData';
 import { chooseMinority, cutOff } from './cutOff';
 import { canSplitNetwork, isSimulated } from '../../core/model/cluster';
 
-/** Changes within this time are shown together. */
-const DEBOUNCE_MS = 150;
+class QuorumPanel extends ClusterPanel {
+  protected readonly debounceMs = 150;
 
-class QuorumPanel implements ClusterPanel {
-  readonly #owned: Disposable[] = [];
-  #timer: NodeJS.Timeout | undefined;
-
-  constructor(
-    private readonly services: Services,
-    private readonly panel: vscode.WebviewPanel,
-    private readonly clusterId: string,
-  ) {
+  constructor(services: Services, panel: vscode.WebviewPanel, clusterId: string) {
+    super(services, panel, clusterId);
     const { context, operator } = services;
-    panel.title = `Quorum: ${this.#cluster?.name ?? clusterId}`;
-    panel.iconPath = vscode.Uri.joinPath(context.extensionUri, 'media', 'icon.png');
-    panel.webview.options = { enableScripts: true, localResourceRoots: [pagesFolder(context)] };
     // Also while the panel is hidden, so that its timeline has no gaps.
     const recording = operator.loaded?.quorum.record(clusterId);
-    this.#owned.push(
-      operator.watch(),
-      ...(recording === undefined ? [] : [recording]),
-      panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)),
-      panel.onDidDispose(() => this.#dispose()),
-      operator.onDidChange(() => this.#changed()),
-    );
+    this.owned.push(operator.watch(), ...(recording === undefined ? [] : [recording]));
     // VS Code loads this HTML again each time the tab is shown. With old lines, all later ones would be said again.
     const data = { ...this.#describe(), lines: undefined };
     panel.webview.html = pageOf(panel.webview, context, { name: 'quorum', title: 'Quorum', data });
   }
 
-  get #cluster(): ClusterSnapshot | undefined {
-    return this.services.operator.find(this.clusterId);
-  }
-
-  reveal(): void {
-    this.panel.reveal();
-  }
-
-  #changed(): void {
-    if (this.#cluster === undefined) {
-      this.panel.dispose(); // The cluster was destroyed.
-    } else if (this.panel.visible) {
-      this.#timer ??= setTimeout(() => {
-        this.#timer = undefined;
-        this.#send();
-      }, DEBOUNCE_MS);
-    }
-  }
-
-  #send(): void {
+  protected async send(): Promise<void> {
     const data = this.#describe();
-    if (data !== undefined) void this.panel.webview.postMessage(data);
+    if (data !== undefined) await this.panel.webview.postMessage(data);
   }
 
   #describe(): QuorumData | undefined {
-    const cluster = this.#cluster;
+    const { cluster } = this;
     const core = this.services.operator.loaded;
     if (cluster === undefined) return undefined;
     const { id, provider } = cluster;
@@ -79,10 +42,9 @@ class QuorumPanel implements ClusterPanel {
     );
   }
 
-  #receive(message: unknown): void {
-    if (typeof message !== 'object' || message === null || !('type' in message)) return;
+  protected receive(message: { readonly type: unknown }): void {
     if (message.type === 'ready') {
-      this.#send(); // The page was loaded again, because its tab was hidden.
+      void this.send(); // The page was loaded again, because its tab was hidden.
       return;
     }
     void this.#act(message).catch((error: unknown) =>
@@ -92,7 +54,7 @@ class QuorumPanel implements ClusterPanel {
 
   async #act(message: { readonly type: unknown }): Promise<void> {
     const core = await this.services.operator.get();
-    const cluster = this.#cluster;
+    const { cluster } = this;
     if (cluster === undefined) return;
     if (message.type === 'node') {
       const node = cluster.nodes.find(({ name }) => 'node' in message && name === message.node);
@@ -108,15 +70,6 @@ class QuorumPanel implements ClusterPanel {
       await vscode.commands.executeCommand('deis.practice.setSpeed', { provider, speed: message.speed });
     }
   }
-
-  #dispose(): void {
-    clearTimeout(this.#timer);
-    this.#owned.forEach((each) => each.dispose());
-  }
 }
 
-export const quorumPanels = new ClusterPanels(
-  'deis.quorum',
-  'Quorum',
-  (services, panel, clusterId) => new QuorumPanel(services, panel, clusterId),
-);
+export const quorumPanels = new ClusterPanels('deis.quorum', 'Quorum', QuorumPanel);

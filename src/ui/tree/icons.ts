@@ -58,20 +58,7 @@ export const SLOWED_ICON = icon('watch', WARNING);
 export const COST_ICON = icon('credit-card');
 export const FACT_ICON = icon('dash', MUTED);
 
+const GROUP_COLORS: Partial<Record<UnitHealth, vscode.ThemeColor>> = { failed: ERROR, missing: WARNING, starting: WARNING, stale: MUTED, stopped: MUTED };
+
 /** The colour shows the worst state in the group. */
-export function groupIcon(id: string, worst: UnitHealth | undefined): vscode.ThemeIcon {
-  switch (worst) {
-    case 'failed':
-      return icon(id, ERROR);
-    case 'missing':
-    case 'starting':
-      return icon(id, WARNING);
-    case 'stale':
-    case 'stopped':
-      return icon(id, MUTED);
-    case 'running':
-    case 'unavailable':
-    case undefined:
-      return icon(id);
-  }
-}
+export const groupIcon = (id: string, worst: UnitHealth = 'running'): vscode.ThemeIcon => icon(id, GROUP_COLORS[worst]);

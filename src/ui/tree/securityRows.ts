@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import type { SecuritySeen } from '../../core/manage/securityFiles';
 import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
-import { isPlatformInstalled } from '../../core/model/units';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
@@ -10,6 +9,7 @@ import { age, count, list } from '../words';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
 import { dnsFacts } from '../dns/dnsFacts';
 import { Row } from './row';
+import { isPlatformInstalled } from '../../core/model/units';
 
 /** One thing that protects the cluster, as last observed. */
 interface Fact {

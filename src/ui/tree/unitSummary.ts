@@ -36,20 +36,10 @@ export function describeUnitState(instance: Instance): string {
 const clockTime = (at: number): string =>
   new Date(at).toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit' });
 
-const LABELS: Record<UnitHealth, string> = {
-  running: 'running',
-  unavailable: 'unavailable',
-  starting: 'starting',
-  failed: 'failed',
-  stopped: 'stopped',
-  missing: 'missing',
-  stale: 'not confirmed',
-};
-
 /** `38 of 41 running, 2 starting, 1 failed`. */
 export function summarizeUnits(healths: readonly UnitHealth[]): string {
   const number = (health: UnitHealth): number => healths.filter((each) => each === health).length;
   const others = WORST_FIRST.filter((health) => health !== 'running' && number(health) > 0);
   const head = `${number('running')} of ${healths.length} running`;
-  return [head, ...others.map((health) => `${number(health)} ${LABELS[health]}`)].join(', ');
+  return [head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(', ');
 }

@@ -1,8 +1,9 @@
 import { platformUnits } from '../../../src/platforms/deis/model/platformUnits';
-import type { DesiredState, FleetMachine, Unit, UnitInstance, UnitOption } from '../../../src/platforms/deis/model/units';
+import type { DesiredState, FleetMachine, Unit, UnitOption } from '../../../src/platforms/deis/model/units';
 import type { ExecResult } from '../../../src/core/ports/nodeConnection';
 import type { FakeCloud } from './fakeCloud';
 import { FakeNode } from './fakeNode';
+import type { UnitInstance } from '../../../src/core/model/snapshot';
 
 interface Job {
   readonly verb: string;

@@ -1,5 +1,6 @@
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { DesiredState, FleetMachine, Unit, UnitInstance, UnitOption } from '../model/units';
+import type { DesiredState, FleetMachine, Unit, UnitOption } from '../model/units';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 /** fleet's HTTP API through one node. Rejects with fleetUnavailable. */
 export interface FleetApi {

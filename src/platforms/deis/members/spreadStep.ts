@@ -5,12 +5,14 @@ import { DeadStarts, refuseDead } from '../units/deadStarts';
 import { StartWatchdog } from '../units/startWatchdog';
 import { BUILDER } from '../model/platformUnits';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import { withoutSuffix, type DesiredState, type UnitInstance } from '../model/units';
+import type { DesiredState } from '../model/units';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { COMPONENTS, CONTROLLER, nextToMove } from './nextToMove';
 import { listMembers, memberAt } from '../clients/etcdMembers';
 import { clientsOf } from '../clients/clients';
+import { withoutSuffix } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 const SETTLE_MS = 5 * 60_000;
 /** A component may first have to pull its image. */

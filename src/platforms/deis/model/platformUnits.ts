@@ -1,6 +1,5 @@
-import { isDeisUnit, isPlatformInstalled } from '../../../core/model/units';
 import type { UnitNames } from '../../../core/model/snapshot';
-import { SWAP_UNIT } from '../bases/shared/swapUnit';
+import { isDeisUnit } from '../../../core/model/units';
 
 /** The units that `deisctl install platform` creates (Deis 1.13, deisctl/cmd/cmd.go). */
 
@@ -62,13 +61,14 @@ export const addressKey = (unit: string, privateAddress: string): string | undef
 /** An optional unit that `deisctl start|stop|uninstall platform` ignores. */
 const STORE_ADMIN = 'deis-store-admin.service';
 
-export { isDeisUnit, isPlatformInstalled };
-
 /** Whether `deisctl start|stop|uninstall platform` acts on the unit. */
 export const isPlatformUnit = (name: string): boolean => isDeisUnit(name) && name !== STORE_ADMIN;
 
 /** Whether `deisctl install stateless-platform` leaves the unit out. */
 export const isStateful = (name: string): boolean => name.startsWith('deis-store-') || name === 'deis-database.service';
+
+/** The fleet unit, named as in the guide. */
+export const SWAP_UNIT = 'swapon.service';
 
 const GLOBAL_UNITS: readonly string[] = [
   SWAP_UNIT,

@@ -25,9 +25,6 @@ export interface Unit {
   readonly options: readonly UnitOption[];
 }
 
-export type { UnitInstance } from '../../../core/model/snapshot';
-export { withoutSuffix } from '../../../core/model/units';
-
 /** The last `Global` option counts, as in fleet, which accepts `true`, `yes`, `1`, `on` and `t` in any case. */
 export function isGlobal(unit: Pick<Unit, 'options'>): boolean {
   const value = unit.options.findLast((o) => o.section === 'X-Fleet' && o.name === 'Global')?.value;

@@ -2,10 +2,11 @@ import { isSimulated, type ClusterSpec } from '../../../core/model/cluster';
 import type { Planning, PlanTexts } from '../../../core/ports/planning';
 import { plain } from '../../../core/preflight/planDocument';
 import { baseOf, COREOS_IMAGE, DEBIAN_IMAGE } from '../bases/base';
-import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { MIN_DISK_GB } from '../setup/diskSize';
 import { downloads } from './outsideRules';
 import { checkContents, checkSwapFits, checkValues } from './rules';
+import { SWAP_UNIT } from '../model/platformUnits';
 
 /** The release of the unit files, whichever release of the images is chosen. */
 const UNITS_RELEASE = '1.13.4';

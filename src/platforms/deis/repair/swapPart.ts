@@ -1,4 +1,4 @@
-import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { onEachNode } from '../../../core/nodes/nodes';
 import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
 import { waitFor } from '../../../core/plan/poll';
@@ -7,6 +7,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Part } from '../../../core/ports/repairs';
 import { verifyStep } from '../../../core/ports/step';
 import { systemctl, activeState } from '../../../core/nodes/systemctl';
+import { SWAP_UNIT } from '../model/platformUnits';
 
 /** Without fallocate, creating the swap file takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;

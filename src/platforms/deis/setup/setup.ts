@@ -4,7 +4,7 @@ import type { BootCondition, PlatformSetup } from '../../../core/ports/platformS
 import type { Run } from '../../../core/ports/step';
 import { adminSteps } from '../admin/adminSteps';
 import { baseOf } from '../bases/base';
-import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { clientsOf } from '../clients/clients';
 import { BUILDER_PORT } from '../model/ports';
 import { countRouters, readPlatform } from '../units/platformState';
@@ -20,6 +20,7 @@ import { preseedStep } from './preseedStep';
 import { startStep } from './startStep';
 import { hasSwap, swapStep, verifySwapStep } from './swapStep';
 import { userDataOf } from './userData';
+import { SWAP_UNIT } from '../model/platformUnits';
 
 const etcdMember: BootCondition = {
   id: 'etcdMember',

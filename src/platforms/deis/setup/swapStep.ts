@@ -8,11 +8,12 @@ import { freeDiskMb } from '../../../core/nodes/freeDisk';
 import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
 import { MIN_DISK_GB } from './diskSize';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { SWAP_UNIT, swapUnitOptions } from '../bases/shared/swapUnit';
+import { swapUnitOptions } from '../bases/shared/swapUnit';
 import { clientsOf } from '../clients/clients';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
 import { waitForNone } from '../../../core/plan/waitForNone';
 import { hasWholeSwap } from '../../../core/model/cluster';
+import { SWAP_UNIT } from '../model/platformUnits';
 
 /** Creating the file with dd, where fallocate is not supported, takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;

@@ -1,5 +1,4 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { UnitInstance } from '../model/units';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -8,6 +7,7 @@ import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
 import { nodeOfMachine, type PlatformState } from './platformState';
 import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 /** Each check needs a login shell on a node that is busy. */
 const CHECK_MS = 5_000;

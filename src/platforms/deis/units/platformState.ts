@@ -7,11 +7,12 @@ import {
   type PlatformUnit,
 } from '../model/platformUnits';
 import { isRunning } from '../../../core/model/unitHealth';
-import type { FleetMachine, Unit, UnitInstance } from '../model/units';
+import type { FleetMachine, Unit } from '../model/units';
 import type { Journal } from '../../../core/model/journal';
 import type { Run } from '../../../core/ports/step';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { clientsOf } from '../clients/clients';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 export interface Fleet {
   readonly units: readonly Unit[];

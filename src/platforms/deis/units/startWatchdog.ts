@@ -1,14 +1,15 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
-import { BUILDER, isDeisUnit } from '../model/platformUnits';
+import { BUILDER } from '../model/platformUnits';
 import { hasFailed, isRestarting, isRunning } from '../../../core/model/unitHealth';
-import type { UnitInstance } from '../model/units';
 import type { Clock } from '../../../core/ports/clock';
 import { withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from './platformState';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
+import { isDeisUnit } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 /** The longest TimeoutStartSec of the units, that of builder and registry: no unit stays longer in one state. */
 const STALL_MS = 30 * 60_000;

@@ -6,7 +6,7 @@ import { DeadStarts, refuseDead } from './deadStarts';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { StartWatchdog } from './startWatchdog';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import type { DesiredState, Unit, UnitInstance } from '../model/units';
+import type { DesiredState, Unit } from '../model/units';
 import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { Clock } from '../../../core/ports/clock';
@@ -16,6 +16,7 @@ import { clientsOf } from '../clients/clients';
 import type { UnitVerb } from '../../../core/ports/units';
 import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
 import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 /** A platform unit may first have to pull its image. */
 const START_MS = 20 * 60_000;

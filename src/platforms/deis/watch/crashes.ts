@@ -1,7 +1,7 @@
-import { isDeisUnit } from '../model/platformUnits';
 import { conditionOf, isRestarting, isRunning } from '../../../core/model/unitHealth';
-import type { UnitInstance } from '../model/units';
 import type { CrashSeen } from './fleetSeen';
+import { isDeisUnit } from '../../../core/model/units';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 /**
  * Crashes by unit and machine. A unit that crashes a second after each start is `active running` in one of six checks, so

@@ -2,8 +2,8 @@ import { hasWholeSwap } from '../../../core/model/cluster';
 import type { ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
 import { conditionOf, healthOf } from '../../../core/model/unitHealth';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
-import { hasSwapUnit, SWAP_UNIT } from '../bases/shared/swapUnit';
-import { isPlatformUnit } from '../model/platformUnits';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
+import { isPlatformUnit, SWAP_UNIT } from '../model/platformUnits';
 import { describePlatformTrouble } from './describePlatform';
 import type { FleetSeen } from './fleetSeen';
 

@@ -1,8 +1,8 @@
 import { UNITS } from '../../../agent/protocol';
-import type { UnitInstance } from '../../../core/model/snapshot';
 import type { DrillSupport } from '../../../core/ports/drillSupport';
 import { callAgent, readStatus } from '../client';
 import { processUnit } from '../watch/unitNames';
+import type { UnitInstance } from '../../../core/model/snapshot';
 
 const running = (name: string, machineId: string): UnitInstance => ({
   name,

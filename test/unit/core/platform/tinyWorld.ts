@@ -3,7 +3,6 @@ import * as v from 'valibot';
 import type { Droplet } from '../../../../src/core/model/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { quorumSize } from '../../../../src/core/model/quorum';
-import type { UnitInstance } from '../../../../src/core/model/snapshot';
 import { leavingOf } from '../../../../src/core/members/oldMachine';
 import { nodesInScope } from '../../../../src/core/nodes/nodes';
 import type { Machines } from '../../../../src/core/ports/cloud';
@@ -13,6 +12,7 @@ import type { Provider } from '../../../../src/core/ports/provider';
 import { inScope, type Step } from '../../../../src/core/ports/step';
 import type { UnitWatch } from '../../../../src/core/ports/unitWatch';
 import { FakeClock } from '../../fakes/fakeClock';
+import type { UnitInstance } from '../../../../src/core/model/snapshot';
 
 /** Fails the test if core reads anything of it. */
 export const unused = <T extends object>(name: string): T =>

@@ -1,8 +1,5 @@
 import type { UnitOption } from '../../model/units';
 
-/** The fleet unit, named as in the guide. */
-export const SWAP_UNIT = 'swapon.service';
-
 /** Clusters of larger droplets may have no swap. */
 export const hasSwapUnit = ({ swapSizeMb }: { readonly swapSizeMb: number }): boolean => swapSizeMb > 0;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isDeisUnit } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { NodeSnapshot } from '../../../../../src/core/model/snapshot';
 import { describeUnits } from '../../../../../src/platforms/deis/watch/describeUnits';
 import { PRACTICE_SPEC } from '../../../../samples';
+import { isDeisUnit } from '../../../../../src/core/model/units';
 
 const nodes: NodeSnapshot[] = [{ name: 'deis-1', dropletId: 1, state: 'ready', etcd: 'leader', machineId: 'm1' }];
 const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };

@@ -1,4 +1,4 @@
-import type { UnitInstance } from '../../../../../src/platforms/deis/model/units';
+import type { UnitInstance } from '../../../../../src/core/model/snapshot';
 
 type State = Pick<UnitInstance, 'active' | 'sub'>;
 

@@ -1,0 +1,44 @@
+import { ClusterError } from '../model/errors';
+import type { Log } from '../ports/log';
+import type { Provider } from '../ports/provider';
+import type { Observation } from './observation';
+import type { UserTime } from './pollInterval';
+import type { TrackedCluster } from './tracked';
+
+/** Everything that one look at a cluster works with. */
+export interface Check {
+  readonly cluster: TrackedCluster;
+  readonly provider: Provider;
+  readonly time: UserTime;
+  readonly log: Log;
+  readonly signal: AbortSignal;
+  seen(): Observation;
+  /** Called for each result as it arrives, so that a slow node does not delay the others. */
+  update(change: (seen: Observation) => Observation): void;
+}
+
+export const isHung = ({ provider }: Check): boolean => provider.clock.isHung?.() === true;
+
+export const logFailure = ({ log, cluster }: Check, what: string, error: unknown): undefined =>
+  void log.debug(`${cluster.name}: can't read ${what}: ${error instanceof Error ? error.message : String(error)}`);
+
+/** On failure the last result stays. */
+export const tryToRead = <T>(check: Check, what: string, read: () => Promise<T>): Promise<T | undefined> =>
+  read().catch((error: unknown) => logFailure(check, what, error));
+
+/** Runs one call with a deadline in provider time. Rejects with timedOut after it. */
+export async function withDeadline<T>({ provider, signal }: Check, ms: number, run: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  signal.throwIfAborted();
+  const deadline = provider.clock.deadline(ms, signal);
+  try {
+    return await run(deadline.signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (deadline.hasPassed) {
+      throw new ClusterError('No answer within the time limit.', { code: 'timedOut', remedy: 'refresh', cause: error });
+    }
+    throw error;
+  } finally {
+    deadline.dispose();
+  }
+}

@@ -27,7 +27,11 @@ export const tryToRead = <T>(check: Check, what: string, read: () => Promise<T>)
   read().catch((error: unknown) => logFailure(check, what, error));
 
 /** Runs one call with a deadline in provider time. Rejects with timedOut after it. */
-export async function withDeadline<T>({ provider, signal }: Check, ms: number, run: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function withDeadline<T>(
+  { provider, signal }: Check,
+  ms: number,
+  run: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   signal.throwIfAborted();
   const deadline = provider.clock.deadline(ms, signal);
   try {

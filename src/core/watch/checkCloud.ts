@@ -17,7 +17,9 @@ export async function checkCloud(check: Check, firewalls: FirewallList): Promise
   const { provider, cluster } = check;
   const machines = `the ${machineWord(cluster.spec)}s`;
   try {
-    const droplets = await withDeadline(check, CLOUD_MS, (until) => readCloud(provider, cluster, check.seen().droplets, until));
+    const droplets = await withDeadline(check, CLOUD_MS, (until) =>
+      readCloud(provider, cluster, check.seen().droplets, until),
+    );
     // After the droplets, so the token is of the right team.
     const rules = await tryToRead(check, 'the firewalls', () => readFirewalls(check, firewalls, droplets));
     const news = { droplets, ...rules, ...(await checkNamesakes(check, droplets)), cloudSeenAt: check.time.now() };
@@ -31,7 +33,11 @@ export async function checkCloud(check: Check, firewalls: FirewallList): Promise
   }
 }
 
-async function readFirewalls(check: Check, list: FirewallList, droplets: readonly DropletSeen[]): Promise<Partial<Observation>> {
+async function readFirewalls(
+  check: Check,
+  list: FirewallList,
+  droplets: readonly DropletSeen[],
+): Promise<Partial<Observation>> {
   const { provider, cluster } = check;
   if (!offers(provider.cloud, 'firewalls')) return {};
   const firewalls = await withDeadline(check, CLOUD_MS, (until) => list.read(cluster.spec.provider, provider, until));

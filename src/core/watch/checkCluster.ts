@@ -43,7 +43,9 @@ export async function checkCluster(check: NodesCheck, cloud: Promise<void>): Pro
       return connection;
     };
     // The connections return to the pool, and the next check uses them again.
-    await checkNodes({ ...check, cluster: { ...check.cluster, connect } }).finally(() => connections.forEach((each) => each.dispose()));
+    await checkNodes({ ...check, cluster: { ...check.cluster, connect } }).finally(() =>
+      connections.forEach((each) => each.dispose()),
+    );
   }
   await cloud;
 }
@@ -171,7 +173,9 @@ async function checkUnits(check: NodesCheck, answering: Answering): Promise<void
   const update: Check['update'] = (change) => {
     if (isNewest()) check.update((seen) => ({ ...change(seen), unitsAt: check.time.now(), missedLooks: 0 }));
   };
-  await withDeadline(check, UNITS_MS, (signal) => check.cluster.platform.watch.readCluster(lookAt({ ...check, update, signal }, answering)));
+  await withDeadline(check, UNITS_MS, (signal) =>
+    check.cluster.platform.watch.readCluster(lookAt({ ...check, update, signal }, answering)),
+  );
 }
 
 /** Assigns machine ids to the nodes: that of the machine with the node's private address, or else that of its member. */

@@ -163,14 +163,23 @@ export class ClusterWatch implements Disposable {
     for (;;) {
       await this.#deps.time.sleep(HEARTBEAT_MS, signal);
       if (signal.aborted) return;
-      if (this.#provider !== undefined) checkHeartbeats({ ...this.#checkOf(this.#provider), update, signal }, this.#heartbeats);
+      if (this.#provider !== undefined)
+        checkHeartbeats({ ...this.#checkOf(this.#provider), update, signal }, this.#heartbeats);
     }
   }
 
   #checkOf(provider: Provider): Check {
     const { time, log } = this.#deps;
     const update: Check['update'] = (change) => this.#update(change(this.#seen));
-    return { cluster: this.#cluster, provider, time, log, signal: this.#lifetime.signal, seen: () => this.#seen, update };
+    return {
+      cluster: this.#cluster,
+      provider,
+      time,
+      log,
+      signal: this.#lifetime.signal,
+      seen: () => this.#seen,
+      update,
+    };
   }
 
   /** Waits for a check for a limited time. The check continues until its own deadlines. */

@@ -73,7 +73,10 @@ function findTagLosses({ droplets, exposure }: Observation): string[] {
 
 /** Whether quorum is surely lost, even if no member answers: too many of them are powered off or deleted. */
 function isPoweredDown({ members }: Quorum, nodes: readonly NodeSnapshot[], seen: Observation): boolean {
-  const lost = countDown(nodes.filter(({ state }) => state === 'off' || state === 'gone'), seen);
+  const lost = countDown(
+    nodes.filter(({ state }) => state === 'off' || state === 'gone'),
+    seen,
+  );
   return lost > 0 && members - lost < quorumSize(members);
 }
 

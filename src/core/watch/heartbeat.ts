@@ -15,7 +15,8 @@ const PING_MS = 3_000;
 /** Asks between two full checks whether the nodes that answered last time still do. Updates only what has changed. */
 export function checkHeartbeats(check: Check, reads: SharedReads): void {
   if (check.cluster.activity === 'destroying') return;
-  for (const node of check.cluster.nodes) if (isDue(check, node)) void reads.run(node.name, () => checkNode(check, node));
+  for (const node of check.cluster.nodes)
+    if (isDue(check, node)) void reads.run(node.name, () => checkNode(check, node));
 }
 
 function isDue(check: Check, { dropletId }: ClusterNode): boolean {
@@ -63,7 +64,11 @@ function noteRole(check: Check, node: ClusterNode, role: Partial<Role> = {}): vo
 }
 
 /** Undefined if there was no answer in time. */
-async function withTimeout<T>(check: Check, ms: number, ask: (until: AbortSignal) => Promise<T>): Promise<T | undefined> {
+async function withTimeout<T>(
+  check: Check,
+  ms: number,
+  ask: (until: AbortSignal) => Promise<T>,
+): Promise<T | undefined> {
   const over = new AbortController();
   const until = AbortSignal.any([check.signal, over.signal]);
   const answer = ask(until).catch(() => undefined);

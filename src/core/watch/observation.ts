@@ -23,7 +23,9 @@ const droplet = v.object({
   activeOn: someNumber,
   priceHourly: number,
   priceMonthly: number,
-  pastPrices: v.exactOptional(list(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) }))),
+  pastPrices: v.exactOptional(
+    list(v.object({ hourly: number, monthly: number, until: number, isGuess: v.exactOptional(v.literal(true)) })),
+  ),
   publicAddress: someText,
   privateAddress: someText,
 });

@@ -54,7 +54,8 @@ async function probeOnce(check: Check, { name }: ClusterNode, before: VoteSeen |
     return { connection, vote: { isUp: true, sinceAt, askedAt, unhealthyLooks, ...since, ...role } };
   } catch (error) {
     signal.throwIfAborted();
-    if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged') || isHung(check)) throw error;
+    if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged') || isHung(check))
+      throw error;
     // A node without power also keeps the connection silent. Only a command shows the difference.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
     return { connection, vote: { isUp: false, unhealthyLooks: 0 } };

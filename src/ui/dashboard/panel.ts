@@ -23,7 +23,10 @@ class Dashboard extends ClusterPanel {
 
   constructor(services: Services, panel: vscode.WebviewPanel, clusterId: string) {
     super(services, panel, clusterId);
-    this.owned.push(panel.onDidChangeViewState(() => this.#follow(panel.visible)), { dispose: () => this.#follow(false) });
+    this.owned.push(
+      panel.onDidChangeViewState(() => this.#follow(panel.visible)),
+      { dispose: () => this.#follow(false) },
+    );
     void this.#load();
   }
 

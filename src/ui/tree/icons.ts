@@ -58,7 +58,13 @@ export const SLOWED_ICON = icon('watch', WARNING);
 export const COST_ICON = icon('credit-card');
 export const FACT_ICON = icon('dash', MUTED);
 
-const GROUP_COLORS: Partial<Record<UnitHealth, vscode.ThemeColor>> = { failed: ERROR, missing: WARNING, starting: WARNING, stale: MUTED, stopped: MUTED };
+const GROUP_COLORS: Partial<Record<UnitHealth, vscode.ThemeColor>> = {
+  failed: ERROR,
+  missing: WARNING,
+  starting: WARNING,
+  stale: MUTED,
+  stopped: MUTED,
+};
 
 /** The colour shows the worst state in the group. */
 export const groupIcon = (id: string, worst: UnitHealth = 'running'): vscode.ThemeIcon => icon(id, GROUP_COLORS[worst]);

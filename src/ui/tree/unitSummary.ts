@@ -41,5 +41,7 @@ export function summarizeUnits(healths: readonly UnitHealth[]): string {
   const number = (health: UnitHealth): number => healths.filter((each) => each === health).length;
   const others = WORST_FIRST.filter((health) => health !== 'running' && number(health) > 0);
   const head = `${number('running')} of ${healths.length} running`;
-  return [head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(', ');
+  return [head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(
+    ', ',
+  );
 }

@@ -41,7 +41,10 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
 
   async function assertLeader(snapshot: ClusterSnapshot): Promise<void> {
     const { name } = leadersOf(snapshot)[0] ?? assert.fail('no leader');
-    assert.equal(await cluster.onNode(name, 'docker', 'node', 'inspect', '--format={{.ManagerStatus.Leader}}', 'self'), 'true');
+    assert.equal(
+      await cluster.onNode(name, 'docker', 'node', 'inspect', '--format={{.ManagerStatus.Leader}}', 'self'),
+      'true',
+    );
   }
 
   before(async () => {
@@ -55,7 +58,10 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     for (const snapshot of shown.splice(0)) {
       assert.ok(leadersOf(snapshot).length <= 1);
       const silent = namesOf(snapshot.nodes.filter(({ state }) => state !== 'ready'));
-      assert.deepEqual(snapshot.units.filter(({ node = '', isStale }) => silent.includes(node) && !isStale), []);
+      assert.deepEqual(
+        snapshot.units.filter(({ node = '', isStale }) => silent.includes(node) && !isStale),
+        [],
+      );
     }
   });
   after(async () => {
@@ -76,7 +82,8 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
 
   it('the leader and one more off: an election, never a lost quorum, and the processes move', async () => {
     const [leader = assert.fail()] = leadersOf(now());
-    const other = now().nodes.find(({ name }) => name !== leader.name && placesOf(now()).includes(name)) ?? assert.fail();
+    const other =
+      now().nodes.find(({ name }) => name !== leader.name && placesOf(now()).includes(name)) ?? assert.fail();
     await power([leader, other], 'power_off');
 
     await until(async (snapshot) => {
@@ -85,14 +92,25 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
       assert.equal(placesOf(snapshot).length, 3);
       await Promise.all([assertPlaces(snapshot), assertLeader(snapshot)]);
     });
-    assert.deepEqual(shown.filter(({ state }) => state === 'noQuorum').map(({ summary }) => summary), []);
+    assert.deepEqual(
+      shown.filter(({ state }) => state === 'noQuorum').map(({ summary }) => summary),
+      [],
+    );
   });
 
   it('three off: no quorum, although the leader lives, and the processes that go on', async () => {
-    await power(inState('ready').filter(({ etcd }) => etcd !== 'leader').slice(0, 1), 'power_off');
+    await power(
+      inState('ready')
+        .filter(({ etcd }) => etcd !== 'leader')
+        .slice(0, 1),
+      'power_off',
+    );
 
     await until(async (snapshot) => {
-      assert.equal(snapshot.summary, "2 of 5 Swarm members are up; 3 are needed, so processes can't be changed or moved");
+      assert.equal(
+        snapshot.summary,
+        "2 of 5 Swarm members are up; 3 are needed, so processes can't be changed or moved",
+      );
       assert.deepEqual(leadersOf(snapshot), []);
       await assertPlaces(snapshot);
     });
@@ -105,8 +123,13 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     await power(inState('off'), 'power_on');
 
     await until(({ state }) => assert.equal(state, 'healthy'));
-    const votes = shown.filter(({ state }) => state === 'healthy').flatMap(({ nodes }) => nodes.map(({ etcd }) => etcd));
-    assert.deepEqual(votes.filter((vote) => vote !== 'leader' && vote !== 'follower'), []);
+    const votes = shown
+      .filter(({ state }) => state === 'healthy')
+      .flatMap(({ nodes }) => nodes.map(({ etcd }) => etcd));
+    assert.deepEqual(
+      votes.filter((vote) => vote !== 'leader' && vote !== 'follower'),
+      [],
+    );
     await until(assertLeader);
   });
 
@@ -124,7 +147,13 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
       await Promise.all([assertPlaces(snapshot), assertLeader(snapshot)]);
     });
     const { sides } = describeQuorum(now(), undefined, undefined);
-    assert.deepEqual(sides.map(({ title }) => title), ['3 votes: the majority', '2 votes: no majority']);
-    assert.deepEqual(shown.filter(({ state }) => state === 'noQuorum').map(({ summary }) => summary), []);
+    assert.deepEqual(
+      sides.map(({ title }) => title),
+      ['3 votes: the majority', '2 votes: no majority'],
+    );
+    assert.deepEqual(
+      shown.filter(({ state }) => state === 'noQuorum').map(({ summary }) => summary),
+      [],
+    );
   });
 });

@@ -1,5 +1,5 @@
 import { UNITS } from '../../../agent/protocol';
-import type { NodeSnapshot, ObservedUnit } from '../../../core/model/snapshot';
+import { voteOf, type NodeSnapshot, type ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
 
@@ -67,6 +67,8 @@ const listDown = (reported: readonly Reported[]): string[] =>
 function describeTrouble(current: readonly Reported[]): string | undefined {
   const down = listDown(current);
   if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform are not running`;
+  const late = current.find(({ node }) => voteOf(node) === 'member' && node.lacksQuorum !== true);
+  if (late !== undefined) return `${late.node.name} has not found the leader yet`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);
   return behind.length === 0 ? undefined : `images of apps are not yet on ${behind.join(', ')}`;
 }

@@ -29,6 +29,7 @@ import { createNodeOperations } from './cluster/nodeOperations';
 import { createAccountOperations } from './access/accountOperations';
 import { createFaultOperations, withFaults } from './practice/faultOperations';
 import { createInstallationOperations } from './manage/installationOperations';
+import { Listeners } from './watch/listeners';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -42,8 +43,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   clusterStore.watch();
 
   const { observer, log } = deps;
-  const listeners = new Set<() => void>();
-  const changed = (): void => listeners.forEach((listener) => listener());
+  const { add: onDidChange, notify: changed } = new Listeners();
   const faults = new FaultWatch({
     openProvider: (name) => deps.openProvider(name),
     providersInUse: () => observer.snapshots().map(({ provider }) => provider),
@@ -71,22 +71,13 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     snapshotOf: (clusterId) => snapshots().find(({ id }) => id === clusterId) ?? refuseUnknown(clusterId),
   };
   const areas = createAreas(parts, faults, unknown);
+  observer.onDidChange(changed);
   const watched = [faults, unknown, areas.admin, areas.apps, areas.dns, areas.drills, areas.history];
 
   return {
     ...areas,
     snapshots,
-    onDidChange(listener) {
-      const entry = (): void => listener();
-      const handle = observer.onDidChange(entry);
-      listeners.add(entry);
-      return {
-        dispose() {
-          handle.dispose();
-          listeners.delete(entry);
-        },
-      };
-    },
+    onDidChange,
     watch() {
       const handles = [observer, ...watched].map((part) => part.watch());
       return { dispose: () => handles.forEach((handle) => handle.dispose()) };

@@ -10,6 +10,7 @@ import { HistoryFiles } from './historyFile';
 import { measure, routersOf } from './measure';
 import type { Sample } from './sample';
 import { Sampler } from './sampler';
+import { Listeners } from '../watch/listeners';
 
 /** Samples of nodes, routers and apps. */
 export interface HistoryOperations extends Disposable {
@@ -24,7 +25,7 @@ export interface HistoryOperations extends Disposable {
 export function createHistoryOperations(parts: OperatorParts): HistoryOperations {
   const { deps, clusterStore } = parts;
   const files = new HistoryFiles(path.join(deps.storageFolder, 'history'));
-  const listeners = new Set<(clusterId: string) => void>();
+  const listeners = new Listeners<string>();
   const apps = new AppList({ time: realTime, ask: (cluster, signal) => listRunningApps(parts, cluster, signal) });
   const sampler = new Sampler({
     files,
@@ -48,16 +49,12 @@ export function createHistoryOperations(parts: OperatorParts): HistoryOperations
       }
     },
     existingIds: () => clusterStore.folder.ids(),
-    onSample: (id) => listeners.forEach((listener) => listener(id)),
+    onSample: listeners.notify,
   });
   return {
     watch: () => sampler.watch(),
     read: (clusterId) => files.read(clusterId, realTime.now()),
-    onDidSample(listener) {
-      const entry = (id: string): void => listener(id);
-      listeners.add(entry);
-      return { dispose: () => listeners.delete(entry) };
-    },
+    onDidSample: listeners.add,
     dispose: () => sampler.dispose(),
   };
 }

@@ -3,14 +3,13 @@ import path from 'node:path';
 import * as v from 'valibot';
 import { writeFileAtomically } from './atomicFile';
 
-const SUFFIX = '.json';
-
 /** A small JSON file for each cluster: `<folder>/<cluster>.json`. */
 export class ClusterFiles<T extends object> {
   constructor(
     private readonly folder: string,
     private readonly schema: v.GenericSchema<unknown, T>,
     private readonly options: { readonly isDurable?: boolean } = {},
+    private readonly suffix = '.json',
   ) {}
 
   /** Undefined if there is no file, or if it can't be read. */
@@ -36,13 +35,13 @@ export class ClusterFiles<T extends object> {
   async clusterIds(): Promise<string[]> {
     try {
       const names = await readdir(this.folder);
-      return names.filter((name) => name.endsWith(SUFFIX)).map((name) => name.slice(0, -SUFFIX.length));
+      return names.filter((name) => name.endsWith(this.suffix)).map((name) => name.slice(0, -this.suffix.length));
     } catch {
       return []; // The folder is created with the first file.
     }
   }
 
   #fileOf(clusterId: string): string {
-    return path.join(this.folder, `${path.basename(clusterId)}${SUFFIX}`);
+    return path.join(this.folder, `${path.basename(clusterId)}${this.suffix}`);
   }
 }

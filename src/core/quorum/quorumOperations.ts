@@ -11,58 +11,22 @@ export interface QuorumOperations extends Disposable {
   read(clusterId: string): QuorumRecord | undefined;
 }
 
-interface Recording {
-  readonly recorder: Recorder;
-  readonly end: AbortController;
-}
-
 export function createQuorumOperations(parts: OperatorParts): QuorumOperations {
-  const { deps, clusterStore, jobs } = parts;
-  const files = new QuorumFiles(deps.storageFolder);
-  const recordings = new Map<string, Recording>();
-
-  function start(clusterId: string): Recording {
-    const end = new AbortController();
-    const { signal } = end;
-    const recorder = new Recorder({
-      signal,
-      snapshot: () =>
-        deps.observer.snapshots().some(({ id }) => id === clusterId) ? parts.snapshotOf(clusterId) : undefined,
-      open: () => jobs.open(clusterId, signal),
-      load: async () => {
-        await files.keepOnly(await clusterStore.folder.ids());
-        return await files.read(clusterId);
-      },
-      save: (record) => files.write(clusterId, record),
-      onDidChange: () => parts.changed(),
-    });
-    const follow = (): void =>
-      void recorder.follow().catch((error: unknown) => {
-        if (!signal.aborted) deps.log.debug(`${clusterId}: the timeline could not be continued: ${String(error)}`);
-      });
-    const subscription = deps.observer.onDidChange(follow);
-    signal.addEventListener('abort', () => subscription.dispose(), { once: true });
-    follow();
-    return { recorder, end };
-  }
-
-  const stop = (clusterId: string): void => {
-    recordings.get(clusterId)?.end.abort();
-    recordings.delete(clusterId);
-  };
-
+  const files = new QuorumFiles(parts.deps.storageFolder);
+  const recorders = new Map<string, Recorder>();
   return {
     record(clusterId) {
-      stop(clusterId);
-      const recording = start(clusterId);
-      recordings.set(clusterId, recording);
+      recorders.get(clusterId)?.dispose();
+      const recorder = new Recorder(parts, files, clusterId);
+      recorders.set(clusterId, recorder);
       return {
-        dispose: () => {
-          if (recordings.get(clusterId) === recording) stop(clusterId);
+        dispose() {
+          recorder.dispose();
+          if (recorders.get(clusterId) === recorder) recorders.delete(clusterId);
         },
       };
     },
-    read: (clusterId) => recordings.get(clusterId)?.recorder.record,
-    dispose: () => [...recordings.keys()].forEach(stop),
+    read: (clusterId) => recorders.get(clusterId)?.record,
+    dispose: () => recorders.forEach((recorder) => recorder.dispose()),
   };
 }

@@ -1,68 +1,72 @@
-import type { ClusterSnapshot } from '../model/snapshot';
 import { compareScenes, type Change } from './changes';
 import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment } from './moments';
-import type { QuorumRecord } from './quorumFiles';
+import type { QuorumFiles, QuorumRecord } from './quorumFiles';
 import { toScene, type Scene } from './scene';
 import type { PlatformRun } from '../ports/platform';
 import { machineWord } from '../model/cluster';
+import type { OperatorParts } from '../cluster/operatorParts';
+import type { Disposable } from '../ports/disposable';
+import { SharedReads } from '../watch/sharedReads';
 
-export interface RecorderDeps {
-  /** Undefined if the cluster no longer exists. */
-  snapshot(): ClusterSnapshot | undefined;
-  open(): Promise<PlatformRun>;
-  load(): Promise<QuorumRecord | undefined>;
-  save(record: QuorumRecord): Promise<void>;
-  onDidChange(): void;
-  readonly signal: AbortSignal;
-}
-
-/** Writes the timeline of one cluster. */
-export class Recorder {
+/** Writes the timeline of one cluster until it is disposed. */
+export class Recorder implements Disposable {
+  readonly #end = new AbortController();
+  readonly #subscription: Disposable;
+  /** Changes during a comparison are compared after it. */
+  readonly #comparisons = new SharedReads();
   #record: QuorumRecord | undefined;
   #isLoaded = false;
-  #hasChanged = false;
-  #running: Promise<void> | undefined;
 
-  constructor(private readonly deps: RecorderDeps) {}
+  constructor(
+    private readonly parts: OperatorParts,
+    private readonly files: QuorumFiles,
+    private readonly clusterId: string,
+  ) {
+    this.#subscription = parts.deps.observer.onDidChange(() => this.#follow());
+    this.#follow();
+  }
 
   get record(): QuorumRecord | undefined {
     return this.#record;
   }
 
-  /** Compares the cluster with the last lines. Called after each change; changes during a comparison are compared after it. */
-  follow(): Promise<void> {
-    this.#hasChanged = true;
-    this.#running ??= this.#run().finally(() => (this.#running = undefined));
-    return this.#running;
+  dispose(): void {
+    this.#end.abort();
+    this.#subscription.dispose();
   }
 
-  async #run(): Promise<void> {
-    if (!this.#isLoaded) {
-      this.#record = await this.deps.load();
-      this.#isLoaded = true;
-      this.deps.onDidChange();
-    }
-    while (this.#hasChanged && !this.deps.signal.aborted) {
-      this.#hasChanged = false;
-      await this.#compare();
-    }
+  #follow(): void {
+    this.#comparisons.expire();
+    this.#comparisons
+      .run('', () => this.#compare())
+      .catch((error: unknown) => {
+        if (!this.#end.signal.aborted)
+          this.parts.deps.log.debug(`${this.clusterId}: the timeline could not be continued: ${String(error)}`);
+      });
   }
 
+  /** Compares the cluster with the last lines. */
   async #compare(): Promise<void> {
-    const snapshot = this.deps.snapshot();
+    const { parts, files, clusterId } = this;
+    if (!this.#isLoaded) {
+      await files.keepOnly(await parts.clusterStore.folder.ids());
+      this.#record = await files.read(clusterId);
+      this.#isLoaded = true;
+      parts.changed();
+    }
     const before = this.#record;
-    const after = snapshot && toScene(snapshot, before?.scene);
+    const after = toScene(parts.snapshotOf(clusterId), before?.scene);
     if (after === undefined || JSON.stringify(after) === JSON.stringify(before?.scene)) return;
-    const run = await this.deps.open();
+    const run = await parts.jobs.open(clusterId, this.#end.signal);
     const comparedAt = run.provider.clock.now();
     const changes = before === undefined ? [] : compareScenes(before.scene, after);
     const described =
       before === undefined ? { scene: after, lines: [] } : await describeChanges(run, { before, after, changes });
-    if (this.deps.signal.aborted) return;
+    if (this.#end.signal.aborted) return;
     this.#record = { ...described, comparedAt };
-    await this.deps.save(this.#record);
-    this.deps.onDidChange();
+    await files.write(clusterId, this.#record);
+    parts.changed();
   }
 }
 

@@ -1,8 +1,10 @@
-import { createCache } from './cache';
+import { Cache } from './cache';
 import { ClusterWatch, type WatchDeps } from './clusterWatch';
 import { FirewallList } from './firewallList';
 import { realTime, type UserTime } from './pollInterval';
 import type { Observer } from './tracked';
+import { Listeners } from './listeners';
+import { WatchedLoop } from './watchedLoop';
 
 export interface ObserverDeps extends Pick<WatchDeps, 'providers' | 'log'> {
   readonly cacheFolder: string;
@@ -12,13 +14,16 @@ export interface ObserverDeps extends Pick<WatchDeps, 'providers' | 'log'> {
 
 /** Keeps the observed state of every tracked cluster. It makes calls only while there are watchers, and for a refresh. */
 export function createObserver(deps: ObserverDeps): Observer {
-  const cache = createCache(deps.cacheFolder, deps.log);
+  const cache = new Cache(deps.cacheFolder, deps.log);
   const time = deps.time ?? realTime;
   const firewalls = new FirewallList(time);
   const watches = new Map<string, ClusterWatch>();
-  const listeners = new Set<() => void>();
-  const watchers = new Set<object>();
-  const notify = (): void => listeners.forEach((listener) => listener());
+  const { add: onDidChange, notify } = new Listeners();
+  const polling = new WatchedLoop((signal) => {
+    watches.forEach((watch) => watch.start());
+    signal.addEventListener('abort', () => watches.forEach((watch) => watch.stop()));
+    return Promise.resolve();
+  });
   let isDisposed = false;
 
   return {
@@ -31,7 +36,7 @@ export function createObserver(deps: ObserverDeps): Observer {
       }
       const watch = new ClusterWatch({ ...deps, cache, time, firewalls, onDidChange: notify }, cluster);
       watches.set(cluster.id, watch);
-      if (watchers.size > 0) {
+      if (polling.isRunning) {
         watch.start();
       }
       notify();
@@ -47,24 +52,8 @@ export function createObserver(deps: ObserverDeps): Observer {
     },
     snapshots: () =>
       [...watches.values()].sort((a, b) => b.cluster.createdAt - a.cluster.createdAt).map((watch) => watch.snapshot),
-    onDidChange(listener) {
-      const entry = (): void => listener();
-      listeners.add(entry);
-      return { dispose: () => listeners.delete(entry) };
-    },
-    watch() {
-      const handle = {};
-      watchers.add(handle);
-      watches.forEach((watch) => watch.start());
-      return {
-        dispose() {
-          watchers.delete(handle);
-          if (watchers.size === 0) {
-            watches.forEach((watch) => watch.stop());
-          }
-        },
-      };
-    },
+    onDidChange,
+    watch: () => polling.watch(),
     async refresh(clusterId) {
       const chosen = [...watches.values()].filter(({ cluster }) => clusterId === undefined || cluster.id === clusterId);
       await Promise.all(chosen.map((watch) => watch.refresh()));
@@ -73,8 +62,6 @@ export function createObserver(deps: ObserverDeps): Observer {
       isDisposed = true;
       watches.forEach((watch) => watch.dispose());
       watches.clear();
-      listeners.clear();
-      watchers.clear();
     },
   };
 }

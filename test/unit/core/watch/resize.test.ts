@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatCostSoFar } from '../../../../src/core/model/cost';
-import { createCache } from '../../../../src/core/watch/cache';
+import { Cache } from '../../../../src/core/watch/cache';
 import { describeCost } from '../../../../src/core/watch/describe';
 import { NOTHING_SEEN } from '../../../../src/core/watch/observation';
 import { readCloud } from '../../../../src/core/watch/readCloud';
@@ -26,7 +26,7 @@ function resize(size: typeof SMALL): void {
 /** The cost so far as a new window shows it: all that it knows of earlier ones is in the cache. */
 async function costInNewWindow(): Promise<string> {
   const { world } = bench;
-  const cache = createCache(bench.cacheFolder, silentLog);
+  const cache = new Cache(bench.cacheFolder, silentLog);
   const before = (await cache.load('c', world.cluster().platform.watch))?.droplets ?? [];
   const droplets = await readCloud(world.provider(), world.cluster(), before, new AbortController().signal);
   await cache.save('c', { ...NOTHING_SEEN, droplets });

@@ -103,7 +103,7 @@ describe('Apps on Docker Swarm', () => {
     const motto = `Grüße, 世界 🚀\n"it's" $HOME \\n {{.Node.ID}}\n\tend`;
     await apps.setConfig(id, 'shop', { MOTTO: motto }, context);
     assert.equal(await visit(shop), `200 node ${motto}`);
-    const result = await apps.run(id, 'shop', 'printenv MOTTO >&2; exit 3', context);
+    const result = await apps.run(id, 'shop', 'printf "%s\\n" "$MOTTO" >&2; exit 3', context);
     assert.deepEqual(result, { exitCode: 3, output: `${motto}\n` });
 
     await apps.rollBack(id, 'shop', 1, context);

@@ -14,7 +14,8 @@ import { swarmMembership } from './members/membership';
 import { swarmRecovery } from './members/recovery';
 import { swarmRepairs } from './members/repairs';
 
-const members = {
+/** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
+export const swarmPlatform: Platform = {
   name: 'swarm',
   title: 'Docker Swarm',
   consensus: 'Swarm',
@@ -45,7 +46,4 @@ const members = {
     steps: ({ domain }) => [domainStep(domain)],
     hasKey: false,
   },
-} satisfies Partial<Platform>;
-
-/** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
-export const swarmPlatform = members as unknown as Platform;
+};

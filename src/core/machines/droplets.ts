@@ -7,6 +7,8 @@ import { nodesInScope } from '../nodes/nodes';
 
 /** For this long after its creation, the API may answer 404 for a droplet and leave it out of lists. */
 const INVISIBLE_MS = 60_000;
+/** A `docker run` outlives its window only for seconds, and Docker refuses a second container with the same name. */
+const INVISIBLE_ON_COMPUTER_MS = 15_000;
 
 /**
  * Finds the cluster's droplets by tag and stores them in the journal. Droplets that the list does not show yet are read
@@ -114,5 +116,5 @@ export function mayStillAppear(run: Run): boolean {
     return false;
   }
   const ageMs = run.provider.clock.now() - dropletsRequestedAt;
-  return ageMs >= 0 && ageMs < INVISIBLE_MS;
+  return ageMs >= 0 && ageMs < (run.provider.computer === undefined ? INVISIBLE_MS : INVISIBLE_ON_COMPUTER_MS);
 }

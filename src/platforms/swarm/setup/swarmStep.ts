@@ -3,7 +3,7 @@ import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
 import { nodesInScope, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { waitForNone } from '../../../core/plan/waitForNone';
+import { waitFor } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { callAgent, callCluster, failedWith, readStatus } from '../client';
 
@@ -17,24 +17,16 @@ const isManager = (run: Run, { hasQuorum, members }: NodeStatus): boolean =>
     members.some((member) => member.address === privateAddress && member.isManager && member.isReachable),
   );
 
-async function findOutsiders(run: Run): Promise<string[]> {
+async function areManagers(run: Run): Promise<boolean> {
   const outcomes = await onEachNode(run, async (node) => isManager(run, await readStatus(node, run.signal)));
-  return outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
+  return outcomes.every((outcome) => 'value' in outcome && outcome.value);
 }
 
-const waitForManagers = (run: Run): Promise<void> =>
-  waitForNone(
-    run,
-    noticeLostQuorum(run, () => findOutsiders(run)),
-    {
-      timeoutMs: TIMEOUT_MS,
-      firstWaitMs: 100,
-      maxWaitMs: 500,
-      onTimeout: () => ({
-        message: `Not every node is a manager of the swarm after 3 minutes. Power on or replace the nodes that are down. ${tryAgain(run)}`,
-      }),
-    },
-  );
+async function waitForManagers(run: Run): Promise<void> {
+  const message = `Not every node is a manager of the swarm after 3 minutes. Power on the nodes that are off, or run Repair Cluster. ${tryAgain(run)}`;
+  const look = noticeLostQuorum(run, () => areManagers(run));
+  await waitFor(run, look, { timeoutMs: TIMEOUT_MS, firstWaitMs: 100, maxWaitMs: 500, message });
+}
 
 /** Joins the nodes one at a time, as Swarm requires. The token goes only through the agents' sockets. */
 async function joinAll(run: Run, names: readonly string[], invitation: Result<'invite'>): Promise<void> {
@@ -72,7 +64,7 @@ export const swarmStep: Step = {
   id: 'swarm',
   title: 'Form the swarm',
 
-  observe: async (run) => run.journal.data.isFormed === true && (await findOutsiders(run)).length === 0,
+  observe: async (run) => run.journal.data.isFormed === true && (await areManagers(run)),
 
   async apply(run) {
     // Later, a node joins only by Add Node or Replace Node, which remove its old vote first.
@@ -87,7 +79,7 @@ export const joinStep: Step = {
   id: 'join',
   title: 'Join the swarm',
 
-  observe: async (run) => (await findOutsiders(run)).length === 0,
+  observe: areManagers,
 
   async apply(run) {
     await joinAll(

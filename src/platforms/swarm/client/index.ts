@@ -15,16 +15,16 @@ import {
   type NodeStatus,
   type Result,
   SOCKET_PATH,
-} from '../../agent/protocol';
-import { ClusterError, type ErrorFacts } from '../../core/model/errors';
-import { commandFailed } from '../../core/nodes/command';
-import { onAnyNode, withNode } from '../../core/nodes/nodes';
-import { badReply, parseReply } from '../../core/parse/reply';
-import { addSlowToRecover } from '../../core/plan/retry';
-import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
-import type { Run } from '../../core/ports/step';
+} from '../../../agent/protocol';
+import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
+import { commandFailed } from '../../../core/nodes/command';
+import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { badReply, parseReply } from '../../../core/parse/reply';
+import { addSlowToRecover } from '../../../core/plan/retry';
+import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
 
-declare module '../../core/model/errors' {
+declare module '../../../core/model/errors' {
   interface PlatformErrorCodes {
     /** This node's agent is down or reaches no leader. */
     readonly swarmUnavailable: true;

@@ -88,7 +88,8 @@ export async function removeMember(nodeId: string): Promise<void> {
   const read = () => readDocker(SwarmNode, `/nodes/${nodeId}`).catch(ignoreMissing);
   await patiently(async () => {
     const node = await read();
-    if (node?.Spec.Role !== 'manager') return;
+    // After a forced start the others are managers without a vote, and Swarm refuses to demote those.
+    if (node?.ManagerStatus === undefined || node.Spec.Role !== 'manager') return;
     const json = { ...node.Spec, Role: 'worker' };
     await tellDocker(`/nodes/${nodeId}/update`, { query: { version: node.Version.Index }, json });
   });

@@ -6,6 +6,7 @@ import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
 import { context, sharedCluster, type OpenCluster } from '../rig/window';
+import { voteOf } from '../../../src/core/model/snapshot';
 
 const NAMES = namesOf('shared', 5);
 
@@ -70,14 +71,15 @@ describe('The nodes of a Swarm cluster', () => {
     await assertWhole();
   });
 
-  it('Remove Node takes a running node out, and Add Node brings a new one', async () => {
-    const { sentence } = await operator.members.forecast(id, 'remove', 'shared-2');
+  it('Remove Node takes the leader out, and Add Node brings a new one', async () => {
+    const leader = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader')?.name ?? '';
+    const { sentence } = await operator.members.forecast(id, 'remove', leader);
     assert.equal(sentence, '4 Swarm members need 3 for a majority, so 1 may fail.');
 
-    await operator.members.remove(id, 'shared-2', context);
-    await assertWhole(NAMES.filter((name) => name !== 'shared-2'));
+    await operator.members.remove(id, leader, context);
+    await assertWhole(NAMES.filter((name) => name !== leader));
 
-    assert.equal((await operator.members.add(id, context)).node, 'shared-2');
+    assert.equal((await operator.members.add(id, context)).node, leader);
     await assertWhole();
   });
 

@@ -1,11 +1,12 @@
 import { ClusterError } from '../model/errors';
 import type { Droplet } from '../model/cloud';
 import { billedNote } from '../model/cluster';
-import { waitUntil, WHILE_BOOTING } from '../plan/poll';
+import { WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
 import { findDroplets } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
 import { noticeLostQuorum } from './noticeLostQuorum';
+import { waitForNone } from '../plan/waitForNone';
 
 const TIMEOUT_MS = 10 * 60_000;
 
@@ -16,26 +17,22 @@ export const activeStep: Step = {
 
   observe: async (run) => (await findInactive(run)).length === 0,
 
-  async apply(run) {
-    const areActive = async (): Promise<true | undefined> =>
-      (await findInactive(run)).length === 0 ? true : undefined;
-    await waitUntil(noticeLostQuorum(run, areActive), {
-      ...WHILE_BOOTING,
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs: TIMEOUT_MS,
-      async onTimeout() {
-        const names = await findInactive(run);
-        return names.length === 0
-          ? undefined
-          : {
-              message:
-                `${names.join(', ')} did not become active for 10 minutes. Run Resume Setup to keep waiting, or ` +
-                `Destroy Cluster${billedNote(run.journal.data.spec)}.`,
-            };
+  apply: (run) =>
+    waitForNone(
+      run,
+      noticeLostQuorum(run, () => findInactive(run)),
+      {
+        ...WHILE_BOOTING,
+        timeoutMs: TIMEOUT_MS,
+        async onTimeout() {
+          const names = await findInactive(run);
+          const advice = `Run Resume Setup to keep waiting, or Destroy Cluster${billedNote(run.journal.data.spec)}.`;
+          return names.length === 0
+            ? undefined
+            : { message: `${names.join(', ')} did not become active for 10 minutes. ${advice}` };
+        },
       },
-    });
-  },
+    ),
 };
 
 async function findInactive(run: Run): Promise<string[]> {

@@ -3,7 +3,7 @@ import { ClusterError } from '../model/errors';
 import { runCommand, succeeds } from '../nodes/command';
 import { nodesInScope, withNode } from '../nodes/nodes';
 import { systemctl } from '../nodes/systemctl';
-import { waitUntil, WHILE_BOOTING } from '../plan/poll';
+import { waitFor, WHILE_BOOTING } from '../plan/poll';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Run } from '../ports/step';
 import { noticeLostQuorum } from './noticeLostQuorum';
@@ -41,7 +41,8 @@ const canBeReplaced = ({ journal, scope }: Run): boolean => journal.data.isForme
 
 async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stage: string) => void): Promise<void> {
   let last = '';
-  await waitUntil(
+  await waitFor(
+    run,
     noticeLostQuorum(run, async () => {
       const stage = await checkStage(run, name, read);
       if (stage.startsWith(FAILED)) {
@@ -53,16 +54,13 @@ async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stag
       }
       last = stage === '' ? last : stage;
       show(last === '' ? 'booting' : last);
-      return stage === READY ? true : undefined;
+      return stage === READY;
     }),
     {
       ...WHILE_BOOTING,
-      clock: run.provider.clock,
-      signal: run.signal,
       timeoutMs: TIMEOUT_MS,
-      onTimeout: () => ({
-        message: `The setup of ${name} did not finish within 15 minutes. Last stage: ${last === '' ? 'booting' : last}. Run Resume Setup to keep waiting${canBeReplaced(run) ? `, or power off ${name}, run Replace Node, then Resume Setup` : ''}.`,
-      }),
+      message: () =>
+        `The setup of ${name} did not finish within 15 minutes. Last stage: ${last === '' ? 'booting' : last}. Run Resume Setup to keep waiting${canBeReplaced(run) ? `, or power off ${name}, run Replace Node, then Resume Setup` : ''}.`,
     },
   );
 }

@@ -2,7 +2,7 @@ import { ClusterError } from '../model/errors';
 import type { DropletActionType } from '../model/cloud';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
-import { waitUntil } from '../plan/poll';
+import { waitFor, waitUntil } from '../plan/poll';
 import { unverified, type Run, type Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -67,7 +67,7 @@ const verbOf = (type: DropletActionType): string => type.replaceAll('_', ' ');
 
 /** Requests the action, waits until the API reports it as completed, and drops the connection to the node. */
 async function performAction(run: Run, nodeName: string, type: DropletActionType): Promise<void> {
-  const { cloud, clock, nodes } = run.provider;
+  const { cloud, nodes } = run.provider;
   const dropletId = dropletIdOf(run, nodeName);
   if (type === 'power_on' && !canPowerOn(run.journal.data.spec)) {
     throw new ClusterError(`${nodeName} can't be powered on from here. Start it yourself.`, { code: 'invalidInput' });
@@ -75,7 +75,8 @@ async function performAction(run: Run, nodeName: string, type: DropletActionType
   const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(nodeName, error) : error;
   });
-  await waitUntil(
+  await waitFor(
+    run,
     async () => {
       const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
       if (action?.status === 'errored') {
@@ -84,16 +85,12 @@ async function performAction(run: Run, nodeName: string, type: DropletActionType
           remedy: 'refresh',
         });
       }
-      return action?.status === 'completed' ? true : undefined;
+      return action?.status === 'completed';
     },
     {
-      clock,
-      signal: run.signal,
       timeoutMs: ACTION_MS,
-      onTimeout: () => ({
-        message: `DigitalOcean did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
-        remedy: 'refresh',
-      }),
+      message: `DigitalOcean did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
+      remedy: 'refresh',
     },
   );
   nodes.forget(run.clusterId, nodeName);
@@ -119,14 +116,11 @@ async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): 
     run.log.warn(`${run.clusterId}: ${error.message}`);
     run.provider.nodes.forget(run.clusterId, nodeName);
   });
-  await waitUntil(async () => ((await statusOf(run, nodeName)) === STATUS[type] ? true : undefined), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  await waitFor(run, async () => (await statusOf(run, nodeName)) === STATUS[type], {
     timeoutMs: 60_000,
-    onTimeout: async () => ({
-      message: `DigitalOcean was asked to ${verbOf(type)} ${nodeName}, but a minute later its status is still "${await statusOf(run, nodeName)}". Refresh, then try again.`,
-      remedy: 'refresh',
-    }),
+    message: async () =>
+      `DigitalOcean was asked to ${verbOf(type)} ${nodeName}, but a minute later its status is still "${await statusOf(run, nodeName)}". Refresh, then try again.`,
+    remedy: 'refresh',
   }).catch((error: unknown) => {
     // Temporary, so the step looks at the status and sends the request again.
     if (!isUnknown || !ClusterError.is(error, 'timedOut')) throw error;
@@ -241,15 +235,12 @@ const waitStep = (
   title,
   observe: () => Promise.resolve(canHaveQuorum?.() === false),
   async apply(run) {
-    const probe = async (): Promise<true | undefined> => ((await holds(run)) ? true : undefined);
-    await waitUntil(canHaveQuorum === undefined ? probe : noticeLostQuorum(run, probe), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    const probe = (): Promise<boolean> => holds(run);
+    await waitFor(run, canHaveQuorum === undefined ? probe : noticeLostQuorum(run, probe), {
       timeoutMs: RETURN_MS,
-      onTimeout: (error) => ({
-        message: `${title}: no success within 10 minutes${error instanceof Error ? ` (${error.message})` : ''}. Refresh to see its status.`,
-        remedy: 'refresh',
-      }),
+      message: (error) =>
+        `${title}: no success within 10 minutes${error instanceof Error ? ` (${error.message})` : ''}. Refresh to see its status.`,
+      remedy: 'refresh',
     });
   },
   verify: unverified, // `apply` has waited for the condition.

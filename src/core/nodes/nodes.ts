@@ -108,6 +108,13 @@ export async function onEachNode<T>(
   return outcomes;
 }
 
+/** The nodes in scope on which the condition does not hold, or that can't tell. */
+export const nodesLacking = async (run: Run, holds: (node: NodeConnection) => Promise<boolean>): Promise<string[]> =>
+  (await onEachNode(run, holds)).filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
+
+export const holdsOnAll = async (run: Run, holds: (node: NodeConnection) => Promise<boolean>): Promise<boolean> =>
+  (await nodesLacking(run, holds)).length === 0;
+
 /** Throws the first error that is not transient. */
 export function throwPermanentError<T>(outcomes: readonly Outcome<T>[]): void {
   for (const outcome of outcomes) {

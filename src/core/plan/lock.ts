@@ -76,7 +76,7 @@ async function createLockFile(ownFile: string, file: string, clusterId: string):
       }
     }
     const text = await readText(file);
-    const owner = text === undefined ? undefined : parseOwner(text);
+    const owner = parseOwner(text);
     if (owner !== undefined && (await isAlive(owner, file))) {
       throw busy(clusterId, owner.activity, owner.pid);
     }
@@ -122,10 +122,7 @@ export const busy = (clusterId: string, activity?: Activity, pid?: number): Clus
     { code: 'locked', remedy: 'refresh' },
   );
 
-async function readOwner(file: string): Promise<Owner | undefined> {
-  const text = await readText(file);
-  return text === undefined ? undefined : parseOwner(text);
-}
+const readOwner = async (file: string): Promise<Owner | undefined> => parseOwner(await readText(file));
 
 /** Undefined: the file does not exist. */
 async function readText(file: string): Promise<string | undefined> {

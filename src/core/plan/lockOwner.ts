@@ -29,14 +29,10 @@ export type Owner = v.InferOutput<typeof ownerSchema>;
  */
 export const held = new Set<string>();
 
-/** Undefined when the text is incomplete: it is being written, or its process died. */
-export function parseOwner(text: string): Owner | undefined {
-  try {
-    const result = v.safeParse(ownerSchema, JSON.parse(text));
-    return result.success ? result.output : undefined;
-  } catch {
-    return undefined;
-  }
+/** Undefined without a text, or when it is incomplete: it is being written, or its process died. */
+export function parseOwner(text: string | undefined): Owner | undefined {
+  const result = v.safeParse(v.pipe(v.string(), v.parseJson(), ownerSchema), text);
+  return result.success ? result.output : undefined;
 }
 
 /** Shows that the owner of the lock file lives, until the function that it returns is called. */

@@ -74,7 +74,7 @@ export async function waitUntil<T>(probe: () => Promise<T | undefined>, options:
 
 interface Wait extends Omit<PollOptions, 'clock' | 'signal' | 'onTimeout'> {
   /** When time is up: what failed and what to do. */
-  readonly message: string | (() => string | Promise<string>);
+  readonly message: string | ((lastError: unknown) => string | Promise<string>);
   readonly remedy?: Remedy;
 }
 
@@ -84,7 +84,10 @@ export async function waitFor(
   holds: () => Promise<boolean>,
   { message, remedy = 'resumeSetup', ...limits }: Wait,
 ): Promise<void> {
-  const onTimeout = async () => ({ message: typeof message === 'string' ? message : await message(), remedy });
+  const onTimeout = async (error: unknown) => ({
+    message: typeof message === 'string' ? message : await message(error),
+    remedy,
+  });
   await waitUntil(async () => (await holds()) || undefined, {
     clock: run.provider.clock,
     signal: run.signal,

@@ -1,14 +1,8 @@
 import { isCancelled } from '../../model/errors';
 import type { ClusterSpec } from '../../model/cluster';
-import { waitUntil } from '../../plan/poll';
+import { waitFor } from '../../plan/poll';
 import { unverified, type Run, type Step } from '../../ports/step';
-import {
-  applyRecords,
-  areRecordsListed,
-  compareRecords,
-  deleteAddress,
-  hasOwnersDomain,
-} from './syncRecords';
+import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwnersDomain } from './syncRecords';
 
 const LISTED_MS = 30_000;
 
@@ -31,13 +25,9 @@ export const dnsRecordsStep: Step = {
   },
 
   async verify(run) {
-    await waitUntil(async () => ((await areRecordsListed(run)) ? true : undefined), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitFor(run, () => areRecordsListed(run), {
       timeoutMs: LISTED_MS,
-      onTimeout: () => ({
-        message: 'DigitalOcean accepted the DNS records but does not list them. Run Resume Setup to try again.',
-      }),
+      message: 'DigitalOcean accepted the DNS records but does not list them. Run Resume Setup to try again.',
     });
   },
 };

@@ -2,7 +2,7 @@ import { baseOf } from '../bases/base';
 import { SETTINGS_FILE, SWAPPINESS } from '../bases/shared/nodeFiles';
 import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { onEachNode, throwPermanentError } from '../../../core/nodes/nodes';
+import { holdsOnAll, onEachNode, throwPermanentError } from '../../../core/nodes/nodes';
 import { systemctl } from '../../../core/nodes/systemctl';
 import { readLine } from '../../../core/nodes/files';
 import { READY, readStage, waitForFirstBoot } from '../../../core/machines/firstBoot';
@@ -12,13 +12,8 @@ export const baseStep: Step = {
   id: 'base',
   title: 'Wait for the node setup',
 
-  async observe(run) {
-    const outcomes = await onEachNode(
-      run,
-      async (node) => (await readBaseStage(run, node)) === READY && (await hasSettings(run, node)),
-    );
-    return outcomes.every((outcome) => 'value' in outcome && outcome.value);
-  },
+  observe: (run) =>
+    holdsOnAll(run, async (node) => (await readBaseStage(run, node)) === READY && (await hasSettings(run, node))),
 
   async apply(run) {
     await waitForFirstBoot(run, readBaseStage);

@@ -1,6 +1,6 @@
 import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../model/sources';
 import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/deisctl/installDeisctl';
-import { waitUntil } from '../../../core/plan/poll';
+import { waitFor } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -28,38 +28,30 @@ export const deisctlStep: Step = {
   observe: async (run) => (await findDeisctl(run)) !== undefined,
 
   async apply(run) {
-    const { clock } = run.provider;
-    const sinceRetry = new Stopwatch(clock);
+    const sinceRetry = new Stopwatch(run.provider.clock);
     let pauseMs = FIRST_RETRY_MS;
     let reason: string | undefined;
-    await waitUntil(
-      noticeLostQuorum(run, async () => {
-        if ((await findDeisctl(run)) !== undefined) {
-          return true;
-        }
-        if (sinceRetry.elapsedMs >= pauseMs) {
-          reason = (await retryInstall(run)) ?? reason;
-          run.report(reason ?? 'Installing deisctl');
-          sinceRetry.reset();
-          pauseMs = RETRY_INTERVAL_MS;
-        }
-        return undefined;
-      }),
-      {
-        clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        onTimeout: () => ({
-          message:
-            `No node could download ${usesBundledDeisctl(run) ? "Deis' unit files" : `deisctl from ${run.settings.installerUrl}`}` +
-            `${reason === undefined ? '.' : `: ${reason}`} ` +
-            (usesBundledDeisctl(run)
-              ? `Set deis.mirrorUrl to a mirror. ${tryAgain(run)}`
-              : 'Set deis.deisctl.installerUrl to a working installer and create a new cluster.'),
-          remedy: 'openSettings' as const,
-        }),
-      },
-    );
+    const isInstalled = async (): Promise<boolean> => {
+      if ((await findDeisctl(run)) !== undefined) return true;
+      if (sinceRetry.elapsedMs >= pauseMs) {
+        reason = (await retryInstall(run)) ?? reason;
+        run.report(reason ?? 'Installing deisctl');
+        sinceRetry.reset();
+        pauseMs = RETRY_INTERVAL_MS;
+      }
+      return false;
+    };
+    const [what, advice] = usesBundledDeisctl(run)
+      ? ["Deis' unit files", `Set deis.mirrorUrl to a mirror. ${tryAgain(run)}`]
+      : [
+          `deisctl from ${run.settings.installerUrl}`,
+          'Set deis.deisctl.installerUrl to a working installer and create a new cluster.',
+        ];
+    await waitFor(run, noticeLostQuorum(run, isInstalled), {
+      timeoutMs: TIMEOUT_MS,
+      message: () => `No node could download ${what}${reason === undefined ? '.' : `: ${reason}`} ${advice}`,
+      remedy: 'openSettings',
+    });
   },
 };
 

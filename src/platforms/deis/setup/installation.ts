@@ -5,13 +5,40 @@ import { platformImages } from '../model/platformImages';
 import { platformUnits } from '../model/platformUnits';
 import { domainOf } from '../../../core/nodes/readDomain';
 import { readPlatformConfig } from '../clients/storedConfig';
-import { createConfigureStep } from './configureStep';
+import { configureStep, createConfigureStep } from './configureStep';
 import { deisctlStep } from './deisctlStep';
-import { platformPlan, swapPlan } from './plans';
+import { adminSteps } from '../admin/adminSteps';
+import { ClusterError } from '../../../core/model/errors';
+import type { PlatformVerb } from '../../../core/model/requests';
+import { type Step } from '../../../core/ports/step';
+import { fleetStep } from './fleetStep';
+import { installStep } from './installStep';
+import { preseedStep } from './preseedStep';
+import { startStep } from './startStep';
+import { stopStep, uninstallStep } from './stopStep';
+import { verifySwapStep, swapStep } from './swapStep';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
+
+const INSTALL = [preseedStep, deisctlStep, configureStep, installStep];
+
+/** The steps of each command, with those that it depends on. These are usually done already. */
+const STEPS: Readonly<Record<PlatformVerb, readonly Step[]>> = {
+  configure: [deisctlStep, configureStep],
+  install: INSTALL,
+  start: [...INSTALL, startStep, ...adminSteps],
+  stop: [stopStep],
+  uninstall: [uninstallStep],
+};
 
 export const installation: Installation = {
-  steps: platformPlan,
-  swapSteps: swapPlan,
+  steps: (verb) => [...STEPS[verb]],
+  swapSteps(spec) {
+    if (hasSwapUnit(spec)) return [fleetStep, swapStep, verifySwapStep];
+    throw new ClusterError(
+      'This cluster was created without swap, so its nodes have no swap unit. Create a cluster with swap or with larger droplets.',
+      { code: 'invalidInput', remedy: 'openSettings' },
+    );
+  },
   parts: (release) => ({
     images: platformImages(release).map(({ name }) => name),
     urls: [DOCKER, ETCD, FLEET].map(({ url }) => url),

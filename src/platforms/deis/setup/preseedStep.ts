@@ -1,7 +1,7 @@
 import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { setImages } from './imageSettings';
-import { onEachNode } from '../../../core/nodes/nodes';
+import { holdsOnAll, onEachNode } from '../../../core/nodes/nodes';
 import { systemctl, isRunning } from '../../../core/nodes/systemctl';
 
 const UNIT = 'deis-preseed';
@@ -14,8 +14,7 @@ export const preseedStep: Step = {
   id: 'preseed',
   title: 'Start pulling the images',
 
-  observe: async (run) =>
-    (await onEachNode(run, (node) => hasStarted(run, node))).every((node) => 'value' in node && node.value),
+  observe: (run) => holdsOnAll(run, (node) => hasStarted(run, node)),
 
   async apply(run) {
     // The nodes read the name of each image from etcd.

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { FleetMachine } from '../model/units';
 import type { Run } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { commandFailed } from '../../../core/nodes/command';
 import { DEISCTL } from '../bases/deisctl/installDeisctl';
 import { onNodeWithDeisctl } from './deisctlStep';
@@ -13,13 +12,6 @@ import { systemctl, isRunning } from '../../../core/nodes/systemctl';
  * follow it. Whether the work is done is read from fleet, not from this unit.
  */
 export type JobState = 'running' | 'ended' | 'unreachable';
-
-export interface JobSpec {
-  /** Name of the transient unit, without suffix. */
-  readonly unit: string;
-  /** Arguments of deisctl, options last: deisctl ignores an option before the verb's target. */
-  readonly args: readonly string[];
-}
 
 /**
  * The state of the job, whichever window started it. On a node that does not answer, the job may still run. When fleet
@@ -43,21 +35,19 @@ export async function jobState(run: Run, unit: string, machines: readonly FleetM
   }
 }
 
-/** Starts the job on a node that has deisctl. */
-export async function startJob(run: Run, spec: JobSpec): Promise<void> {
-  await onNodeWithDeisctl(run, (node) => startOn(run, node, spec));
-}
-
-async function startOn(run: Run, node: NodeConnection, spec: JobSpec): Promise<void> {
-  const unit = `${spec.unit}.service`;
-  await run.journal.change((journal) => {
-    journal.job = { unit: spec.unit, node: node.endpoint.name };
+/** Starts deisctl in the unit, on a node that has it. Options come last: deisctl ignores one before the verb's target. */
+export const startJob = (
+  run: Run,
+  { unit, args }: { readonly unit: string; readonly args: readonly string[] },
+): Promise<void> =>
+  onNodeWithDeisctl(run, async (node) => {
+    const { signal } = run;
+    await run.journal.change((journal) => void (journal.job = { unit, node: node.endpoint.name }));
+    // A failed transient unit keeps its name until it is reset.
+    await node.exec(systemctl.resetFailed(`${unit}.service`), { signal });
+    const command = systemctl.run(unit, '--setenv=HOME=/root', DEISCTL, ...args);
+    const result = await node.exec(command, { signal });
+    if (result.exitCode !== 0 && !(await isRunning(node, `${unit}.service`, signal))) {
+      throw commandFailed(node, command, result);
+    }
   });
-  // A failed transient unit keeps its name until it is reset.
-  await node.exec(systemctl.resetFailed(unit), { signal: run.signal });
-  const command = systemctl.run(spec.unit, '--setenv=HOME=/root', DEISCTL, ...spec.args);
-  const result = await node.exec(command, { signal: run.signal });
-  if (result.exitCode !== 0 && !(await isRunning(node, unit, run.signal))) {
-    throw commandFailed(node, command, result);
-  }
-}

@@ -7,7 +7,7 @@ import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { StartWatchdog } from './startWatchdog';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
 import type { DesiredState, Unit } from '../model/units';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
+import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
 import type { Clock } from '../../../core/ports/clock';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -119,7 +119,8 @@ const changeStep = ({ unit: name, verb, desired, createCheck, limitMs }: Change)
     const isDone = createCheck(name, run.provider.clock);
     const deadStarts = new DeadStarts(run);
     let rows: readonly UnitInstance[] = [];
-    await waitUntil(
+    await waitFor(
+      run,
       async () => {
         rows = await readRows(run, name);
         run.report(rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'waiting for a node');
@@ -127,18 +128,15 @@ const changeStep = ({ unit: name, verb, desired, createCheck, limitMs }: Change)
           const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
           refuseDead(await deadStarts.find({ rows, machines }), ADVICE, 'refresh');
         }
-        return isDone(rows) ? true : undefined;
+        return isDone(rows);
       },
       {
-        clock: run.provider.clock,
-        signal: run.signal,
         timeoutMs: limitMs,
         maxSilenceMs: SILENCE_MS,
         frequentForMs: limitMs, // A crash is visible for five seconds.
-        onTimeout: () => ({
-          message: `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. ${ADVICE}`,
-          remedy: 'refresh',
-        }),
+        message: () =>
+          `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. ${ADVICE}`,
+        remedy: 'refresh',
       },
     );
   },

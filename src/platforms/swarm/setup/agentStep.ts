@@ -5,7 +5,7 @@ import * as v from 'valibot';
 import { installCommand, type NodeStatus, UPLOAD_COMMAND, VERSION } from '../../../agent/protocol';
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand } from '../../../core/nodes/command';
-import { nodeNamed, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { nodeNamed, nodesLacking, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import { failedWith, readStatus, runProgram } from '../client';
@@ -43,15 +43,12 @@ export async function installAgent(run: Run, name: string): Promise<void> {
 }
 
 /** The nodes whose agent is missing or outdated, or has a part that does not answer. */
-async function findNodesToInstall(run: Run): Promise<string[]> {
-  const outcomes = await onEachNode(run, async (node) => {
+const findNodesToInstall = (run: Run): Promise<string[]> =>
+  nodesLacking(run, async (node) => {
     const status = await readStatus(node, run.signal);
-    return (
-      status.agent.version > VERSION || (!(await isOutdated(status)) && Object.values(status.parts).every(Boolean))
-    );
+    const isNewer = status.agent.version > VERSION;
+    return isNewer || (Object.values(status.parts).every(Boolean) && !(await isOutdated(status)));
   });
-  return outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
-}
 
 /** The agent configures and starts Docker, the router and the registry. */
 export const agentStep: Step = {

@@ -2,7 +2,7 @@ import { PORTS } from '../../../agent/protocol';
 import { readFirstLogin } from '../../../core/keys/firstLogin';
 import { READY, readStage, waitForFirstBoot } from '../../../core/machines/firstBoot';
 import type { PlatformPorts } from '../../../core/model/exposure';
-import { onEachNode, withNode } from '../../../core/nodes/nodes';
+import { holdsOnAll, withNode } from '../../../core/nodes/nodes';
 import type { PlatformSetup } from '../../../core/ports/platformSetup';
 import { inScope, type Run, type Step } from '../../../core/ports/step';
 import { readStatus } from '../client';
@@ -24,8 +24,7 @@ export const SWARM_PORTS: PlatformPorts = {
 const baseStep: Step = {
   id: 'base',
   title: 'Wait for the node setup',
-  observe: async (run) =>
-    (await onEachNode(run, (node) => readStage(run, node))).every((each) => 'value' in each && each.value === READY),
+  observe: (run) => holdsOnAll(run, async (node) => (await readStage(run, node)) === READY),
   apply: (run) => waitForFirstBoot(run),
 };
 

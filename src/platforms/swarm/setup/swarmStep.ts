@@ -1,7 +1,7 @@
 import type { NodeStatus, Result } from '../../../agent/protocol';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
-import { nodesInScope, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { holdsOnAll, nodesInScope, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { waitFor } from '../../../core/plan/poll';
 import type { Run, Step } from '../../../core/ports/step';
@@ -17,10 +17,8 @@ const isManager = (run: Run, { hasQuorum, members }: NodeStatus): boolean =>
     members.some((member) => member.address === privateAddress && member.isManager && member.isReachable),
   );
 
-async function areManagers(run: Run): Promise<boolean> {
-  const outcomes = await onEachNode(run, async (node) => isManager(run, await readStatus(node, run.signal)));
-  return outcomes.every((outcome) => 'value' in outcome && outcome.value);
-}
+const areManagers = (run: Run): Promise<boolean> =>
+  holdsOnAll(run, async (node) => isManager(run, await readStatus(node, run.signal)));
 
 async function waitForManagers(run: Run): Promise<void> {
   const message = `Not every node is a manager of the swarm after 3 minutes. Power on the nodes that are off, or run Repair Cluster. ${tryAgain(run)}`;

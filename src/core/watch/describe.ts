@@ -1,7 +1,14 @@
 import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
-import type { ClusterSnapshot, CostSnapshot, NodeSnapshot, QuorumSnapshot } from '../model/snapshot';
+import {
+  voteOf,
+  withVote,
+  type ClusterSnapshot,
+  type CostSnapshot,
+  type NodeSnapshot,
+  type QuorumSnapshot,
+} from '../model/snapshot';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
 import { markNamesakes } from './namesakes';
@@ -14,8 +21,12 @@ import { describeSoftware } from './software';
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
   // A damaged journal does not tell which droplets belong to the cluster and whether they are billed.
   const seen = cluster.spec.instances === 0 ? NOTHING_SEEN : observed;
-  const nodes = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
-  const quorum = countQuorum(cluster, nodes, seen);
+  const described = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
+  const quorum = countQuorum(cluster, described, seen);
+  // A leader notices only after some seconds that its majority is gone.
+  const nodes = described.map((node) =>
+    quorum.isLost && voteOf(node) === 'leader' ? { ...node, ...withVote('member') } : node,
+  );
   const { isRemembered, unitsAt, missedLooks = 0 } = seen;
   // Without quorum a platform may report an old state as if it were current. One failed check is normal.
   const isCurrent = unitsAt !== undefined && missedLooks < 2 && !quorum.isLost && !quorum.isImpossible && !isRemembered;

@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
 import type { ClusterNode } from '../model/cluster';
-import { currentStatus, withNode } from './observation';
+import { currentStatus, withNode, without } from './observation';
 import { waitForAnswer } from './pollInterval';
 import type { Role } from '../ports/votes';
 import { isHung, type Check } from './check';
@@ -57,9 +57,11 @@ async function askForRole(check: Check, node: ClusterNode, until: AbortSignal): 
 
 function noteRole(check: Check, node: ClusterNode, role: Partial<Role> = {}): void {
   const before = check.seen().nodes[node.dropletId]?.vote;
-  const hasChanged = (key: 'leaderId' | 'isCutOff'): boolean => role[key] !== undefined && role[key] !== before?.[key];
-  if (before !== undefined && (hasChanged('leaderId') || hasChanged('isCutOff'))) {
-    check.update((seen) => withNode(seen, node, { isAnswering: true, vote: { ...before, ...role } }));
+  const { leaderId = before?.leaderId, isCutOff = before?.isCutOff } = role;
+  if (before !== undefined && (leaderId !== before.leaderId || isCutOff !== before.isCutOff)) {
+    // Whether it is cut off is left to the full check, which follows every update.
+    const vote = { ...before, ...without(role, 'isCutOff') };
+    check.update((seen) => withNode(seen, node, { isAnswering: true, vote }));
   }
 }
 

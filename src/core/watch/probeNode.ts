@@ -9,6 +9,7 @@ import type { VoteSeen } from './observation';
 import type { Role } from '../ports/votes';
 import { isHung, withDeadline, type Check } from './check';
 import type { ClusterNode } from '../model/cluster';
+import { reportsQuorum } from './seenVotes';
 
 /** Login can take long on a node that swaps. A node without power never answers. */
 const CONNECT_MS = 15_000;
@@ -30,19 +31,22 @@ export function probeNode(check: Check, node: ClusterNode): Promise<Probe> {
 }
 
 /** The calls have their own deadlines, so that the adapter can tell a dead node from a slow one. */
-async function probeOnce(check: Check, { name }: ClusterNode, before: VoteSeen | undefined): Promise<Probe> {
+async function probeOnce(check: Check, { name }: ClusterNode, last: VoteSeen | undefined): Promise<Probe> {
   const { cluster, time, signal } = check;
   const [{ clock }, { votes }] = [check.provider, cluster.platform];
   const connection = await withDeadline(check, CONNECT_MS, (until) => cluster.connect(name, until));
   // An election lasts a moment of real time in a fast provider, so an estimate of its time is not good enough.
   const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());
-  const askedOn = before?.unhealthyLooks === 1 ? await readTime() : clock.now();
+  const askedOn = last?.unhealthyLooks === 1 ? await readTime() : clock.now();
   const askedAt = time.now();
   try {
     const [isHealthy, role] = await Promise.all([
       votes.hasQuorum(connection, signal),
       votes.readRole(connection, signal).catch((): Partial<Role> => ({})),
     ]);
+    // When enough members reach each other again, an election begins.
+    const isReunited = last?.isCutOff === true && role.isCutOff === false;
+    const before = isReunited && !Object.values(check.seen().nodes).some(reportsQuorum) ? undefined : last;
     const isAsBefore = before?.isUp === true && isHealthy === (before.unhealthyLooks === 0);
     const sinceAt = (isAsBefore ? before.sinceAt : undefined) ?? time.now();
     const unhealthySince = isHealthy ? undefined : (before?.unhealthySince ?? (await readTime()));

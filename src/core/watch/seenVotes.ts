@@ -1,6 +1,6 @@
 import type { NodeSeen, Observation } from './observation';
 
-const reportsQuorum = ({ isAnswering, vote }: NodeSeen): boolean =>
+export const reportsQuorum = ({ isAnswering, vote }: NodeSeen): boolean =>
   isAnswering && vote?.isUp === true && vote.unhealthyLooks === 0;
 
 /** True if the member has had no quorum for longer than an election takes. */
@@ -13,6 +13,7 @@ export const isLongWithoutQuorum = (node: NodeSeen | undefined): boolean =>
  */
 export function lacksQuorum({ nodes }: Observation, node: NodeSeen | undefined): boolean {
   if (node?.vote === undefined || !isLongWithoutQuorum(node)) return false;
+  if (node.vote.isCutOff === true) return true;
   const { sinceAt: from = -Infinity, askedAt: to = Infinity } = node.vote;
   const withQuorum = Object.values(nodes).filter(reportsQuorum);
   return (

@@ -52,11 +52,12 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     await cluster.operator.apps.create(cluster.id, 'watched', context);
     await deploy(cluster, 'watched', siteOf('watched'));
     cluster.operator.watch();
+    cluster.operator.quorum.record(cluster.id);
     cluster.operator.onDidChange(() => shown.push(now()));
   });
   afterEach(() => {
     for (const snapshot of shown.splice(0)) {
-      assert.ok(leadersOf(snapshot).length <= 1);
+      assert.ok(leadersOf(snapshot).length <= (snapshot.state === 'noQuorum' ? 0 : 1));
       const silent = namesOf(snapshot.nodes.filter(({ state }) => state !== 'ready'));
       assert.deepEqual(
         snapshot.units.filter(({ node = '', isStale }) => silent.includes(node) && !isStale),
@@ -96,6 +97,15 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
       shown.filter(({ state }) => state === 'noQuorum').map(({ summary }) => summary),
       [],
     );
+  });
+
+  it('the timeline of Show Quorum tells of it', async () => {
+    await until((snapshot) => {
+      const texts = cluster.operator.quorum.read(cluster.id)?.lines.map(({ text }) => text) ?? [];
+      for (const { name } of inState('off')) assert.ok(texts.includes(`${name} off`), texts.join());
+      assert.ok(texts.includes(`${leadersOf(snapshot)[0]?.name ?? ''} leads`), texts.join());
+      assert.match(texts.join(), /watched web\.\d moved to shared-\d after about \d+ s/);
+    });
   });
 
   it('three off: no quorum, although the leader lives, and the processes that go on', async () => {

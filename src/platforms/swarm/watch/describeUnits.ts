@@ -24,7 +24,9 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
   const { reports, wanted } = seen ?? NOTHING_SEEN;
   const reported = nodes.flatMap((node): Reported[] => {
     const report = reports[node.dropletId];
-    return report === undefined ? [] : [{ node, report, isCurrent: node.state === 'ready' && !isRemembered }];
+    return report === undefined
+      ? []
+      : [{ node, report, isCurrent: node.state === 'ready' && !report.isOld && !isRemembered }];
   });
   const processes = reported.flatMap((each) =>
     each.report.processes.map(({ unit, state }) => toRow(each, unit, state)),

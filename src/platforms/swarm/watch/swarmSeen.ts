@@ -3,6 +3,9 @@ import { Container } from '../../../agent/protocol';
 
 /** What a node says about itself. Swarm goes on calling the tasks of a dead node running, so it is not asked. */
 const report = v.object({
+  machineId: v.optional(v.string()),
+  /** The node has been away since, so it may have booted. */
+  isOld: v.boolean(),
   /** False: the other fields are from its last answer. */
   hasAgent: v.boolean(),
   /** The units of the parts that don't answer. */

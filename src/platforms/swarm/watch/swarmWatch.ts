@@ -30,10 +30,14 @@ async function readNode(look: Look<SwarmSeen>): Promise<void> {
     if (failedWith(error, 'agentDown')) return undefined;
     throw error;
   });
-  look.update((seen = NOTHING_SEEN, { on }) => ({
-    ...seen,
-    reports: { ...seen.reports, [dropletId]: toReport(status, seen.reports[dropletId], on) },
-  }));
+  look.update((seen = NOTHING_SEEN, { on, away }) => {
+    const reports = Object.entries(seen.reports).map(([id, report]): [string, Report] => [
+      id,
+      away.includes(report.machineId ?? '') ? { ...report, isOld: true } : report,
+    ]);
+    const own = toReport(status, seen.reports[dropletId], on);
+    return { ...seen, reports: { ...Object.fromEntries(reports), [dropletId]: own } };
+  });
 }
 
 function toReport(status: NodeStatus | undefined, before: Report | undefined, now: number): Report {
@@ -41,8 +45,10 @@ function toReport(status: NodeStatus | undefined, before: Report | undefined, no
     status === undefined
       ? [UNITS.agent]
       : Object.entries(UNITS).flatMap(([part, unit]) => (status.parts[part as Part] ? [] : unit));
-  const downSince = down.length === 0 ? undefined : (before?.downSince ?? now);
+  const downSince = down.length === 0 ? undefined : ((before?.isOld === false ? before.downSince : undefined) ?? now);
   return {
+    machineId: status?.nodeId ?? before?.machineId,
+    isOld: false,
     hasAgent: status !== undefined,
     down,
     downSince,

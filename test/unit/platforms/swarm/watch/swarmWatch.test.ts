@@ -20,6 +20,7 @@ class Agents {
   home: number | undefined = 2;
   withoutRouter: number | undefined;
   withoutAgent: number | undefined;
+  isElecting = false;
   calls = 0;
 
   answer(i: number, call: string): unknown {
@@ -41,7 +42,7 @@ class Agents {
   }
 
   #status(i: number, side: readonly number[]): NodeStatus {
-    const hasQuorum = side.length >= 3;
+    const hasQuorum = side.length >= 3 && !this.isElecting;
     return {
       agent: { version: 1, oldestClient: 1, sha256: '' },
       address: `10.0.0.${i}`,
@@ -122,6 +123,36 @@ describe('Watching a Swarm cluster', () => {
       '3 of 5 Swarm members are up; none may fail; deis-2, deis-3 are cut off from the others',
     );
     assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2']);
+  });
+
+  it('a leader that has not noticed the loss of its majority is not shown as leader', async () => {
+    ['deis-3', 'deis-4', 'deis-5'].forEach((name) => bench.world.powerOff(name));
+    await bench.nextLook();
+    assert.deepEqual([bench.cluster.state, bench.node('deis-1').etcd], ['noQuorum', 'member']);
+  });
+
+  it('members that reach each other again are electing', async () => {
+    agents.sides = [[1, 2], [3, 4], [5]];
+    await bench.world.time.advance(60_000);
+    assert.equal(bench.cluster.state, 'noQuorum');
+
+    Object.assign(agents, { sides: [NUMBERS], isElecting: true });
+    await bench.nextLook();
+    assert.equal(bench.cluster.summary, '5 of 5 Swarm members are up; electing a leader');
+  });
+
+  it('a node that returns never shows the processes that it had before', async () => {
+    bench.world.powerOff('deis-2');
+    agents.home = undefined;
+    await bench.nextLook();
+    const shown = new Set<string>();
+    bench.observer.onDidChange(() => processes().forEach((process) => shown.add(process)));
+
+    bench.world.setStatus('deis-2', 'active');
+    bench.world.node('deis-2').ssh = 'open';
+    await bench.world.time.advance(30_000);
+    assert.equal(bench.node('deis-2').state, 'ready');
+    assert.deepEqual([...shown], ['shop_v2.web.1.service deis-2 stale']);
   });
 
   it('a router that is down is trouble at once, and needs a repair when no boot explains it', async () => {

@@ -24,7 +24,7 @@ const { signal } = new AbortController();
 const SERVER = String.raw`#!/bin/sh
 while read -r line && [ ${'$'}{#line} -gt 1 ]; do case $line in [Uu]pgrade:*) upgrade=1 ;; esac; done
 [ -n "$upgrade" ] || exec printf 'HTTP/1.0 200 OK\r\n\r\n%s' "$(cat /version)"
-printf 'HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'
+printf 'HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n'
 exec cat`;
 
 /** Prints which of its arguments, each `ADDRESS:PORT`, accept a connection. */
@@ -112,7 +112,8 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
     'builds, processes and commands reach the routers and a database, and nothing of the platform',
     async () => {
       const open = (output: string) => [...output.matchAll(/open (\S+)/g)].map(([, target]) => target).sort();
-      const id = (await call(node, 'status', {})).containers.find((each) => each.app === app)?.id ?? assert.fail('No process.');
+      const id =
+        (await call(node, 'status', {})).containers.find((each) => each.app === app)?.id ?? assert.fail('No process.');
       const [fromNode, fromProcess, fromCommand] = await Promise.all([
         onNode(node, 'sh', '-c', PROBE, 'probe', ...targets),
         onNode(node, 'sudo', 'docker', 'exec', id, 'sh', '-c', probe),
@@ -134,7 +135,14 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
   });
 
   await t.test('a WebSocket survives a reload of its router', async () => {
-    const upgrade = ask(node, { connection: 'Upgrade', upgrade: 'websocket' });
+    const upgrade = ask(node, {
+      connection: 'Upgrade',
+      upgrade: 'websocket',
+      'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==',
+    });
+    upgrade.on('response', (reply) =>
+      upgrade.emit('error', new Error(`No upgrade: ${reply.resume().statusCode ?? 0}`)),
+    );
     const [, socket] = (await once(upgrade, 'upgrade')) as [unknown, Duplex];
     await call(other, 'addDomain', { app, domain: 'echo.test' });
     assert.equal(await get(node, { host: 'echo.test' }), 'one');
@@ -144,7 +152,16 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
 
   await t.test('a web process without a published port is ended', async () => {
     const labels = ['app=lost', 'type=web'].flatMap((label) => ['--label', `deis.${label}`]);
-    const image = await onNode(node, 'sudo', 'docker', 'ps', '--filter', `label=deis.app=${app}`, '--format', '{{.Image}}');
+    const image = await onNode(
+      node,
+      'sudo',
+      'docker',
+      'ps',
+      '--filter',
+      `label=deis.app=${app}`,
+      '--format',
+      '{{.Image}}',
+    );
     const health = ['--health-cmd', 'true', '--health-interval', '500ms'];
     const id = await onNode(node, 'sudo', 'docker', 'run', '--detach', ...labels, ...health, image, 'sleep', '600');
     assert.equal(await onNode(node, 'sudo', 'docker', 'wait', id), '137');

@@ -8,10 +8,11 @@ import { Row } from './row';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
-import { unitWords, withoutSuffix } from '../../core/model/units';
+import { withoutSuffix } from '../../core/model/units';
 import { menuSuffix } from './rowContext';
 import { isOnComputer } from '../../core/model/cluster';
 import { isAppUnit } from '../../core/model/apps';
+import { healthOf } from '../../core/model/unitHealth';
 
 const WITHOUT_QUORUM = 'no quorum';
 const explainVotes = ({ software }: ClusterSnapshot): string =>
@@ -56,7 +57,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     stale === undefined ? undefined : `seen ${stale}`,
     node.etcd === 'down' && role !== undefined ? `${consensus} ${role}` : role,
     publicAddressOf(node),
-    units.length === 0 ? undefined : describeUnits(units, countWork(cluster, units)),
+    units.length === 0 ? undefined : describeWork(cluster, units),
   ];
   return new Row({
     id: rowId(cluster, node),
@@ -77,10 +78,12 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
 const publicAddressOf = ({ publicAddress, privateAddress }: NodeSnapshot): string | undefined =>
   publicAddress === privateAddress ? undefined : publicAddress;
 
-/** `9 units`. Parts that are the same on every node are not counted. */
-function countWork(cluster: ClusterSnapshot, units: readonly Instance[]): string {
-  const { one, many } = unitWords(cluster);
-  return count(units.filter(({ name }) => cluster.software.nodeParts?.[name] === undefined).length, one, many);
+/** `9 units, 1 failed`. Parts that are the same on every node count only when they fail. */
+function describeWork({ software }: ClusterSnapshot, units: readonly Instance[]): string {
+  if (software.nodeParts === undefined) return describeUnits(units);
+  const processes = count(units.filter(({ name }) => isAppUnit(name)).length, 'process', 'processes');
+  const failed = units.filter((unit) => healthOf(unit) === 'failed').length;
+  return failed === 0 ? processes : `${processes}, ${count(failed, 'part')} failed`;
 }
 
 function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
+import { describeSoftware } from '../../src/core/watch/software';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
+import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';
+import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';
+import { clusterRow } from '../../src/ui/tree/clusterRow';
+import type { Row } from '../../src/ui/tree/row';
+import { PRACTICE_SPEC } from '../samples';
+
+const nodes = [1, 2, 3].map((n): NodeSnapshot => ({
+  ...{ name: `home-${n}`, dropletId: n, state: 'ready', etcd: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
+  ...{ publicAddress: `10.213.0.${n}`, privateAddress: `10.213.0.${n}` },
+}));
+const idle: Report = { isOld: false, hasAgent: true, down: [], isLongDown: false, processes: [], missingImages: 0 };
+const reports: Record<string, Report> = {
+  1: { ...idle, processes: [{ unit: 'shop_v2.web.1.service', state: 'up' }] },
+  2: { ...idle, down: ['haproxy.service'] },
+  3: idle,
+};
+const { units } = describeUnits(
+  { machines: [], wanted: [], reports },
+  { spec: PRACTICE_SPEC, nodes, isCurrent: true, isRemembered: false },
+);
+const cluster: ClusterSnapshot = {
+  ...{ id: 'home-aaaaa', name: 'home', provider: 'local', software: describeSoftware(swarmPlatform) },
+  ...{ state: 'degraded', summary: '', nodes, units, missingUnits: [], steps: [] },
+  cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
+};
+
+const all = (row: Row): Row[] => [row, ...row.children().flatMap(all)];
+const child = (row: Row, label: string): Row =>
+  row.children().find(({ facts }) => facts.label === label) ?? assert.fail(label);
+const linesOf = (row: Row): string[] => row.children().map(({ facts }) => `${facts.label}: ${facts.description ?? ''}`);
+
+describe('The tree of a Swarm cluster on this computer', () => {
+  const root = clusterRow(cluster);
+
+  it('shows the role and the processes of each node, and each part on all nodes', () => {
+    const shown = child(root, 'Nodes');
+    assert.deepEqual(linesOf(shown), [
+      'home-1: leader · 1 process',
+      'home-2: member · 0 processes, 1 part failed',
+      'home-3: member · 0 processes',
+    ]);
+    assert.deepEqual(linesOf(child(child(shown, 'home-1'), 'Processes')), ['shop_v2.web.1: running']);
+    assert.equal(child(child(root, 'Platform'), 'haproxy').facts.description, '2 of 3 running, 1 failed');
+  });
+
+  it('has no price, and no words of Deis or DigitalOcean', () => {
+    const texts = all(root).flatMap(({ facts: { label, description, tooltip } }) => [
+      label,
+      description,
+      typeof tooltip === 'object' ? tooltip.value : tooltip,
+    ]);
+    assert.doesNotMatch(texts.join('\n'), /etcd|fleet|droplet|billed|\$|public/i);
+  });
+
+  it('tells the menus what platform and provider lack', () => {
+    assert.match(root.facts.context ?? '', /^cluster\.degraded\..*no-units.*\.no-controlPanel/);
+    assert.ok(!all(root).some(({ facts }) => facts.context?.startsWith('unit.')));
+  });
+});

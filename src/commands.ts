@@ -1,21 +1,16 @@
-import type { Services } from './ui/calls/services';
-import { reportError } from './ui/reportError';
-import { readCall, type Call } from './ui/target';
-import { adminCommands } from './ui/admin/commands';
+import { addUser } from './ui/admin/addUser';
+import { changeRegistration } from './ui/admin/changeRegistration';
+import { copyPassword } from './ui/admin/copyPassword';
+import { logIn } from './ui/admin/logIn';
+import { openPorts } from './ui/admin/openPorts';
 import { appCommands } from './ui/apps/commands';
-import { dashboardCommands } from './ui/dashboard/commands';
-import { dnsCommands } from './ui/dns/commands';
-import { runFaultDrill } from './ui/drill/runFaultDrill';
-import { lessonCommands } from './ui/lesson/commands';
-import { practiceCommands } from './ui/practice/commands';
-import { quorumCommands } from './ui/quorum/commands';
+import type { Command, Services } from './ui/calls/services';
 import { addNode } from './ui/commands/addNode';
-import { clearToken } from './ui/commands/clearToken';
-import type { Command } from './ui/calls/command';
 import { breakSomething } from './ui/commands/breakSomething';
+import { clearToken } from './ui/commands/clearToken';
 import { configurePlatform } from './ui/commands/configurePlatform';
-import { createCluster } from './ui/commands/createCluster';
 import { copyAddress, copyDropletId, copySshCommand, openInControlPanel } from './ui/commands/copy';
+import { createCluster } from './ui/commands/createCluster';
 import { destroyCluster } from './ui/commands/destroyCluster';
 import { exportAccess } from './ui/commands/exportAccess';
 import { importAccess } from './ui/commands/importAccess';
@@ -27,15 +22,23 @@ import { refresh } from './ui/commands/refresh';
 import { registerSwap } from './ui/commands/registerSwap';
 import { removeNode } from './ui/commands/removeNode';
 import { repair } from './ui/commands/repair';
-import { replaceNode } from './ui/commands/replaceNode';
 import { repairCluster } from './ui/commands/repairCluster';
+import { replaceNode } from './ui/commands/replaceNode';
 import { resumeSetup } from './ui/commands/resumeSetup';
 import { setToken } from './ui/commands/setToken';
-import { showLog } from './ui/commands/showLog';
 import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/commands/units';
+import { exportHistory } from './ui/dashboard/exportHistory';
+import { dashboardPanels } from './ui/dashboard/panel';
+import { dnsCommands } from './ui/dns/commands';
+import { runFaultDrill } from './ui/drill/runFaultDrill';
+import { openGuide } from './ui/lesson/openGuide';
+import { startOver } from './ui/lesson/startOver';
+import { changeSpeed } from './ui/practice/changeSpeed';
+import { quorumPanels } from './ui/quorum/panel';
+import { reportError } from './ui/reportError';
+import { readCall, type Call } from './ui/target';
 
-export { dashboardPanels } from './ui/dashboard/panel';
-export { quorumPanels } from './ui/quorum/panel';
+export { dashboardPanels, quorumPanels };
 
 /** The implementation of every command in package.json. This bundle is loaded when the first one runs. */
 export const commands: Readonly<Record<string, Command>> = {
@@ -74,15 +77,21 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.practice.break': breakSomething,
   'deis.practice.repair': repair,
   'deis.refresh': refresh,
-  'deis.log.show': showLog,
-  ...adminCommands,
+  'deis.log.show': ({ channel }) => Promise.resolve(channel.show()),
+  'deis.admin.logIn': logIn,
+  'deis.admin.copyPassword': copyPassword,
+  'deis.admin.addUser': addUser,
+  'deis.admin.changeRegistration': changeRegistration,
+  'deis.admin.openPorts': openPorts,
   ...appCommands,
   ...dnsCommands,
   'deis.drill.run': runFaultDrill,
-  ...dashboardCommands,
-  ...quorumCommands,
-  ...practiceCommands,
-  ...lessonCommands,
+  'deis.dashboard.open': dashboardPanels.open,
+  'deis.dashboard.export': exportHistory,
+  'deis.quorum.open': quorumPanels.open,
+  'deis.practice.setSpeed': changeSpeed,
+  'deis.guide.open': openGuide,
+  'deis.practice.startOver': startOver,
 };
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */

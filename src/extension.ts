@@ -1,12 +1,13 @@
 import * as vscode from 'vscode';
+import { messageOf } from './core/model/errors';
 import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
 import type { Services } from './ui/calls/services';
+import { followLesson, trackGuideInFront } from './ui/lesson/progress';
+import { followSpeedSetting } from './ui/practice/speedSetting';
+import { migrateSettings } from './ui/settings';
 import { registerContextKeys } from './ui/window/contextKeys';
 import { openGuideOnce } from './ui/window/openGuideOnce';
-import { followLesson, trackGuideInFront } from './ui/lesson/progress';
-import { migrateSettings } from './ui/window/migrateSettings';
-import { followSpeedSetting } from './ui/practice/speedSetting';
 import { ClusterStatusBar } from './ui/window/statusBar';
 
 /** The API that `activate()` returns to other extensions: everything the tree shows, as plain JSON. */
@@ -21,7 +22,7 @@ export function activate(context: vscode.ExtensionContext): Api {
     return start(context);
   } catch (error) {
     // VS Code shows no message when an activation fails.
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     void vscode.window.showErrorMessage(`Deis: Cheap Cluster could not start: ${reason}`);
     throw error;
   }

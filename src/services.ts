@@ -1,13 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { Redactor } from './core/model/redact';
+import { Redactor, rememberSecret } from './core/model/redact';
 import { tokenSecret } from './core/model/secretKeys';
+import type { Log } from './core/ports/log';
+import type { SecretStore } from './core/ports/secrets';
 import type { Services } from './ui/calls/services';
 import { LazyOperator } from './ui/lazyOperator';
-import { createLog } from './ui/log';
-import { createSecretStore } from './ui/secrets';
 import { PlanDocuments } from './ui/planDocument';
+import { redactingLog } from './ui/redactingLog';
 import { readEngineSettings } from './ui/settings';
 import { ClusterTree } from './ui/tree/clusterTree';
 import { UnitFiles } from './ui/unitFile';
@@ -49,4 +50,24 @@ async function hasJournals(folder: string): Promise<boolean> {
   } catch {
     return false; // The folder is created with the first cluster.
   }
+}
+
+/** Wraps VS Code's secret storage. The redactor learns every secret, so that no secret is logged. */
+function createSecretStore(storage: vscode.SecretStorage, redactor: Redactor): SecretStore {
+  return {
+    get: async (key) => rememberSecret(redactor, await storage.get(key)),
+    store: async (key, value) => await storage.store(key, rememberSecret(redactor, value)),
+    delete: async (key) => await storage.delete(key),
+  };
+}
+
+/** The log for core and adapters. The redactor removes secrets from every line. */
+function createLog(channel: vscode.LogOutputChannel, redactor: Redactor): Log {
+  const plain: Log = {
+    debug: (message) => channel.debug(message),
+    info: (message) => channel.info(message),
+    warn: (message) => channel.warn(message),
+    error: (message) => channel.error(message),
+  };
+  return redactingLog(plain, redactor);
 }

@@ -1,4 +1,4 @@
-import { describeSoftware } from '../src/core/watch/software';
+import { describeSoftware } from '../src/core/watch/describe';
 import { createDeisPlatform } from '../src/platforms/deis/platform';
 
 /** `software` of a snapshot that a test writes by hand. */

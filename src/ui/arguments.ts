@@ -1,8 +1,5 @@
 import path from 'node:path';
-import { ClusterError } from '../core/model/errors';
-
-const invalid = (message: string): ClusterError =>
-  new ClusterError(message, { code: 'invalidInput', remedy: 'showLog' });
+import { invalidInput } from '../core/model/errors';
 
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
@@ -14,7 +11,7 @@ export class Arguments {
   allow(...names: string[]): this {
     const unknown = Object.keys(this.values).filter((name) => !names.includes(name));
     if (unknown.length > 0) {
-      throw invalid(`Unknown argument ${unknown.join(', ')}. Valid arguments: ${names.join(', ') || 'none'}.`);
+      throw invalidInput(`Unknown argument ${unknown.join(', ')}. Valid arguments: ${names.join(', ') || 'none'}.`);
     }
     return this;
   }
@@ -35,21 +32,24 @@ export class Arguments {
   string(name: string, fallback?: string): string {
     const value = this.values[name] ?? fallback;
     if (typeof value !== 'string' || value.trim() === '') {
-      throw invalid(`"${name}" must be a non-empty string${this.#describeActual(value)}.`);
+      throw invalidInput(`"${name}" must be a non-empty string${this.#describeActual(value)}.`);
     }
     return value;
   }
 
   absolutePath(name: string): string {
     const value = this.string(name);
-    if (!path.isAbsolute(value)) throw invalid(`"${name}" must be an absolute path${this.#describeActual(value)}.`);
+    if (!path.isAbsolute(value))
+      throw invalidInput(`"${name}" must be an absolute path${this.#describeActual(value)}.`);
     return value;
   }
 
   integer(name: string, limits: { min: number; max: number; fallback: number }): number {
     const value = this.values[name] ?? limits.fallback;
     if (typeof value !== 'number' || !Number.isInteger(value) || value < limits.min || value > limits.max) {
-      throw invalid(`"${name}" must be an integer from ${limits.min} to ${limits.max}${this.#describeActual(value)}.`);
+      throw invalidInput(
+        `"${name}" must be an integer from ${limits.min} to ${limits.max}${this.#describeActual(value)}.`,
+      );
     }
     return value;
   }
@@ -57,7 +57,7 @@ export class Arguments {
   boolean(name: string, fallback: boolean): boolean {
     const value = this.values[name] ?? fallback;
     if (typeof value !== 'boolean') {
-      throw invalid(`"${name}" must be true or false${this.#describeActual(value)}.`);
+      throw invalidInput(`"${name}" must be true or false${this.#describeActual(value)}.`);
     }
     return value;
   }
@@ -66,7 +66,7 @@ export class Arguments {
     const value = this.values[name] ?? fallback;
     const found = allowed.find((each) => each === value);
     if (found === undefined) {
-      throw invalid(`"${name}" must be one of ${allowed.join(', ')}${this.#describeActual(value)}.`);
+      throw invalidInput(`"${name}" must be one of ${allowed.join(', ')}${this.#describeActual(value)}.`);
     }
     return found;
   }
@@ -74,7 +74,7 @@ export class Arguments {
   /** Required for commands that cost money or delete something. */
   confirmed(action: string): void {
     if (this.values['confirmed'] !== true) {
-      throw invalid(`${action} needs "confirmed": true, because calls from programs show no confirmation dialog.`);
+      throw invalidInput(`${action} needs "confirmed": true, because calls from programs show no confirmation dialog.`);
     }
   }
 
@@ -85,7 +85,7 @@ export class Arguments {
 
 export function readArguments(value: unknown): Arguments {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw invalid(`The argument of a command must be an object, not ${JSON.stringify(value)}.`);
+    throw invalidInput(`The argument of a command must be an object, not ${JSON.stringify(value)}.`);
   }
   return new Arguments({ ...value });
 }

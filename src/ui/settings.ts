@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { EngineSettings } from '../core/ports/engine';
-import type { Bootstrap } from '../core/model/cluster';
 import type { ImageRef } from '../core/model/cloud';
+import type { Bootstrap } from '../core/model/cluster';
+import type { EngineSettings } from '../core/ports/engine';
 
 /** Every setting with its type. Defaults and limits are in package.json. */
 interface Settings {
@@ -40,4 +40,14 @@ export function readEngineSettings(): EngineSettings {
     practiceCatalogue: readSetting('practice.catalogue'),
     gitPaths: [vscode.workspace.getConfiguration('git').get<string | string[] | null>('path') ?? []].flat(),
   };
+}
+
+/**
+ * Version 0.1.0 saved the id of a custom image in `deis.image` as a number. Numbers still work, but the settings editor has a
+ * text field for strings only. Workspace settings are not changed.
+ */
+export async function migrateSettings(): Promise<void> {
+  const settings = vscode.workspace.getConfiguration('deis');
+  const saved = settings.inspect<unknown>('image')?.globalValue;
+  if (typeof saved === 'number') await settings.update('image', String(saved), vscode.ConfigurationTarget.Global);
 }

@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { ClusterError } from '../core/model/errors';
+import type { NodeAccess } from '../core/cluster/nodeOperations';
+import { hasCode, invalidInput } from '../core/model/errors';
 import { SSH_PORT } from '../core/model/portNumbers';
-import type { NodeAccess } from '../core/cluster/nodeAccess';
 
 const PLAIN = /^[\w./:@%+=-]+$/;
 
@@ -64,16 +64,11 @@ export async function isKeySaved(keyFile: string, { privateKey }: NodeAccess): P
   try {
     text = await readFile(keyFile, 'utf8');
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
+    if (hasCode(error, 'ENOENT')) return false;
     throw error;
   }
   if (text !== privateKey) {
-    throw new ClusterError(
-      `${keyFile} already exists and contains something else. Choose another file for the SSH key.`,
-      {
-        code: 'invalidInput',
-      },
-    );
+    throw invalidInput(`${keyFile} already exists and contains something else. Choose another file for the SSH key.`);
   }
   return true;
 }

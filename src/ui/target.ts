@@ -1,12 +1,11 @@
 import * as vscode from 'vscode';
-import { choose } from './choose';
-import { ClusterError } from '../core/model/errors';
+import { ClusterError, invalidInput } from '../core/model/errors';
 import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
+import { choose } from './dialogs';
 import type { LazyOperator } from './lazyOperator';
 import { withProgress } from './progress';
-import { lastSeen } from './lastSeen';
-import { describeState, NODE_STATES, PROVIDER_NAMES } from './words';
+import { describeState, lastSeen, NODE_STATES, PROVIDER_NAMES } from './words';
 
 /** An app, or a part of it. */
 export interface AppTarget {
@@ -220,7 +219,7 @@ export function findNamed({ nodes }: ClusterSnapshot, name: string, dropletId?: 
 export function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): void {
   if (findNamed(cluster, node.name) !== node) {
     const { dropletId, problem = `Droplet ${dropletId} is not a node of ${cluster.name}.` } = node;
-    throw new ClusterError(problem, { code: 'invalidInput' });
+    throw invalidInput(problem);
   }
 }
 

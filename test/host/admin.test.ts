@@ -1,23 +1,22 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { AdminOperations } from '../../src/core/manage/adminOperations';
-import type { SecuritySeen } from '../../src/core/manage/securityFiles';
+import type { SecuritySeen } from '../../src/core/manage/securityWatch';
 import type { Exposure } from '../../src/core/model/exposure';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Services } from '../../src/ui/calls/services';
-import { addUser } from '../../src/ui/admin/addUser';
+import { addUser, offerLogin } from '../../src/ui/admin/addUser';
 import { changeRegistration } from '../../src/ui/admin/changeRegistration';
 import { copyPassword } from '../../src/ui/admin/copyPassword';
 import { logIn } from '../../src/ui/admin/logIn';
-import { offerLogin } from '../../src/ui/admin/offerLogin';
 import { openPorts } from '../../src/ui/admin/openPorts';
 import { readArguments } from '../../src/ui/arguments';
+import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { securityRow } from '../../src/ui/tree/securityRows';
-import { answerBoxes } from './window';
 import { DEIS } from '../software';
+import { answerBoxes } from './window';
 
 const PROTECTED: Exposure = { bare: [], opened: [], publicPorts: [22, 80, 443, 2222] };
 const SEEN: SecuritySeen = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
-import { describeSoftware } from '../../src/core/watch/software';
+import { describeSoftware } from '../../src/core/watch/describe';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';
 import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';

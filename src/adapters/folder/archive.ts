@@ -1,7 +1,7 @@
 import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pack, type Headers, type Pack } from 'tar-stream';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 
 export interface ArchiveEntry {
   /** With slashes. */
@@ -73,4 +73,4 @@ async function add(archive: Pack, { name, type, file, target, content }: Archive
 }
 
 const changed = (name: string): ClusterError =>
-  new ClusterError(`${name} changed or can't be read while it was sent. Deploy again.`, { code: 'invalidInput' });
+  invalidInput(`${name} changed or can't be read while it was sent. Deploy again.`);

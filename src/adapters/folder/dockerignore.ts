@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 import { compilePattern, type IgnorePattern } from './ignorePattern';
 
 const MAX_PATTERN_LENGTH = 1000;
@@ -29,9 +29,7 @@ export function parseDockerignore(text: string, fileName: string, separator: str
       return line.startsWith('#') || line.trim() === '' ? [] : [parseRule(line.trim().replaceAll(separator, '/'))];
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
-      throw new ClusterError(`Line ${index + 1} of ${fileName} is not valid: ${error.message}.`, {
-        code: 'invalidInput',
-      });
+      throw invalidInput(`Line ${index + 1} of ${fileName} is not valid: ${error.message}.`);
     }
   });
 

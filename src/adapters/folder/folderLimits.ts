@@ -1,6 +1,6 @@
 import { lstat } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 
 /** A folder that is larger is not deployed: it probably has files that the app does not need. */
 const MAX_FILES = 20_000;
@@ -19,9 +19,7 @@ type Share = readonly [name: string, amount: number];
  */
 export async function checkLimits(folder: string, names: readonly string[], ignoreFile: string): Promise<number> {
   const tooLarge = (limit: string, example: string): ClusterError =>
-    new ClusterError(`The folder has more than ${limit}. Name what the app does not need in ${ignoreFile}${example}.`, {
-      code: 'invalidInput',
-    });
+    invalidInput(`The folder has more than ${limit}. Name what the app does not need in ${ignoreFile}${example}.`);
   if (names.length > MAX_FILES) {
     const [name, files] = findLargest(names.map((each) => [path.posix.dirname(each), 1]));
     const example = name === '.' ? `: ${files} files are in the folder itself` : `, such as ${name} (${files} files)`;

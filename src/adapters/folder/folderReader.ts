@@ -1,12 +1,58 @@
 import type { Dirent } from 'node:fs';
-import { readlink, readdir, realpath } from 'node:fs/promises';
+import { readdir, readFile, readlink, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { ClusterError, invalidInput } from '../../core/model/errors';
+import { decodeText } from '../../core/parse/decodeText';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
 import { createArchive, type ArchiveEntry } from './archive';
 import { parseDockerignore, type Verdict } from './dockerignore';
-import { invalid, unreadable } from './folderErrors';
+import { isMissing, unreadable } from './folderErrors';
 import { checkLimits } from './folderLimits';
-import { DOCKERFILE, readTextFile, type TextFile } from './textFile';
+
+const MAX_BYTES = 1024 * 1024;
+
+const DOCKERFILE = 'Dockerfile';
+
+interface TextFile {
+  /** As the folder spells it. */
+  readonly name: string;
+  readonly content: Buffer;
+}
+
+/** Follows a link. Like Docker, it takes `dockerfile` for a missing `Dockerfile`. Undefined if the folder has no such file. */
+async function readTextFile(folder: string, wanted: string): Promise<TextFile | undefined> {
+  for (const name of wanted === DOCKERFILE ? await listDockerfiles(folder) : [wanted]) {
+    const content = await read(path.join(folder, name));
+    if (content !== undefined) return { name, content: withoutUtf16(content) };
+  }
+  return undefined;
+}
+
+/** From the listing, because Windows and macOS open a file by any spelling. */
+async function listDockerfiles(folder: string): Promise<string[]> {
+  const names = await readdir(folder).catch((error: unknown) => {
+    if (isMissing(error)) return [];
+    throw unreadable(folder, error);
+  });
+  return names
+    .filter((name) => name.toLowerCase() === 'dockerfile')
+    .sort((a, b) => Number(b === DOCKERFILE) - Number(a === DOCKERFILE));
+}
+
+async function read(file: string): Promise<Buffer | undefined> {
+  try {
+    const found = await stat(file);
+    if (!found.isFile()) return undefined;
+    if (found.size > MAX_BYTES) throw invalidInput(`${file} is larger than 1 MB.`);
+    return await readFile(file);
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw ClusterError.is(error) ? error : unreadable(file, error);
+  }
+}
+
+/** Only UTF-16 has zero bytes. Other files stay as they are, also if they are not UTF-8. */
+const withoutUtf16 = (content: Buffer): Buffer => (content.includes(0) ? Buffer.from(decodeText(content)) : content);
 
 const DOCKERIGNORE = '.dockerignore';
 /** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
@@ -68,7 +114,7 @@ async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> 
   const names = entries.filter(({ type }) => type !== 'directory').map(({ name }) => name);
   const bytes = await checkLimits(folder, names, ignoreName);
   if (entries.length > MAX_ENTRIES) {
-    throw invalid(
+    throw invalidInput(
       `The folder has more than ${MAX_ENTRIES} files and folders. Name what the app does not need in ${ignoreName}.`,
     );
   }
@@ -89,14 +135,11 @@ async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> 
 
 async function list(folder: string): Promise<Dirent[]> {
   try {
-    return await readEntries(folder);
+    return (await readdir(folder, { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch (error) {
     throw unreadable(folder, error);
   }
 }
-
-const readEntries = async (folder: string): Promise<Dirent[]> =>
-  (await readdir(folder, { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /** @throws ClusterError invalidInput if the link leaves the folder: on the node, its target would be another file or none */
 async function readTarget(folder: string, name: string): Promise<string> {
@@ -104,7 +147,7 @@ async function readTarget(folder: string, name: string): Promise<string> {
   const parent = path.resolve(folder, path.dirname(name));
   const linked = path.resolve(parent, target);
   if (isOutside(path.relative(folder, linked))) {
-    throw invalid(
+    throw invalidInput(
       `The link ${name} leads out of the folder, to ${target}. Replace it with the file itself, or name it in .dockerignore.`,
     );
   }

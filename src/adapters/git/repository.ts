@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import { runGit, type GitResult, type GitRun } from './runGit';
 
 /** The first version that reads GIT_SSH_COMMAND. */
@@ -18,20 +18,10 @@ export async function checkVersion(run: GitRun): Promise<void> {
   const { stdout, stderr, exitCode } = await runGit(['--version'], run);
   const [, major, minor] = /git version (\d{1,4})\.(\d{1,4})/.exec(stdout) ?? [];
   if (exitCode !== 0 || major === undefined) {
-    throw new ClusterError(
-      `git does not work on this computer: ${(stderr || stdout).trim().slice(0, 300) || 'no answer'}`,
-      {
-        code: 'invalidInput',
-      },
-    );
+    throw invalidInput(`git does not work on this computer: ${(stderr || stdout).trim().slice(0, 300) || 'no answer'}`);
   }
   if (Number(major) < MIN_VERSION[0] || (Number(major) === MIN_VERSION[0] && Number(minor) < MIN_VERSION[1])) {
-    throw new ClusterError(
-      `git ${major}.${minor ?? 0} is too old: version ${MIN_VERSION.join('.')} or later is needed.`,
-      {
-        code: 'invalidInput',
-      },
-    );
+    throw invalidInput(`git ${major}.${minor ?? 0} is too old: version ${MIN_VERSION.join('.')} or later is needed.`);
   }
 }
 
@@ -69,5 +59,5 @@ export async function runGitOrThrow(args: readonly string[], run: GitRun): Promi
 
 function gitFailed({ stderr }: GitResult): ClusterError {
   const reason = stderr.trim().split('\n').slice(0, 4).join(' ').slice(0, 500);
-  return new ClusterError(`git can't read the folder: ${reason || 'it gave no reason'}`, { code: 'invalidInput' });
+  return invalidInput(`git can't read the folder: ${reason || 'it gave no reason'}`);
 }

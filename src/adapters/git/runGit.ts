@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { StringDecoder } from 'node:string_decoder';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, hasCode } from '../../core/model/errors';
 import { unlessAborted } from '../net/abort';
 
 /** For lists of files that are read as a whole. */
@@ -51,7 +51,7 @@ export async function runGit(args: readonly string[], run: GitRun): Promise<GitR
     const exitCode = await unlessAborted(ended, signal);
     return { exitCode, stdout: stdout(), stderr: stderr() };
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
+    if (hasCode(error, 'ENOENT')) {
       throw new ClusterError(
         'Git was not found on this computer. Install it from git-scm.com and restart VS Code, or deploy with a Dockerfile, which needs no git.',
         { code: 'invalidInput', cause: error },

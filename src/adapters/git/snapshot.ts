@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 import { checkLimits } from '../folder/folderLimits';
 import { runGitOrThrow, type GitFolder } from './repository';
 import type { GitRun } from './runGit';
@@ -68,7 +68,7 @@ async function checkSize(run: GitRun): Promise<void> {
   const listed = await runGitOrThrow(['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', '.'], run);
   const names = listed.stdout.split('\0').filter((name) => name !== '');
   if (names.length === 0) {
-    throw new ClusterError(`${run.folder} has no files to deploy.`, { code: 'invalidInput' });
+    throw invalidInput(`${run.folder} has no files to deploy.`);
   }
   await checkLimits(run.folder, names, '.gitignore');
 }

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
+import { parseJson } from '../../core/parse/reply';
 import type { DiscoveryApi } from '../../core/ports/discovery';
 import { createClock } from './clock';
 import { readText } from './readText';
@@ -59,11 +60,9 @@ export function createDiscoveryApi(deps: Deps): DiscoveryApi {
 }
 
 function parse<T extends v.GenericSchema>(schema: T, text: string, url: string): v.InferOutput<T> {
-  try {
-    return v.parse(schema, JSON.parse(text));
-  } catch {
-    throw failed(new URL(url), 'returned an invalid reply');
-  }
+  const result = v.safeParse(schema, parseJson(text));
+  if (!result.success) throw failed(new URL(url), 'returned an invalid reply');
+  return result.output;
 }
 
 async function get(deps: Deps, address: string, signal?: AbortSignal): Promise<string> {

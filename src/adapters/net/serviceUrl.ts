@@ -7,7 +7,7 @@ import { ClusterError } from '../../core/model/errors';
  * @throws ClusterError invalidInput
  */
 export function serviceOrigin(text: string, what: string): string {
-  const url = parse(text);
+  const url = URL.canParse(text) ? new URL(text) : undefined;
   const problem = url === undefined ? 'is not a web address' : findProblem(url);
   if (url === undefined || problem !== undefined) {
     throw new ClusterError(`${what} ${problem ?? 'is not usable'}. Correct it in the settings.`, {
@@ -38,8 +38,4 @@ function findProblem(url: URL): string | undefined {
     return 'must end after the host name';
   }
   return undefined;
-}
-
-function parse(text: string): URL | undefined {
-  return URL.canParse(text) ? new URL(text) : undefined;
 }

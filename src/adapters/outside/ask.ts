@@ -1,3 +1,4 @@
+import { messageOf } from '../../core/model/errors';
 import type { Finding } from '../../core/ports/outside';
 
 /** Sends a request to an Internet address: directly, through a mirror or through a practice cloud. */
@@ -35,5 +36,5 @@ export function describeFailure(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : undefined;
   if (code !== undefined) return `no connection, ${code}`;
-  return cause instanceof Error ? cause.message : String(cause);
+  return messageOf(cause);
 }

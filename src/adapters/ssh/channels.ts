@@ -43,23 +43,22 @@ export function session(open: Opener, requests = MAX_REQUESTS): Opener {
 
 /** The channels of one connection. At most eight are open at a time; others wait. */
 export class Channels {
-  readonly #client: Client;
-  readonly #name: string;
   readonly #limit = pLimit(MAX_CHANNELS);
   readonly #shells = pLimit(MAX_SHELLS);
   readonly #closed = new AbortController();
   #lastUse = performance.now();
 
-  constructor(client: Client, name: string) {
-    this.#client = client;
-    this.#name = name;
+  constructor(
+    private readonly client: Client,
+    private readonly name: string,
+  ) {
     allowManyListeners(this.#closed.signal);
     client.once('close', () => this.end());
   }
 
   /** Closes all channels. Running calls reject. */
   end(): void {
-    this.#closed.abort(closed(this.#name));
+    this.#closed.abort(closed(this.name));
   }
 
   get isOpen(): boolean {
@@ -101,7 +100,7 @@ export class Channels {
 
   #throwIfClosed(): void {
     if (!this.isOpen) {
-      throw closed(this.#name);
+      throw closed(this.name);
     }
   }
 
@@ -116,7 +115,7 @@ export class Channels {
       this.closed.addEventListener('abort', () => fail(abortReason(this.closed)), once);
       signal.addEventListener('abort', () => fail(abortReason(signal)), once);
       try {
-        open(this.#client, (error, channel) => {
+        open(this.client, (error, channel) => {
           if (settled.signal.aborted) {
             closeLate(channel);
           } else if (error !== undefined) {
@@ -128,7 +127,7 @@ export class Channels {
           }
         });
       } catch {
-        fail(closed(this.#name)); // ssh2 throws if its socket is already closed.
+        fail(closed(this.name)); // ssh2 throws if its socket is already closed.
       }
     });
   }

@@ -1,5 +1,5 @@
 import type { Client, ShellOptions } from 'ssh2';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { Clock } from '../../core/ports/clock';
 import type { Disposable } from '../../core/ports/disposable';
 import type {
@@ -88,7 +88,7 @@ export class Connection {
   ): Promise<ShellChannel> {
     const { name } = this.endpoint;
     if (!this.#channels.hasRoomForShell) {
-      throw new ClusterError(`${name} already has four open terminals. Close one first.`, { code: 'invalidInput' });
+      throw invalidInput(`${name} already has four open terminals. Close one first.`);
     }
     const window = { term: 'xterm-256color', cols: columns, rows };
     const open =

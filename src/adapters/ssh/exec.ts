@@ -75,15 +75,13 @@ export function run(
 /** Decodes text that arrives in chunks. A character may be split between two of them. */
 class Collector {
   readonly #decoder = new StringDecoder('utf8');
-  readonly #maxLength: number;
-  readonly #onText: ((text: string) => void) | undefined;
   #text = '';
   hasLost = false;
 
-  constructor(maxLength: number, onText?: (text: string) => void) {
-    this.#maxLength = maxLength;
-    this.#onText = onText;
-  }
+  constructor(
+    private readonly maxLength: number,
+    private readonly onText?: (text: string) => void,
+  ) {}
 
   add(data: Buffer): void {
     this.#take(this.#decoder.write(data));
@@ -99,10 +97,10 @@ class Collector {
       return;
     }
     this.#text += text;
-    if (this.#text.length > this.#maxLength) {
+    if (this.#text.length > this.maxLength) {
       this.hasLost = true;
-      this.#text = this.#text.slice(-this.#maxLength);
+      this.#text = this.#text.slice(-this.maxLength);
     }
-    this.#onText?.(text);
+    this.onText?.(text);
   }
 }

@@ -1,9 +1,9 @@
+import { SSH_PORT } from '../../core/model/portNumbers';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
 import type { NodeConnection, NodeEndpoint } from '../../core/ports/nodeConnection';
 import type { NodeGateway } from '../../core/ports/nodeGateway';
 import { unlessAborted } from '../net/abort';
-import { SSH_PORT } from '../../core/model/portNumbers';
 import { Connection } from './connection';
 import { openTransport } from './transport';
 
@@ -40,12 +40,9 @@ export function createNodeGateway(deps: Deps): NodeGateway {
 }
 
 class Gateway implements NodeGateway {
-  readonly #deps: Deps;
   readonly #kept = new Map<string, Kept>();
 
-  constructor(deps: Deps) {
-    this.#deps = deps;
-  }
+  constructor(private readonly deps: Deps) {}
 
   async connect(endpoint: NodeEndpoint, signal?: AbortSignal): Promise<NodeConnection> {
     signal?.throwIfAborted();
@@ -123,9 +120,9 @@ class Gateway implements NodeGateway {
   }
 
   async #open(endpoint: NodeEndpoint, signal: AbortSignal): Promise<Connection> {
-    const { dialer, clock } = this.#deps;
+    const { dialer, clock } = this.deps;
     const socket = await dialer.connect(endpoint.address, SSH_PORT, signal);
-    const { keepaliveMs, user = 'core' } = this.#deps;
+    const { keepaliveMs, user = 'core' } = this.deps;
     const options = { endpoint, user, socket, clock, keepaliveMs: keepaliveMs(), signal };
     return new Connection(await openTransport(options), endpoint, clock);
   }

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 
 /** Words without special characters for a shell. */
 const PLAIN = /^[\w@%+=:,./-]+$/;
@@ -9,7 +9,7 @@ const PLAIN = /^[\w@%+=:,./-]+$/;
  */
 export function quote(word: string): string {
   if (word.includes('\0')) {
-    throw new ClusterError('A command cannot contain a NUL character.', { code: 'invalidInput' });
+    throw invalidInput('A command cannot contain a NUL character.');
   }
   return PLAIN.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
@@ -17,7 +17,7 @@ export function quote(word: string): string {
 /** Converts an argument list to the command line that sshd passes to the user's shell. Nothing else builds command lines. */
 export function commandLine(command: readonly string[]): string {
   if (command.length === 0) {
-    throw new ClusterError('There is no command to run.', { code: 'invalidInput' });
+    throw invalidInput('There is no command to run.');
   }
   const [program = '', ...args] = command;
   // `A=b` in first place would be an assignment, not a program.

@@ -3,11 +3,10 @@ import { Client, type Algorithms, type ClientErrorExtensions } from 'ssh2';
 import { ClusterError } from '../../core/model/errors';
 import type { Clock } from '../../core/ports/clock';
 import type { NodeEndpoint } from '../../core/ports/nodeConnection';
-import { realTime } from '../../core/watch/pollInterval';
-import { waitForAnswer } from '../../core/watch/pollInterval';
+import { realTime, waitForAnswer } from '../../core/watch/pollInterval';
 import { abortReason } from '../net/abort';
-import { KeyAgent } from './keyAgent';
 import { fingerprint, pinnedKeys, strict, type HostVerifier, type PinnedKeys } from './hostKeys';
+import { KeyAgent } from './keyAgent';
 
 /** The only file that calls ssh2's `connect`, so that every host key is verified. */
 

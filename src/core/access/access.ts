@@ -1,9 +1,9 @@
 import * as v from 'valibot';
-import { ClusterError } from '../model/errors';
+import type { OperatorParts } from '../cluster/operatorParts';
 import { readMemberStatus } from '../machines/memberStatus';
 import { compareOwner, wrongOwner } from '../machines/owner';
 import { isPublic, isSimulated } from '../model/cluster';
-import type { ClusterSnapshot } from '../model/snapshot';
+import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import { journalSchema, type Journal } from '../model/journal';
 import {
   adminSecret,
@@ -13,10 +13,11 @@ import {
   registryLoginsSecret,
   tokenSecret,
 } from '../model/secretKeys';
-import type { OperatorParts } from '../cluster/operatorParts';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { parseJson } from '../parse/reply';
+import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { billedFor } from './billed';
 import { mergeRecords } from './mergeRecords';
-import { damaged, decryptAccess, encryptAccess, parseJson, readAccessFile } from './accessFile';
 
 /** Moves access to another computer: the cluster's journal and keys, encrypted. The token is not included. */
 export interface AccessOperations {
@@ -51,9 +52,8 @@ export function createAccess(
   const collect = async (clusterId: string): Promise<v.InferOutput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
     if (!isPublic(journal.spec)) {
-      throw new ClusterError(
+      throw invalidInput(
         `${clusterId} is a ${isSimulated(journal.spec) ? 'practice' : 'local'} cluster. It exists only on this computer, so other computers can't use it.`,
-        { code: 'invalidInput' },
       );
     }
     const secrets: Record<string, string> = {};
@@ -87,7 +87,8 @@ export function createAccess(
       const { journal, secrets } = readContent(await decryptAccess(file, passphrase));
       await locked(journal.id, signal, async () => {
         await refuseOtherTeam(journal, signal);
-        const here = await readHere(journal.id);
+        // The import replaces a damaged journal.
+        const here = await clusterStore.folder.read(journal.id).catch(ignoring('notFound', 'journalDamaged'));
         const records =
           here === undefined
             ? journal
@@ -129,16 +130,6 @@ export function createAccess(
     } catch (error) {
       signal?.throwIfAborted();
       if (ClusterError.is(error, 'loginRejected')) await deps.secrets.store(key, other);
-    }
-  }
-
-  async function readHere(clusterId: string): Promise<Journal | undefined> {
-    try {
-      return await clusterStore.folder.read(clusterId);
-    } catch (error) {
-      // The import replaces a damaged journal.
-      if (ClusterError.is(error, 'notFound', 'journalDamaged')) return undefined;
-      throw error;
     }
   }
 

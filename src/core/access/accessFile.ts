@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import * as v from 'valibot';
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
+import { parseJson } from '../parse/reply';
 import { MAX_ACCESS_FILE_BYTES } from './maxAccessFileBytes';
 
 const FORMAT = 'deis-cluster-access';
@@ -57,15 +58,19 @@ export async function encryptAccess(cluster: string, text: string, passphrase: s
 /** Parses and checks the file without decrypting it. @throws ClusterError invalidInput if it is damaged or not an access file */
 export function readAccessFile(text: string): AccessFile {
   if (Buffer.byteLength(text) > MAX_ACCESS_FILE_BYTES) {
-    throw invalid(`This file was not saved by Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`);
+    throw invalidInput(
+      `This file was not saved by Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`,
+    );
   }
   // From a note or a message, it may come with text around it.
   const value = parseJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   if (!isOurFormat(value)) {
-    throw text.includes(FORMAT) ? damaged() : invalid('This file was not saved by Export Access. Choose another file.');
+    throw text.includes(FORMAT)
+      ? damaged()
+      : invalidInput('This file was not saved by Export Access. Choose another file.');
   }
   if ('version' in value && typeof value.version === 'number' && value.version > VERSION) {
-    throw invalid(
+    throw invalidInput(
       'The file was made by a newer version of this extension. Update the extension, then import the file again.',
     );
   }
@@ -106,17 +111,8 @@ function checksumOf({ cluster, salt, iv, tag, data }: Omit<AccessFile, 'format' 
   return hash.digest('hex');
 }
 
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 const isOurFormat = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && 'format' in value && value.format === FORMAT;
 
-export const damaged = (): ClusterError => invalid('The file is damaged. Copy it again, or run Export Access again.');
-
-const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
+export const damaged = (): ClusterError =>
+  invalidInput('The file is damaged. Copy it again, or run Export Access again.');

@@ -1,6 +1,6 @@
 import { hasFinished } from '../cluster/finishedSetup';
 import { isSameRecord } from '../model/dnsRecords';
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 
 /** What the account and the nodes show. */
@@ -66,9 +66,7 @@ const byName = (node: JournalNode): [string, JournalNode] => [node.name, node];
 
 function refuseUnfinished(here: Journal, file: Journal): void {
   if (here.createdAt !== file.createdAt) {
-    throw new ClusterError(`The file belongs to another cluster with the same name, ${here.id}. Nothing was changed.`, {
-      code: 'invalidInput',
-    });
+    throw invalidInput(`The file belongs to another cluster with the same name, ${here.id}. Nothing was changed.`);
   }
   if (here.isDestroying && !file.isDestroying) {
     throw older(here, 'the cluster has been partly deleted since');
@@ -82,9 +80,7 @@ function refuseUnfinished(here: Journal, file: Journal): void {
 }
 
 const older = ({ id }: Journal, reason: string): ClusterError =>
-  new ClusterError(`The file is older than the records of ${id} on this computer: ${reason}. Nothing was changed.`, {
-    code: 'invalidInput',
-  });
+  invalidInput(`The file is older than the records of ${id} on this computer: ${reason}. Nothing was changed.`);
 
 const progressOf = (journal: Journal): number =>
   hasFinished(journal) ? Infinity : journal.steps.filter(({ state }) => state === 'done').length;

@@ -1,5 +1,5 @@
-import { ClusterError } from '../model/errors';
 import { ownerName } from '../machines/owner';
+import { ClusterError } from '../model/errors';
 import type { Billed, UnknownCluster } from '../model/requests';
 import { partOf, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/disposable';
@@ -31,7 +31,6 @@ interface Finding {
 
 /** Finds clusters in the account that have no journal on this computer: they were created on another one and are still billed. */
 export class UnknownClusters implements Disposable {
-  readonly #deps: Deps;
   /** By owner, so that clusters of the previous token stay listed. */
   readonly #found = new Map<string, Finding>();
   /** When a cluster was last on this computer. */
@@ -45,9 +44,7 @@ export class UnknownClusters implements Disposable {
   readonly #reads = new SharedReads();
   #checkedAt = -Infinity;
 
-  constructor(deps: Deps) {
-    this.#deps = deps;
-  }
+  constructor(private readonly deps: Deps) {}
 
   list(): readonly UnknownCluster[] {
     return [...this.#found].flatMap(([owner, { foundIn, clusters }]) =>
@@ -75,7 +72,7 @@ export class UnknownClusters implements Disposable {
 
   /** Removes a cluster that was imported or destroyed here, even if an older reply still lists it. */
   forget(clusterId: string): void {
-    this.#here.set(clusterId, this.#deps.time.now());
+    this.#here.set(clusterId, this.deps.time.now());
     this.#forgetOurs();
     this.#announce();
   }
@@ -90,7 +87,7 @@ export class UnknownClusters implements Disposable {
     this.#reads.expire();
     const finished = new AbortController();
     void this.#check().then(() => finished.abort());
-    await this.#deps.time.sleep(MAX_REFRESH_MS, AbortSignal.any([finished.signal, this.#lifetime.signal]));
+    await this.deps.time.sleep(MAX_REFRESH_MS, AbortSignal.any([finished.signal, this.#lifetime.signal]));
   }
 
   dispose(): void {
@@ -102,8 +99,8 @@ export class UnknownClusters implements Disposable {
     await this.#check();
     while (!signal.aborted) {
       // A refresh in between resets the interval.
-      const restMs = this.#checkedAt + INTERVAL_MS - this.#deps.time.now();
-      if (restMs > 0) await this.#deps.time.sleep(restMs, signal);
+      const restMs = this.#checkedAt + INTERVAL_MS - this.deps.time.now();
+      if (restMs > 0) await this.deps.time.sleep(restMs, signal);
       else await this.#check();
     }
   }
@@ -115,9 +112,9 @@ export class UnknownClusters implements Disposable {
       } catch (error) {
         // The last result stays, unless the token is invalid.
         if (ClusterError.is(error, 'tokenRejected', 'tokenMissing')) this.#owner = undefined;
-        this.#deps.log.debug(`Can't look for clusters of other computers: ${String(error)}`);
+        this.deps.log.debug(`Can't look for clusters of other computers: ${String(error)}`);
       }
-      this.#checkedAt = this.#deps.time.now();
+      this.#checkedAt = this.deps.time.now();
       this.#announce();
     });
   }
@@ -126,7 +123,7 @@ export class UnknownClusters implements Disposable {
     const { signal } = this.#lifetime;
     signal.throwIfAborted();
     await this.#noteHere();
-    const cloud = await this.#deps.openCloud();
+    const cloud = await this.deps.openCloud();
     if (cloud === undefined) {
       this.#owner = undefined;
       return;
@@ -147,15 +144,15 @@ export class UnknownClusters implements Disposable {
   }
 
   async #noteHere(): Promise<void> {
-    const now = this.#deps.time.now();
-    for (const id of await this.#deps.idsHere()) {
+    const now = this.deps.time.now();
+    for (const id of await this.deps.idsHere()) {
       this.#here.set(id, now);
     }
   }
 
   #isOurs(clusterId: string): boolean {
     const at = this.#here.get(clusterId);
-    return at !== undefined && this.#deps.time.now() - at < SETTLE_MS;
+    return at !== undefined && this.deps.time.now() - at < SETTLE_MS;
   }
 
   #forgetOurs(): void {
@@ -172,7 +169,7 @@ export class UnknownClusters implements Disposable {
     const shown = JSON.stringify(this.list());
     if (shown !== this.#announced && !this.#lifetime.signal.aborted) {
       this.#announced = shown;
-      this.#deps.onDidChange();
+      this.deps.onDidChange();
     }
   }
 }

@@ -1,3 +1,5 @@
+import { parseJson } from '../parse/reply';
+
 export interface HereDocument {
   /** The word that ends it. */
   readonly name: string;
@@ -50,12 +52,8 @@ export const unquoted = (word: string): string => word.replaceAll(/(["'])(.*?)\1
 
 /** The arguments of `["a", "b"]`. Undefined for any other text. */
 export function listOf(text: string): string[] | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) && value.every((word) => typeof word === 'string') ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
+  return Array.isArray(value) && value.every((word) => typeof word === 'string') ? value : undefined;
 }
 
 /** Reads the instructions in the order in which a build counts its steps. */

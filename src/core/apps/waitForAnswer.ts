@@ -1,8 +1,8 @@
-import { isKnownToRouter } from '../model/routers';
-import { onAnyNode } from '../nodes/nodes';
 import { ClusterError, isCancelledByDestroy } from '../model/errors';
 import { HTTP_PORT } from '../model/portNumbers';
-import { waitUntil } from '../plan/poll';
+import { isKnownToRouter } from '../model/routers';
+import { onAnyNode } from '../nodes/nodes';
+import { waitFor } from '../plan/poll';
 import type { Run } from '../ports/step';
 
 /** The routers may learn of new processes only some seconds after their start. */
@@ -12,19 +12,14 @@ const REQUEST_MS = 5_000;
 /** Whether a router gets an answer from the app. False after a cancel, but Destroy Cluster rejects. */
 export async function waitForAnswer(run: Run, host: string): Promise<boolean> {
   const askFor = (path: string): Promise<number | undefined> => ask(run, host, path);
-  const doesAnswer = async (): Promise<true | undefined> => {
+  const doesAnswer = async (): Promise<boolean> => {
     const status = await askFor('/');
     // A router itself answers with 502 to 504 while no process of the app does.
-    const isFromApp = status !== undefined && status < 502 && (status !== 404 || (await isKnownToRouter(askFor)));
-    return isFromApp ? true : undefined;
+    return status !== undefined && status < 502 && (status !== 404 || (await isKnownToRouter(askFor)));
   };
   try {
-    return await waitUntil(doesAnswer, {
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs: ANSWER_MS,
-      onTimeout: () => ({ message: `${host} does not answer.`, remedy: 'refresh' }),
-    });
+    await waitFor(run, doesAnswer, { timeoutMs: ANSWER_MS, message: `${host} does not answer.`, remedy: 'refresh' });
+    return true;
   } catch (error) {
     const isGivenUp = run.signal.aborted && !isCancelledByDestroy(run.signal.reason);
     if (isGivenUp || ClusterError.is(error, 'timedOut')) return false;

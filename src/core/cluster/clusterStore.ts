@@ -1,20 +1,20 @@
 import { watch, type FSWatcher } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { ClusterError } from '../model/errors';
-import { hasFinished, withFinishedSetup } from './finishedSetup';
-import { endpointOf } from '../nodes/nodes';
 import { shownState } from '../machines/partlyDeleted';
-import { unfinishedChange } from '../model/describeChange';
-import type { Log } from '../ports/log';
-import type { NodeConnection } from '../ports/nodeConnection';
-import type { Provider } from '../ports/provider';
-import type { SecretStore } from '../ports/secrets';
 import type { ClusterSpec, ProviderName } from '../model/cluster';
+import { unfinishedChange } from '../model/describeChange';
+import { ClusterError, messageOf } from '../model/errors';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
+import { endpointOf } from '../nodes/nodes';
 import { JournalFile, JournalFolder } from '../plan/journalFile';
 import { lockedFor, type Activity } from '../plan/lock';
-import type { Observer, TrackedCluster } from '../watch/tracked';
+import type { Log } from '../ports/log';
+import type { NodeConnection } from '../ports/nodeConnection';
 import type { Platform } from '../ports/platform';
+import type { Provider } from '../ports/provider';
+import type { SecretStore } from '../ports/secrets';
+import type { Observer, TrackedCluster } from '../watch/tracked';
+import { hasFinished, withFinishedSetup } from './finishedSetup';
 
 interface Deps {
   readonly storageFolder: string;
@@ -231,7 +231,7 @@ const runningStep = (journal: Journal | undefined): string | undefined =>
 
 /** A cluster whose journal is damaged stays in the list: its droplets may still be billed. */
 function damagedCluster(id: string, error: unknown, platform: Platform): TrackedCluster {
-  const problem = error instanceof Error ? error.message : String(error);
+  const problem = messageOf(error);
   return {
     id,
     name: id,

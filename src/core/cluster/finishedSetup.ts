@@ -1,5 +1,5 @@
 import type { Journal } from '../model/journal';
-import type { Run } from '../ports/step';
+import { record, type Run } from '../ports/step';
 
 type Shown = Pick<Journal, 'steps' | 'problem'>;
 
@@ -13,12 +13,9 @@ export const hasFinished = ({ wasSetUp, steps }: Progress): boolean =>
   wasSetUp === true || (steps.length > 0 && steps.every(({ state }) => state === 'done'));
 
 /** Call this before a plan resets the steps. */
-export async function rememberFinishedSetup({ journal }: Run): Promise<void> {
-  if (journal.data.wasSetUp !== true && hasFinished(journal.data)) {
-    await journal.change((data) => {
-      data.wasSetUp = true;
-    });
-  }
+export async function rememberFinishedSetup(run: Run): Promise<void> {
+  const { data } = run.journal;
+  if (data.wasSetUp !== true && hasFinished(data)) await record(run, { wasSetUp: true });
 }
 
 /** Clears the failure of a resumed setup after the nodes have changed: it no longer applies. */

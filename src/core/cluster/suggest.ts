@@ -1,6 +1,6 @@
 import type { ProviderName } from '../model/cluster';
-import { ClusterError } from '../model/errors';
-import type { Choices, Suggestion, Preferences } from '../model/requests';
+import { ignoring } from '../model/errors';
+import type { Choices, Preferences, Suggestion } from '../model/requests';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Planning } from '../ports/planning';
 import { cheapestFitting, hasUserData } from '../preflight/placeRules';
@@ -17,9 +17,9 @@ export async function readChoices(cloud: Cloud, planning: Planning, signal?: Abo
   if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) {
     return { dropletNames: [], regions: [], sizes: [], image, minDiskGb };
   }
-  const [account, dropletNames, regions, sizes, better] = await Promise.all([
+  const [account, dropletNames = [], regions, sizes, better] = await Promise.all([
     cloud.getAccount(signal),
-    listNames(cloud, signal),
+    cloud.listDropletNames(signal).catch(ignoring('tokenForbidden')), // The preflight warns about missing permissions.
     cloud.listRegions(signal),
     cloud.listSizes(signal),
     findOffered({ cloud }, images.slice(0, -1), signal),
@@ -32,16 +32,6 @@ export async function readChoices(cloud: Cloud, planning: Planning, signal?: Abo
     image: better[0] ?? image,
     minDiskGb,
   };
-}
-
-async function listNames(cloud: Cloud, signal?: AbortSignal): Promise<readonly string[]> {
-  try {
-    return (await cloud.listDropletNames?.(signal)) ?? [];
-  } catch (error) {
-    // The preflight warns about missing permissions.
-    if (ClusterError.is(error, 'tokenForbidden')) return [];
-    throw error;
-  }
 }
 
 /**

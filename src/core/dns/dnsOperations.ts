@@ -1,22 +1,22 @@
-import { ClusterError } from '../model/errors';
-import { readDomain } from '../nodes/readDomain';
-import { isOnComputer, isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
-import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
-import type { PlatformRun } from '../ports/platform';
-import type { Run } from '../ports/step';
-import { offers, type Cloud } from '../ports/cloud';
-import type { Disposable } from '../ports/disposable';
-import { listApps } from './appNames';
-import { checkDns, type DnsReport } from './checkDns';
-import { renderHosts, renderRecords } from './renderRecords';
-import { dnsChoiceOf, type DnsChoice } from './dnsChoice';
-import { checkDnsRecords } from '../preflight/checkDnsRecords';
 import { danglingRecordsOf } from '../machines/danglingRecords';
 import { changedRecordsOf, wasCreatedFor } from '../machines/ownRecords';
-import { RecordFollower } from './recordFollower';
+import { isOnComputer, isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
+import { ClusterError, invalidInput } from '../model/errors';
+import { HTTP_PORT } from '../model/portNumbers';
+import { readDomain } from '../nodes/readDomain';
+import { offers, type Cloud } from '../ports/cloud';
+import type { Disposable } from '../ports/disposable';
+import type { PlatformRun } from '../ports/platform';
+import type { Run } from '../ports/step';
+import { checkDnsRecords } from '../preflight/checkDnsRecords';
+import { listApps } from './appNames';
+import { checkDns, type DnsReport } from './checkDns';
+import { dnsChoiceOf, type DnsChoice } from './dnsChoice';
+import { RecordFollower } from './recordFollower';
 import { routerAddresses } from './records/routerNodes';
+import { renderHosts, renderRecords } from './renderRecords';
 
 /** A name for a platform with records at DigitalOcean. */
 export type DnsName = Required<Pick<ClusterSpec, 'domain' | 'dnsZone'>>;
@@ -69,7 +69,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
     const run = await jobs.open(clusterId, signal);
     if (!isOnComputer(run.journal.data.spec)) return run;
     const message = `${clusterId} runs on this computer and needs no DNS: browsers find APP.localhost by themselves. Run Open App in Browser.`;
-    throw new ClusterError(message, { code: 'invalidInput' });
+    throw invalidInput(message);
   };
 
   const listZones = async (provider: ProviderName, signal?: AbortSignal): Promise<readonly string[]> => {
@@ -102,7 +102,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
       const zones = (await listZones(provider, signal)).filter((zone) => isWithin(domain, zone));
       const [closest] = zones.toSorted((a, b) => b.length - a.length);
       if (closest !== undefined) return closest;
-      throw new ClusterError(describeMissingZone(domain.split('.').slice(-2).join('.')), { code: 'invalidInput' });
+      throw invalidInput(describeMissingZone(domain.split('.').slice(-2).join('.')));
     },
 
     choiceOf(clusterId) {

@@ -1,9 +1,9 @@
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
 import { voteOf, type ClusterSnapshot, type NodeSnapshot } from '../model/snapshot';
+import { unitWords } from '../model/units';
+import type { DrillSupport } from '../ports/drillSupport';
 import type { DrillApp } from './apps';
 import type { DrillUnit } from './drillUnit';
-import type { DrillSupport } from '../ports/drillSupport';
-import { unitWords } from '../model/units';
 
 export const MAX_DRILL_NODES = 2;
 
@@ -71,9 +71,7 @@ function lossOf(cluster: Cluster, node: NodeSnapshot, app: DrillApp | undefined)
 export function checkChosenNodes(cluster: Cluster, names: readonly string[], app?: DrillApp): Choice {
   const distinct = [...new Set(names)];
   if (distinct.length === 0 || distinct.length > MAX_DRILL_NODES) {
-    throw new ClusterError(`A fault drill powers off one or two nodes, not ${distinct.length}.`, {
-      code: 'invalidInput',
-    });
+    throw invalidInput(`A fault drill powers off one or two nodes, not ${distinct.length}.`);
   }
   const nodes = distinct.map((name) => {
     const node = cluster.nodes.find((each) => each.name === name);

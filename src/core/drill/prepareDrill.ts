@@ -1,23 +1,23 @@
 import { dnsChoiceOf } from '../dns/dnsChoice';
-import { ClusterError } from '../model/errors';
 import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
+import { ClusterError, invalidInput } from '../model/errors';
 import { failureTolerance } from '../model/quorum';
+import type { PowerOffForecast } from '../model/requests';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
+import { domainOf, readDomain } from '../nodes/readDomain';
+import type { StoredDataState } from '../ports/drillSupport';
+import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
-import type { PowerOffForecast } from '../model/requests';
 import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
+import { toDrillUnit } from './drillUnit';
 import { findWaiting, lostUnits, placementOf, type Placement } from './moves';
 import { findRouterSites, type RouterSites } from './routerProbe';
 import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import type { WebTarget } from './webProbe';
-import type { StoredDataState } from '../ports/drillSupport';
-import type { PlatformRun } from '../ports/platform';
-import { toDrillUnit } from './drillUnit';
-import { domainOf, readDomain } from '../nodes/readDomain';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {
@@ -137,7 +137,7 @@ export function forecastDrill(status: MemberStatus, nodes: readonly string[]): P
   if (!all.breaksQuorum) return all;
   const isTooSmall = nodes.length > failureTolerance(status.members);
   if (isTooSmall && nodes.some((name) => !forecast(status, [name]).breaksQuorum)) {
-    throw new ClusterError('This cluster survives the loss of one node. Choose one.', { code: 'invalidInput' });
+    throw invalidInput('This cluster survives the loss of one node. Choose one.');
   }
   throw refuseToBreakQuorum(status, nodes.join(' and '), all);
 }

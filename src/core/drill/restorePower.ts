@@ -1,10 +1,10 @@
-import { ClusterError } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
-import { nodeNamed } from '../nodes/nodes';
 import { actionStep } from '../machines/powerSteps';
+import { ClusterError, messageOf } from '../model/errors';
+import { nodeNamed } from '../nodes/nodes';
 import { runPlan } from '../plan/runPlan';
-import type { Run, Step } from '../ports/step';
 import { Stopwatch } from '../plan/stopwatch';
+import type { Run, Step } from '../ports/step';
 
 /** A power-off that was requested takes effect seconds later. Until then the droplet looks as if it stays on. */
 const PENDING_MS = 60_000;
@@ -79,7 +79,7 @@ export function describeRestoredPower(nodes: readonly string[], left: readonly L
   return [
     ...(on.length === 0 ? [] : [`${on.join(' and ')} ${on.length === 1 ? 'is' : 'are'} powered on again.`]),
     ...left.map((each) => {
-      const reason = each.error instanceof Error ? each.error.message : String(each.error);
+      const reason = messageOf(each.error);
       return isGone(each) ? reason : `${each.name} is still powered off: ${reason} Run Power on node.`;
     }),
   ].join(' ');

@@ -1,23 +1,23 @@
-import { untilDestroyed } from '../plan/untilDestroyed';
-import { ClusterError, isCancelled } from '../model/errors';
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
+import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import type { OperationContext } from '../model/requests';
-import { checkTarget } from './checkTarget';
+import { withoutSuffix } from '../model/units';
 import { readExactTime } from '../plan/readExactTime';
+import { untilDestroyed } from '../plan/untilDestroyed';
+import { offers } from '../ports/cloud';
+import type { PlatformRun } from '../ports/platform';
+import { AdaptiveTimeout } from './adaptiveTimeout';
+import { checkTarget } from './checkTarget';
 import type { DrillRecords } from './drillRecord';
 import type { DrillMeasurement } from './measurement';
 import { Monitor } from './monitor';
 import { findMissing, findWaiting } from './moves';
-import { recordDrillEnd, recordDrillStart } from './recordDrill';
 import { forecastDrill, type PreparedDrill } from './prepareDrill';
+import { recordDrillEnd, recordDrillStart } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower, runQuietly, type LeftOff } from './restorePower';
-import { AdaptiveTimeout } from './adaptiveTimeout';
 import { waitForData } from './waitForData';
 import { waitForRecovery } from './waitForRecovery';
-import { offers } from '../ports/cloud';
-import type { PlatformRun } from '../ports/platform';
-import { withoutSuffix } from '../model/units';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;
@@ -94,7 +94,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
 }
 
 function stopped(error: unknown, nodes: string, left: readonly LeftOff[]): ClusterError {
-  const reason = isCancelled(error) ? '' : ` ${error instanceof Error ? error.message : String(error)}`;
+  const reason = isCancelled(error) ? '' : ` ${messageOf(error)}`;
   return new ClusterError(`The fault drill was stopped.${reason} ${nodes}`, {
     code: 'drillStopped',
     remedy: findStillOff(left).length > 0 ? 'powerOnNode' : left.length > 0 ? 'replaceNode' : 'refresh',

@@ -1,9 +1,10 @@
 import { ClusterError } from '../model/errors';
-import type { ClusterSnapshot } from '../model/snapshot';
 import { HEALTH_CHECK_PATH, isKnownToRouter, routerName } from '../model/routers';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { askRouter, type Page } from '../nodes/readStatus';
 import type { Provider } from '../ports/provider';
-import { checkPage, type Page } from './checkPage';
 
+const ANSWER_MS = 8_000;
 /** One lost request is no outage. */
 const SECOND_TRY_MS = 2_000;
 /** More apps than this are not measured. */
@@ -53,7 +54,7 @@ export async function measure(
   signal: AbortSignal,
 ): Promise<Answers | undefined> {
   if (routers.length === 0) return (await isOnline(provider, signal)) ? { up: [], down: [] } : undefined;
-  const ask = (page: Page): Promise<number | undefined> => checkPage(provider, page, signal);
+  const ask = (page: Page): Promise<number | undefined> => askRouter(provider, page, ANSWER_MS, signal);
   const doesAnswer = async (isUp: () => Promise<boolean>): Promise<boolean> => {
     if (await isUp()) return true;
     await provider.clock.sleep(SECOND_TRY_MS, signal);

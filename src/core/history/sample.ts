@@ -55,13 +55,7 @@ export function toLine({ at, coversMs, nodes, up, down }: Sample): string {
 
 /** Undefined for a line that is incomplete or damaged. */
 export function parseLine(text: string): Sample | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  const result = v.safeParse(line, value);
+  const result = v.safeParse(v.pipe(v.string(), v.parseJson(), line), text);
   if (!result.success) return undefined;
   const [at, covers, nodes, up, down] = result.output;
   return { at: at * 1000, coversMs: covers * 1000, nodes: mapValues(nodes, toNode), up, down };

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { ClusterError } from '../model/errors';
-import { isDisposable, type ClusterSpec, type ProviderName } from '../model/cluster';
-import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../cluster/operatorParts';
-import { writeFileAtomically } from '../plan/atomicFile';
+import { isDisposable, type ClusterSpec, type ProviderName } from '../model/cluster';
+import { invalidInput } from '../model/errors';
 import { journalSchema } from '../model/journal';
 import type { OperationContext } from '../model/requests';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { writeFileAtomically } from '../plan/atomicFile';
 
 /** A destroy takes about this part of the time. */
 const DESTROY_SHARE = 0.1;
@@ -77,9 +77,8 @@ export class StartOver {
   async run(from: string | ClusterSpec, context: OperationContext): Promise<ClusterSnapshot> {
     const spec = typeof from === 'string' ? (await this.parts.clusterStore.open(from)).data.spec : from;
     if (!isDisposable(spec)) {
-      throw new ClusterError(
+      throw invalidInput(
         'Start Over only replaces practice clusters. For real droplets, run Destroy Cluster and then Create Cheap Cluster.',
-        { code: 'invalidInput' },
       );
     }
     this.#running += 1;

@@ -1,12 +1,11 @@
-import { ClusterError } from '../model/errors';
 import type { Droplet } from '../model/cloud';
 import { billedNote } from '../model/cluster';
-import { WHILE_BOOTING } from '../plan/poll';
+import { ClusterError } from '../model/errors';
+import { nodesInScope } from '../nodes/nodes';
+import { waitForNone, WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
 import { findDroplets } from './droplets';
-import { nodesInScope } from '../nodes/nodes';
 import { noticeLostQuorum } from './noticeLostQuorum';
-import { waitForNone } from '../plan/waitForNone';
 
 const TIMEOUT_MS = 10 * 60_000;
 

@@ -1,5 +1,5 @@
 import { Document } from 'yaml';
-import { ClusterError } from '../model/errors';
+import { invalidInput } from '../model/errors';
 
 /** DigitalOcean's limit for user data. */
 const MAX_BYTES = 64 * 1024;
@@ -11,9 +11,7 @@ export function cloudConfigText(content: object): string {
   const text = `#cloud-config\n${new Document(content, { version: '1.1' }).toString({ lineWidth: 0 })}`;
   const bytes = Buffer.byteLength(text);
   if (bytes > MAX_BYTES) {
-    throw new ClusterError(`The user data is too large: ${bytes} bytes, at most ${MAX_BYTES} allowed.`, {
-      code: 'invalidInput',
-    });
+    throw invalidInput(`The user data is too large: ${bytes} bytes, at most ${MAX_BYTES} allowed.`);
   }
   return text;
 }

@@ -1,5 +1,5 @@
 import { ClusterError, type ErrorCode } from '../model/errors';
-import type { Run } from '../ports/step';
+import { record, type Run } from '../ports/step';
 import { effect } from './account';
 
 /** The API refused the call, so it had no effect. */
@@ -21,9 +21,7 @@ export class Deletions {
   /** Marks the cluster as being deleted before it makes the call. The caller must have checked the account. */
   async make(run: Run, remove: (signal: AbortSignal) => Promise<void>): Promise<void> {
     if (!run.journal.data.isDestroying) {
-      await run.journal.change((journal) => {
-        journal.isDestroying = true;
-      });
+      await record(run, { isDestroying: true });
     }
     run.signal.throwIfAborted();
     try {

@@ -1,15 +1,15 @@
-import { deleteDnsSteps } from './ownRecords';
+import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import type { Droplet } from '../model/cloud';
-import { waitUntil } from '../plan/poll';
-import { unverified, type Run, type Step } from '../ports/step';
 import { clusterSecrets } from '../model/secretKeys';
+import { waitFor } from '../plan/poll';
+import { partOf } from '../ports/cloud';
+import { unverified, type Run, type Step } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { mayStillAppear } from './droplets';
 import { findFirewall } from './firewall';
-import { partOf } from '../ports/cloud';
+import { deleteDnsSteps } from './ownRecords';
 import { dropletIds, readByTagAndIds } from './readDroplets';
 
 const TIMEOUT_MS = 5 * 60_000;
@@ -42,32 +42,25 @@ const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => (
 
   async apply(run) {
     let failures: unknown[] = [];
-    await waitUntil(
-      async () => {
-        const droplets = await findRemaining(run);
-        if (droplets.length === 0) {
-          return mayStillAppear(run) ? undefined : true;
-        }
-        run.report(`${droplets.length} left`);
-        for (const { publicAddress } of droplets) {
-          if (publicAddress !== undefined) addresses.add(publicAddress);
-        }
-        failures = await deleteAll(run, deletions, droplets);
-        return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'))
-          ? true
-          : undefined;
-      },
-      {
-        clock: run.provider.clock,
-        signal: run.signal,
-        timeoutMs: TIMEOUT_MS,
-        firstWaitMs: 500,
-        onTimeout: (error) => ({
-          message: `The droplets could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
-          remedy: 'destroyCluster',
-        }),
-      },
-    ).catch(async (error: unknown) => {
+    const areGone = async (): Promise<boolean> => {
+      const droplets = await findRemaining(run);
+      if (droplets.length === 0) {
+        return !mayStillAppear(run);
+      }
+      run.report(`${droplets.length} left`);
+      for (const { publicAddress } of droplets) {
+        if (publicAddress !== undefined) addresses.add(publicAddress);
+      }
+      failures = await deleteAll(run, deletions, droplets);
+      return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'));
+    };
+    await waitFor(run, areGone, {
+      timeoutMs: TIMEOUT_MS,
+      firstWaitMs: 500,
+      message: (error) =>
+        `The droplets could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
+      remedy: 'destroyCluster',
+    }).catch(async (error: unknown) => {
       run.signal.throwIfAborted();
       // When the API does not answer, the remaining droplets are unknown.
       const isAnswered = ClusterError.is(error, 'timedOut') && error.cause === undefined;

@@ -1,13 +1,13 @@
+import type { Droplet } from '../model/cloud';
 import { clusterTag, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import type { Droplet } from '../model/cloud';
-import type { Run, Step } from '../ports/step';
-import { effect } from './account';
-import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
 import { nodesInScope } from '../nodes/nodes';
-import type { PlatformSetup } from '../ports/platformSetup';
 import { offers } from '../ports/cloud';
+import type { PlatformSetup } from '../ports/platformSetup';
+import { record, type Run, type Step } from '../ports/step';
+import { effect } from './account';
 import { REFUSED } from './deletions';
+import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
 
 const POLL_MS = 2_000;
 
@@ -16,9 +16,7 @@ export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
   id: 'droplets',
   title: 'Create the droplets',
 
-  async observe(run) {
-    return missing(run, await findDroplets(run)).length === 0;
-  },
+  observe: async (run) => missing(run, await findDroplets(run)).length === 0,
 
   async apply(run) {
     let names = missing(run, await findDroplets(run));
@@ -97,10 +95,7 @@ async function findNetwork(run: Run): Promise<string | undefined> {
   return droplets.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
 }
 
-const noteRequest = (run: Run): Promise<void> =>
-  run.journal.change((journal) => {
-    journal.dropletsRequestedAt = run.provider.clock.now();
-  });
+const noteRequest = (run: Run): Promise<void> => record(run, { dropletsRequestedAt: run.provider.clock.now() });
 
 const forgetRequest = (run: Run): Promise<void> =>
   run.journal.change((journal) => {

@@ -1,13 +1,13 @@
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
+import { OUTDATED_RECORDS } from '../model/members';
 import { quorumSize } from '../model/quorum';
-import { waitUntil } from '../plan/poll';
+import { endpointOf } from '../nodes/nodes';
+import { waitForValue } from '../plan/poll';
 import { findCause } from '../plan/runPlan';
 import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import { explainSilence } from './firewall';
 import { readMemberStatus, type MemberStatus } from './memberStatus';
-import { endpointOf } from '../nodes/nodes';
-import { OUTDATED_RECORDS } from '../model/members';
 
 /** An election takes a few seconds, even on nodes that swap. */
 const ELECTION_MS = 60_000;
@@ -35,24 +35,18 @@ export const explained = <T>(run: Run, answer: Promise<T>): Promise<T> =>
  */
 export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Promise<MemberStatus> {
   let status: MemberStatus | undefined;
-  return await waitUntil(
-    async () => {
-      status = await readMemberStatus(run);
-      return status.inQuorum.length > 0 || (mayBeJoining && status.isJoining === true) ? status : undefined;
-    },
-    {
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs: ELECTION_MS,
-      onTimeout: () => ({ message: `Cluster ${run.clusterId} has no ${run.platform.consensus} quorum.` }),
-    },
-  ).catch(async (error: unknown) => {
+  const probe = async (): Promise<MemberStatus | undefined> => {
+    status = await readMemberStatus(run);
+    return status.inQuorum.length > 0 || (mayBeJoining && status.isJoining === true) ? status : undefined;
+  };
+  const message = `Cluster ${run.clusterId} has no ${run.platform.consensus} quorum.`;
+  return await waitForValue(run, probe, { timeoutMs: ELECTION_MS, message }).catch(async (error: unknown) => {
     run.signal.throwIfAborted();
     throw ClusterError.is(error, 'timedOut') && status !== undefined ? await quorumLost(run, status) : error;
   });
 }
 
-export const outdatedRecords = (): ClusterError => new ClusterError(OUTDATED_RECORDS, { code: 'invalidInput' });
+export const outdatedRecords = (): ClusterError => invalidInput(OUTDATED_RECORDS);
 
 async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError> {
   const { consensus, answering, members, outside = [], isSilent = false } = status;

@@ -1,14 +1,14 @@
-import { ClusterError } from '../model/errors';
-import { clusterTag } from '../model/cluster';
 import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
+import { clusterTag } from '../model/cluster';
+import { ClusterError, invalidInput } from '../model/errors';
 import { coversDroplet, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
-import { SSH_PORT } from '../model/portNumbers';
 import type { Journal } from '../model/journal';
-import type { Run } from '../ports/step';
-import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
-import { effect } from './account';
 import { firewallName } from '../model/names';
+import { SSH_PORT } from '../model/portNumbers';
 import { offers, partOf } from '../ports/cloud';
+import { record, type Run } from '../ports/step';
+import { effect } from './account';
+import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
 import { readDroplets } from './readDroplets';
 
 const ANYWHERE = ['0.0.0.0/0', '::/0'];
@@ -55,7 +55,7 @@ export async function findFirewall(run: Run): Promise<Firewall | undefined> {
   const name = firewallName(run.clusterId);
   const firewall = (await cloud.listFirewalls(run.signal)).find((candidate) => candidate.name === name);
   if (firewall !== undefined) {
-    await remember(run, firewall.id);
+    await record(run, { firewallId: firewall.id });
   }
   return firewall;
 }
@@ -84,7 +84,7 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
   if (firewall === undefined) {
     const spec = firewallSpec(run.clusterId, openedPorts(run));
     const { id } = await effect(run, (signal) => cloud.createFirewall(spec, signal));
-    await remember(run, id);
+    await record(run, { firewallId: id });
     return;
   }
   // Rules before the tag: once the firewall covers a node, all other traffic is blocked.
@@ -133,10 +133,9 @@ export async function refuseOpenDroplet(run: Run): Promise<void> {
     droplets.some((droplet) => coversDroplet(firewall, droplet)),
   );
   if (!covering.some(({ tags }) => tags.includes(tag))) {
-    throw new ClusterError(
+    throw invalidInput(
       `A new droplet would be open to the Internet: your cloud firewall ${covering.map(({ name }) => name).join(', ')} ` +
         `does not apply to the tag ${tag}. Add the tag to the firewall in the control panel, then run the command again.`,
-      { code: 'invalidInput' },
     );
   }
 }
@@ -162,12 +161,6 @@ export async function explainSilence(run: Run): Promise<void> {
       remedy: 'refresh',
     });
   }
-}
-
-async function remember(run: Run, id: string): Promise<void> {
-  await run.journal.change((journal) => {
-    journal.firewallId = id;
-  });
 }
 
 /** Whether the rules open these ports to the Internet. */
@@ -201,8 +194,6 @@ export const openedPorts = ({ journal, platform }: Run): readonly number[] =>
 
 export async function rememberOpenedPorts(run: Run): Promise<void> {
   if (run.journal.data.arePortsOpened !== true) {
-    await run.journal.change((journal) => {
-      journal.arePortsOpened = true;
-    });
+    await record(run, { arePortsOpened: true });
   }
 }

@@ -1,9 +1,11 @@
-import { ClusterError } from '../model/errors';
 import type { Firewall, FirewallRule } from '../model/cloud';
+import { ClusterError } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { listPorts } from '../model/portNumbers';
+import { tryAgain } from '../plan/tryAgain';
+import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';
-import { tryAgain } from '../plan/tryAgain';
 import {
   closeFirewallGaps,
   findFirewall,
@@ -15,8 +17,6 @@ import {
   refuseOpenDroplet,
   rememberOpenedPorts,
 } from './firewall';
-import { listPorts } from '../model/portNumbers';
-import { partOf } from '../ports/cloud';
 
 /** Makes sure that a firewall covers the cluster. Users may change its rules. */
 export const firewallStep: Step = {
@@ -33,14 +33,11 @@ export const firewallStep: Step = {
 
   apply: closeFirewallGaps,
 
-  async verify(run) {
-    if (!(await this.observe(run))) {
-      throw new ClusterError(
-        `The API accepted the cloud firewall, but it does not cover the cluster. ${tryAgain(run)}`,
-        { code: 'badReply', remedy: 'resumeSetup' },
-      );
-    }
-  },
+  noEffect: (run) =>
+    new ClusterError(`The API accepted the cloud firewall, but it does not cover the cluster. ${tryAgain(run)}`, {
+      code: 'badReply',
+      remedy: 'resumeSetup',
+    }),
 };
 
 const willCreateDroplet = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>

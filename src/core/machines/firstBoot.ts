@@ -41,28 +41,25 @@ const canBeReplaced = ({ journal, scope }: Run): boolean => journal.data.isForme
 
 async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stage: string) => void): Promise<void> {
   let last = '';
-  await waitFor(
-    run,
-    noticeLostQuorum(run, async () => {
-      const stage = await checkStage(run, name, read);
-      if (stage.startsWith(FAILED)) {
-        throw new ClusterError(
-          `The setup of ${name} failed: ${stage.slice(FAILED.length)}. Run Resume Setup to try again, or ` +
-            `Destroy Cluster${billedNote(run.journal.data.spec)}.`,
-          { code: 'commandFailed', remedy: 'resumeSetup' },
-        );
-      }
-      last = stage === '' ? last : stage;
-      show(last === '' ? 'booting' : last);
-      return stage === READY;
-    }),
-    {
-      ...WHILE_BOOTING,
-      timeoutMs: TIMEOUT_MS,
-      message: () =>
-        `The setup of ${name} did not finish within 15 minutes. Last stage: ${last === '' ? 'booting' : last}. Run Resume Setup to keep waiting${canBeReplaced(run) ? `, or power off ${name}, run Replace Node, then Resume Setup` : ''}.`,
-    },
-  );
+  const isReady = async (): Promise<boolean> => {
+    const stage = await checkStage(run, name, read);
+    if (stage.startsWith(FAILED)) {
+      throw new ClusterError(
+        `The setup of ${name} failed: ${stage.slice(FAILED.length)}. Run Resume Setup to try again, or ` +
+          `Destroy Cluster${billedNote(run.journal.data.spec)}.`,
+        { code: 'commandFailed', remedy: 'resumeSetup' },
+      );
+    }
+    last = stage === '' ? last : stage;
+    show(last === '' ? 'booting' : last);
+    return stage === READY;
+  };
+  await waitFor(run, noticeLostQuorum(run, isReady), {
+    ...WHILE_BOOTING,
+    timeoutMs: TIMEOUT_MS,
+    message: () =>
+      `The setup of ${name} did not finish within 15 minutes. Last stage: ${last === '' ? 'booting' : last}. Run Resume Setup to keep waiting${canBeReplaced(run) ? `, or power off ${name}, run Replace Node, then Resume Setup` : ''}.`,
+  });
 }
 
 /** Reads the stage of a node and restarts a failed setup. Empty: the setup has not begun. */

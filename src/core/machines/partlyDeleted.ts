@@ -1,6 +1,6 @@
-import { ClusterError, isCancelled } from '../model/errors';
-import { quorumSize } from '../model/quorum';
+import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { quorumSize } from '../model/quorum';
 import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
@@ -47,7 +47,7 @@ export async function endFailedDestroy(
     await restore(run);
     return;
   }
-  const reason = isCancelled(error) ? '' : ` ${error instanceof Error ? error.message : String(error)}`;
+  const reason = isCancelled(error) ? '' : ` ${messageOf(error)}`;
   await journal.change((data) => {
     // The steps of an unfinished destroy would look like a stopped setup.
     data.steps = [];

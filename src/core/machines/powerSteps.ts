@@ -1,19 +1,19 @@
-import { ClusterError } from '../model/errors';
 import type { DropletActionType } from '../model/cloud';
+import { canPowerOn } from '../model/cluster';
+import { ClusterError, invalidInput } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
-import { waitFor, waitUntil } from '../plan/poll';
-import { unverified, type Run, type Step } from '../ports/step';
-import { Stopwatch } from '../plan/stopwatch';
-import type { NodeConnection } from '../ports/nodeConnection';
-import { effect } from './account';
 import { runCommand } from '../nodes/command';
-import { readMemberStatus } from './memberStatus';
 import { nodeNamed, withNode } from '../nodes/nodes';
-import { noticeLostQuorum } from './noticeLostQuorum';
-import type { PlatformSetup } from '../ports/platformSetup';
+import { waitFor, waitForValue } from '../plan/poll';
+import { Stopwatch } from '../plan/stopwatch';
 import { offers } from '../ports/cloud';
-import { canPowerOn } from '../model/cluster';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { PlatformSetup } from '../ports/platformSetup';
+import { unverified, type Run, type Step } from '../ports/step';
+import { effect } from './account';
+import { readMemberStatus } from './memberStatus';
+import { noticeLostQuorum } from './noticeLostQuorum';
 
 const ACTION_MS = 5 * 60_000;
 /** Includes booting, sshd, the vote, and a scheduler that may need another minute after that. */
@@ -70,29 +70,26 @@ async function performAction(run: Run, nodeName: string, type: DropletActionType
   const { cloud, nodes } = run.provider;
   const dropletId = dropletIdOf(run, nodeName);
   if (type === 'power_on' && !canPowerOn(run.journal.data.spec)) {
-    throw new ClusterError(`${nodeName} can't be powered on from here. Start it yourself.`, { code: 'invalidInput' });
+    throw invalidInput(`${nodeName} can't be powered on from here. Start it yourself.`);
   }
   const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(nodeName, error) : error;
   });
-  await waitFor(
-    run,
-    async () => {
-      const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
-      if (action?.status === 'errored') {
-        throw new ClusterError(`DigitalOcean could not ${verbOf(type)} ${nodeName}. Refresh, then try again.`, {
-          code: 'cloudRefused',
-          remedy: 'refresh',
-        });
-      }
-      return action?.status === 'completed';
-    },
-    {
-      timeoutMs: ACTION_MS,
-      message: `DigitalOcean did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
-      remedy: 'refresh',
-    },
-  );
+  const isCompleted = async (): Promise<boolean> => {
+    const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
+    if (action?.status === 'errored') {
+      throw new ClusterError(`DigitalOcean could not ${verbOf(type)} ${nodeName}. Refresh, then try again.`, {
+        code: 'cloudRefused',
+        remedy: 'refresh',
+      });
+    }
+    return action?.status === 'completed';
+  };
+  await waitFor(run, isCompleted, {
+    timeoutMs: ACTION_MS,
+    message: `DigitalOcean did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
+    remedy: 'refresh',
+  });
   nodes.forget(run.clusterId, nodeName);
 }
 
@@ -174,23 +171,17 @@ function rebootStep(nodeName: string, guard: Guard): Step {
     async verify(run) {
       run.provider.nodes.forget(run.clusterId, nodeName);
       const stopwatch = new Stopwatch(run.provider.clock);
-      const hasRebooted = await waitUntil(
-        async () => {
-          const now = await withNode(run, nodeName, (node) => readBootId(run, node));
-          // Without an earlier boot ID, an answer is enough.
-          if (before === undefined || now !== before) return true;
-          return isUnknown && stopwatch.elapsedMs >= LOST_REQUEST_MS ? false : undefined;
-        },
-        {
-          clock: run.provider.clock,
-          signal: run.signal,
-          timeoutMs: RETURN_MS,
-          onTimeout: () => ({
-            message: `${nodeName} did not reboot within 10 minutes. Refresh to see its status.`,
-            remedy: 'refresh',
-          }),
-        },
-      );
+      const probe = async (): Promise<boolean | undefined> => {
+        const now = await withNode(run, nodeName, (node) => readBootId(run, node));
+        // Without an earlier boot ID, an answer is enough.
+        if (before === undefined || now !== before) return true;
+        return isUnknown && stopwatch.elapsedMs >= LOST_REQUEST_MS ? false : undefined;
+      };
+      const hasRebooted = await waitForValue(run, probe, {
+        timeoutMs: RETURN_MS,
+        message: `${nodeName} did not reboot within 10 minutes. Refresh to see its status.`,
+        remedy: 'refresh',
+      });
       if (!hasRebooted) {
         isRequested = false; // Temporary, so the request is sent again.
         throw new ClusterError(`${nodeName} did not reboot. Try again.`, { code: 'outcomeUnknown', remedy: 'refresh' });

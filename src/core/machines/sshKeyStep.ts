@@ -1,10 +1,10 @@
-import { ClusterError } from '../model/errors';
-import type { SshKey } from '../model/cloud';
-import type { Run, Step } from '../ports/step';
-import { effect } from './account';
-import { sshKeyName } from '../model/names';
 import { describeKey, readPrivateKey } from '../keys/privateKey';
+import type { SshKey } from '../model/cloud';
+import { ClusterError } from '../model/errors';
+import { sshKeyName } from '../model/names';
 import { partOf } from '../ports/cloud';
+import { record, type Run, type Step } from '../ports/step';
+import { effect } from './account';
 
 /** Uploads the public key, which the account must have before droplets are created with it. */
 export const sshKeyStep: Step = {
@@ -25,9 +25,7 @@ export const sshKeyStep: Step = {
   async apply(run) {
     const { fingerprint, publicLine } = describeKey(await readPrivateKey(run));
     // Written first: if the reply is lost, the journal still shows that this cluster uploaded the key.
-    await run.journal.change((journal) => {
-      journal.sshKey = { fingerprint, isOurs: true };
-    });
+    await record(run, { sshKey: { fingerprint, isOurs: true } });
     const comment = sshKeyName(run.clusterId);
     const key = await effect(run, (signal) =>
       partOf(run.provider, 'sshKeys').createSshKey(comment, `${publicLine} ${comment}`, signal),
@@ -35,14 +33,11 @@ export const sshKeyStep: Step = {
     await adopt(run, key);
   },
 
-  async verify(run) {
-    if (!(await this.observe(run))) {
-      throw new ClusterError('DigitalOcean accepted the SSH key but does not list it. Run Resume Setup to try again.', {
-        code: 'badReply',
-        remedy: 'resumeSetup',
-      });
-    }
-  },
+  noEffect: () =>
+    new ClusterError('DigitalOcean accepted the SSH key but does not list it. Run Resume Setup to try again.', {
+      code: 'badReply',
+      remedy: 'resumeSetup',
+    }),
 };
 
 /** Uses the key. One that was in the account before is never deleted. */
@@ -51,7 +46,5 @@ async function adopt(run: Run, key: SshKey): Promise<void> {
   if (before?.id === key.id) {
     return;
   }
-  await run.journal.change((journal) => {
-    journal.sshKey = { id: key.id, fingerprint: key.fingerprint, isOurs: before?.isOurs ?? false };
-  });
+  await record(run, { sshKey: { id: key.id, fingerprint: key.fingerprint, isOurs: before?.isOurs ?? false } });
 }

@@ -1,10 +1,10 @@
+import type { Droplet } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import type { Droplet } from '../model/cloud';
-import type { Run, Step } from '../ports/step';
-import { effect } from './account';
 import { tryAgain } from '../plan/tryAgain';
 import { partOf } from '../ports/cloud';
+import type { Run, Step } from '../ports/step';
+import { effect } from './account';
 import { dropletIds, readByTagAndIds } from './readDroplets';
 
 /**
@@ -51,12 +51,9 @@ export const tagStep: Step = {
     await restoreTag(run);
   },
 
-  async verify(run) {
-    if (!(await this.observe(run))) {
-      throw new ClusterError(
-        `DigitalOcean accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
-        { code: 'badReply', remedy: 'resumeSetup' },
-      );
-    }
-  },
+  noEffect: (run) =>
+    new ClusterError(
+      `DigitalOcean accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
+      { code: 'badReply', remedy: 'resumeSetup' },
+    ),
 };

@@ -1,16 +1,15 @@
-import { ClusterError, type RetryCommand } from '../model/errors';
-import { reopenPortsStep } from '../machines/firewallStep';
 import type { OperatorParts } from '../cluster/operatorParts';
-import type { Disposable } from '../ports/disposable';
-import type { Step } from '../ports/step';
-import type { OperationContext } from '../model/requests';
+import { reopenPortsStep } from '../machines/firewallStep';
 import { parsePassword, parseUsername } from '../model/credentials';
+import { ClusterError, type RetryCommand } from '../model/errors';
 import type { RegistrationMode } from '../model/registrationModes';
-import type { Invitation, Login, UserRequest } from '../ports/users';
+import type { OperationContext } from '../model/requests';
+import type { Disposable } from '../ports/disposable';
 import type { Platform } from '../ports/platform';
+import type { Step } from '../ports/step';
+import type { Invitation, Login, UserRequest } from '../ports/users';
 import { required } from './required';
-import type { SecuritySeen } from './securityFiles';
-import { SecurityWatch } from './securityWatch';
+import { SecurityWatch, type SecuritySeen } from './securityWatch';
 
 /** The administrator of the platform, its users, and what protects the cluster. */
 export interface AdminOperations extends Disposable {

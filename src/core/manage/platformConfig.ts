@@ -1,15 +1,15 @@
 import type { OperatorParts } from '../cluster/operatorParts';
 import { dnsChoiceOf } from '../dns/dnsChoice';
-import { chooseZoneStep } from '../dns/records/chooseZone';
 import { dnsRecordsStep } from '../dns/records/dnsSteps';
-import { refuseTaken } from '../dns/records/syncRecords';
-import { ClusterError } from '../model/errors';
+import { hasOwnersDomain, managedDomain, refuseTaken } from '../dns/records/syncRecords';
+import { convertPrivateKey, readPrivateKey } from '../keys/privateKey';
 import { explained } from '../machines/explain';
 import { parseDomain } from '../model/domain';
+import { invalidInput } from '../model/errors';
 import { wildcardDomain } from '../model/names';
-import { convertPrivateKey, readPrivateKey } from '../keys/privateKey';
-import { PLATFORM_COMMANDS } from '../plan/tryAgain';
 import type { OperationContext, OwnKey } from '../model/requests';
+import { PLATFORM_COMMANDS } from '../plan/tryAgain';
+import type { Step } from '../ports/step';
 import { required } from './required';
 
 export interface PlatformSettings {
@@ -60,7 +60,7 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
     async change(clusterId, { domain, dnsZone, key }, context) {
       const parsed = domain === undefined ? undefined : parseDomain(domain);
       if (parsed !== undefined && 'problem' in parsed) {
-        throw new ClusterError(parsed.problem, { code: 'invalidInput' });
+        throw invalidInput(parsed.problem);
       }
       const ownKey = typeof key === 'object' ? convertPrivateKey(key, deps.readOpenSshKey) : undefined;
       const privateKey = key === 'cluster' ? await readPrivateKey({ clusterId, secrets: deps.secrets }) : ownKey;
@@ -77,12 +77,39 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
           if (name?.dnsZone != null) await refuseTaken(run, { domain: name.domain, zone: name.dnsZone });
         },
         steps(_, platform) {
- const settings = required(platform, 'settings');
- if (key !== undefined && !settings.hasKey) throw new ClusterError(`${platform.title} needs no SSH key. Leave it out.`, { code: 'invalidInput' });
- return [...settings.steps(changes), ...(name === undefined ? [] : [chooseZoneStep(name)]), dnsRecordsStep];
-},
+          const settings = required(platform, 'settings');
+          if (key !== undefined && !settings.hasKey)
+            throw invalidInput(`${platform.title} needs no SSH key. Leave it out.`);
+          return [...settings.steps(changes), ...(name === undefined ? [] : [chooseZoneStep(name)]), dnsRecordsStep];
+        },
       });
       await deps.observer.refresh(clusterId);
     },
   };
 }
+
+/** A domain for the platform, and where its DNS records are managed. Null: nowhere. Undefined: as before if it is the same domain. */
+interface ChosenName {
+  readonly domain: string;
+  readonly dnsZone: string | null | undefined;
+}
+
+/** Stores the choice in the journal. Runs when the platform has the domain. */
+const chooseZoneStep = ({ domain, dnsZone }: ChosenName): Step => ({
+  id: 'chooseZone',
+  title: 'Choose where the DNS records are',
+  observe: (run) =>
+    Promise.resolve(
+      hasOwnersDomain(run.journal.data)
+        ? dnsZone == null
+        : run.journal.data.spec.dnsZone === (dnsZone ?? undefined) ||
+            (dnsZone === undefined && managedDomain(run)?.domain === domain),
+    ),
+  apply: (run) =>
+    run.journal.change((journal) => {
+      const spec: { dnsZone?: string } & typeof journal.spec = { ...journal.spec };
+      delete spec.dnsZone;
+      delete journal.ownersDomain;
+      journal.spec = { ...spec, ...(dnsZone == null ? {} : { dnsZone }) };
+    }),
+});

@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { invalidInput } from '../model/errors';
 import type { Platform } from '../ports/platform';
 
 const LACKS = {
@@ -11,6 +11,6 @@ const LACKS = {
 /** Menus hide what a platform lacks, but programs may still ask for it. @throws ClusterError invalidInput */
 export function required<Part extends keyof typeof LACKS>(platform: Platform, part: Part): NonNullable<Platform[Part]> {
   const found = platform[part];
-  if (found === undefined) throw new ClusterError(`${platform.title} ${LACKS[part]}.`, { code: 'invalidInput' });
+  if (found === undefined) throw invalidInput(`${platform.title} ${LACKS[part]}.`);
   return found;
 }

@@ -1,13 +1,40 @@
-import { ClusterError } from '../model/errors';
-import { withNode } from '../nodes/nodes';
-import type { ClusterSnapshot } from '../model/snapshot';
+import path from 'node:path';
+import * as v from 'valibot';
 import type { OperatorParts } from '../cluster/operatorParts';
+import { ClusterError } from '../model/errors';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { withNode } from '../nodes/nodes';
+import { ClusterFiles } from '../plan/clusterFiles';
 import type { Disposable } from '../ports/disposable';
 import type { Run } from '../ports/step';
-import { realTime } from '../watch/pollInterval';
-import { ClusterPoller } from '../watch/clusterPoller';
-import { SecurityFiles, type SecuritySeen } from './securityFiles';
 import type { UsersSeen } from '../ports/users';
+import { ClusterPoller } from '../watch/clusterPoller';
+import { realTime } from '../watch/pollInterval';
+
+const schema = v.object({
+  admin: v.exactOptional(v.string()),
+  isLoginValid: v.exactOptional(v.boolean()),
+  userCount: v.exactOptional(v.number()),
+  registration: v.exactOptional(v.string()),
+  changedHostKeys: v.array(v.string()),
+  seenAt: v.exactOptional(v.number()),
+  isOutdated: v.boolean(),
+});
+
+/** What is known of the platform's users and of the nodes' host keys. */
+export type SecuritySeen = Readonly<v.InferOutput<typeof schema>>;
+
+/** Keeps what was last seen for the next window, in `security/<cluster>.json`. The files can be deleted safely. */
+class SecurityFiles extends ClusterFiles<SecuritySeen> {
+  constructor(storageFolder: string) {
+    super(path.join(storageFolder, 'security'), schema);
+  }
+
+  override async read(clusterId: string): Promise<SecuritySeen | undefined> {
+    const seen = await super.read(clusterId);
+    return seen && { ...seen, isOutdated: true };
+  }
+}
 
 /** Users and registration rarely change. A reading takes two calls over the open SSH connections. */
 const INTERVAL_MS = 60_000;

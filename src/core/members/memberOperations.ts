@@ -1,20 +1,23 @@
-import { nodeName } from '../model/names';
 import type { OperatorParts } from '../cluster/operatorParts';
-import { ClusterError } from '../model/errors';
-import { explained } from '../machines/explain';
+import { dnsChoiceOf } from '../dns/dnsChoice';
 import { findNamesakes } from '../machines/droplets';
+import { explained } from '../machines/explain';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
-import { MAX_NODES, MIN_NODES } from '../model/cluster';
+import { isOnComputer, MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
-import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperationContext } from '../model/requests';
-import type { Journal, NodeChange } from '../model/journal';
-import { forecastVotes } from './forecastVotes';
-import { changePlan, undoEmptyAdd } from './changeSteps';
 import { describeUnfinished } from '../model/describeChange';
-import { adviseOnAddress, type MovedNode } from './movedAddress';
+import { ClusterError, invalidInput } from '../model/errors';
+import type { Journal, NodeChange } from '../model/journal';
+import { nodeName } from '../model/names';
+import type { OperationContext } from '../model/requests';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { nodeNamed } from '../nodes/nodes';
+import { readDomain } from '../nodes/readDomain';
 import type { WantedChange } from '../ports/membership';
 import type { Platform } from '../ports/platform';
+import type { Run } from '../ports/step';
+import { changePlan, undoEmptyAdd } from './changeSteps';
+import { forecastVotes } from './forecastVotes';
 
 export type NodeVerb = NodeChange['verb'];
 
@@ -160,9 +163,8 @@ function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeNam
   }
   const isUnderWay = nodeChange?.verb === verb;
   if (!isUnderWay && verb === 'add' && nodes.length >= MAX_NODES) {
-    throw new ClusterError(
+    throw invalidInput(
       `Cluster ${id} already has ${nodes.length} nodes. More than ${MAX_NODES} would slow down ${platform.consensus}.`,
-      { code: 'invalidInput' },
     );
   }
   if (!isUnderWay && verb === 'remove' && nodes.length <= MIN_NODES) {
@@ -180,4 +182,38 @@ function nextName({ spec, nodes }: Journal): string {
   let number = 1;
   while (taken.has(nodeName(spec.prefix, number))) number += 1;
   return nodeName(spec.prefix, number);
+}
+
+/** A node that has a new public address, or that was removed. */
+interface MovedNode {
+  readonly oldAddress: string;
+  /** Absent if the node was removed. */
+  readonly newAddress?: string;
+  /** True if the platform's domain points to the old address, so that apps can't be reached by name. */
+  readonly isDomainDead: boolean;
+  readonly sentence: string;
+}
+
+/** Undefined if there is no platform, or if no DNS name points to the old address. */
+async function adviseOnAddress(run: Run, name: string, oldAddress: string): Promise<MovedNode | undefined> {
+  if (isOnComputer(run.journal.data.spec)) return undefined;
+  const exists = run.journal.data.nodes.some((node) => node.name === name);
+  const newAddress = exists ? nodeNamed(run, name).publicAddress : undefined;
+  const domain = (await readDomain(run).catch(() => undefined)) ?? run.journal.data.domain;
+  if (domain === undefined || newAddress === oldAddress) {
+    return undefined;
+  }
+  const isDomainDead = domain.includes(oldAddress) || domain.includes(oldAddress.replaceAll('.', '-'));
+  const moved = { oldAddress, isDomainDead, ...(newAddress === undefined ? {} : { newAddress }) };
+  if (isDomainDead) {
+    return {
+      ...moved,
+      sentence: `Apps can't be reached by name: the platform's domain ${domain} points to the old address of ${name}. Run Configure Platform and choose another domain.`,
+    };
+  }
+  if (dnsChoiceOf(run.journal.data, domain).kind !== 'own') {
+    return undefined; // The domain points to another node, or its records have been updated.
+  }
+  const change = newAddress === undefined ? `remove ${oldAddress}` : `replace ${oldAddress} with ${newAddress}`;
+  return { ...moved, sentence: `If ${domain} has DNS records for ${name}, ${change} there.` };
 }

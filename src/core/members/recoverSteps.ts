@@ -3,7 +3,7 @@ import { readMemberStatus } from '../machines/memberStatus';
 import { ClusterError } from '../model/errors';
 import type { Journal } from '../model/journal';
 import type { Platform } from '../ports/platform';
-import type { Run, Step } from '../ports/step';
+import { record, type Run, type Step } from '../ports/step';
 import { canReturn, findGone, findQuorumLoss, wouldSaveData, type QuorumLoss } from './quorumLoss';
 
 /** Resume Setup does not ask whether data may be lost. */
@@ -19,9 +19,7 @@ export const recoverPlan = (platform: Platform, force: boolean): Step[] => [
 type RecoveryRecord = NonNullable<Journal['recovery']>;
 
 export const updateRecovery = (run: Run, change: Partial<RecoveryRecord>): Promise<void> =>
-  run.journal.change((journal) => {
-    journal.recovery = { ...recoveryOf(run), ...change };
-  });
+  record(run, { recovery: { ...recoveryOf(run), ...change } });
 
 const forgetRecovery = (run: Run): Promise<void> =>
   run.journal.change((journal) => {

@@ -1,4 +1,4 @@
-import { ClusterError } from './errors';
+import { invalidInput } from './errors';
 import { cleanText } from './typedText';
 
 export const MAX_PROCESSES = 100;
@@ -23,7 +23,7 @@ export interface AppRules {
 
 /** @throws ClusterError invalidInput, if there is a problem */
 export function refuse(problem: string | undefined): void {
-  if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+  if (problem !== undefined) throw invalidInput(problem);
 }
 
 /** @throws ClusterError invalidInput unless it is one of the app's `domains` */

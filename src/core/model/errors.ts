@@ -113,3 +113,14 @@ export const DESTROYING = 'The cluster is being destroyed.';
 export function isCancelledByDestroy(error: unknown): boolean {
   return isCancelled(error) && error instanceof Error && error.message === DESTROYING;
 }
+
+export const invalidInput = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
+
+/** For `catch`: errors with these codes become undefined. */
+export const ignoring =
+  (...codes: [ErrorCode, ...ErrorCode[]]) =>
+  (error: unknown): undefined => {
+    if (!ClusterError.is(error, ...codes)) throw error;
+  };
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,4 +1,7 @@
 import type { Duplex } from 'node:stream';
+import { HTTP_PORT } from '../model/portNumbers';
+import type { Clock } from '../ports/clock';
+import type { Dialer } from '../ports/dialer';
 
 /** A status line is short. Anything longer is not HTTP. */
 const MAX_LINE = 1_000;
@@ -31,5 +34,29 @@ export async function readStatus(stream: Duplex, { host, path }: PageRequest, si
   } finally {
     stop.abort();
     stream.destroy();
+  }
+}
+
+export interface Page extends PageRequest {
+  /** A public address of a router. */
+  readonly address: string;
+}
+
+/** Requests a page through a router's public port. Undefined: no HTTP answer within `ms`. */
+export async function askRouter(
+  { dialer, clock }: { readonly dialer: Dialer; readonly clock: Clock },
+  page: Page,
+  ms: number,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const deadline = clock.deadline(ms, signal);
+  try {
+    const stream = await dialer.connect(page.address, HTTP_PORT, deadline.signal);
+    return await readStatus(stream, page, deadline.signal);
+  } catch {
+    signal.throwIfAborted();
+    return undefined; // Refused, filtered or silent.
+  } finally {
+    deadline.dispose();
   }
 }

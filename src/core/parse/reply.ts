@@ -37,3 +37,12 @@ export function excerpt(text: string, length = 60): string {
   }
   return line.length > length ? `"${line.slice(0, length)}…"` : `"${line}"`;
 }
+
+/** Undefined if the text is not JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

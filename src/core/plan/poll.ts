@@ -1,8 +1,8 @@
 import { ClusterError, type Remedy } from '../model/errors';
 import type { Clock } from '../ports/clock';
+import type { Run } from '../ports/step';
 import { isTransient } from './retry';
 import { Stopwatch } from './stopwatch';
-import type { Run } from '../ports/step';
 
 export interface PollOptions {
   readonly clock: Clock;
@@ -78,20 +78,37 @@ interface Wait extends Omit<PollOptions, 'clock' | 'signal' | 'onTimeout'> {
   readonly remedy?: Remedy;
 }
 
-/** `waitUntil` for a step that waits for a condition. */
-export async function waitFor(
-  run: Run,
-  holds: () => Promise<boolean>,
-  { message, remedy = 'resumeSetup', ...limits }: Wait,
-): Promise<void> {
+/** `waitUntil` for a step that waits for a value. */
+export function waitForValue<T>(run: Run, probe: () => Promise<T | undefined>, wait: Wait): Promise<T> {
+  const { message, remedy = 'resumeSetup', ...limits } = wait;
   const onTimeout = async (error: unknown) => ({
     message: typeof message === 'string' ? message : await message(error),
     remedy,
   });
-  await waitUntil(async () => (await holds()) || undefined, {
+  return waitUntil(probe, { clock: run.provider.clock, signal: run.signal, onTimeout, ...limits });
+}
+
+/** The same for a condition. */
+export async function waitFor(run: Run, holds: () => Promise<boolean>, wait: Wait): Promise<void> {
+  await waitForValue(run, async () => (await holds()) || undefined, wait);
+}
+
+interface NoneOptions<T> extends Omit<PollOptions, 'clock' | 'signal' | 'onTimeout'> {
+  /** `left` is the last answer of `find`. It is empty if there has been none. */
+  onTimeout(left: readonly T[], lastError: unknown): ReturnType<PollOptions['onTimeout']>;
+}
+
+/** Waits until `find` finds nothing, such as nodes that are not ready yet. */
+export async function waitForNone<T>(
+  run: Run,
+  find: () => Promise<readonly T[]>,
+  options: NoneOptions<T>,
+): Promise<void> {
+  let left: readonly T[] = [];
+  await waitUntil(async () => ((left = await find()).length === 0 ? true : undefined), {
+    ...options,
     clock: run.provider.clock,
     signal: run.signal,
-    onTimeout,
-    ...limits,
+    onTimeout: (error) => options.onTimeout(left, error),
   });
 }

@@ -1,4 +1,4 @@
-import { ClusterError, type ErrorCode } from '../model/errors';
+import { ClusterError, messageOf, type ErrorCode } from '../model/errors';
 import type { Clock } from '../ports/clock';
 import type { Log } from '../ports/log';
 
@@ -42,7 +42,7 @@ export async function withRetry<T>(attempt: () => Promise<T>, context: RetryCont
       if (!isTransient(error) || tries >= attempts) {
         throw error;
       }
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       context.log.warn(`${context.what}: attempt ${tries} of ${attempts} failed: ${reason}`);
       context.onPause?.(reason);
       await context.clock.sleep(waitMs, context.signal);

@@ -1,7 +1,7 @@
-import { ClusterError, isCancelled } from '../model/errors';
+import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { verifyStep, type Run, type Step } from '../ports/step';
 import { withRetry } from './retry';
-import { type Run, type Step, verifyStep } from '../ports/step';
 
 type StepRecord = Journal['steps'][number];
 
@@ -69,7 +69,7 @@ async function runStep(step: Step, run: Run, { ownsSteps, explain }: PlanOptions
   } catch (error) {
     if (ownsSteps) {
       const isStopped = run.signal.aborted || isCancelled(error);
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = messageOf(error);
       await setStates(run, isStopped ? { pending: step } : { failed: step, detail });
     }
     throw error;

@@ -1,4 +1,3 @@
-import type { DomainRecord, StoredRecord } from '../model/dnsRecords';
 import type {
   Account,
   Droplet,
@@ -14,7 +13,8 @@ import type {
   Size,
   SshKey,
 } from '../model/cloud';
-import { ClusterError } from '../model/errors';
+import type { DomainRecord, StoredRecord } from '../model/dnsRecords';
+import { invalidInput } from '../model/errors';
 
 /**
  * The machines, which every provider has. The words are those of DigitalOcean's API v2: a machine is a droplet.
@@ -129,5 +129,5 @@ export const offers = <P extends CloudPart>(cloud: Cloud, part: P): cloud is Clo
 /** For code that runs only where the part exists, such as a step that `needs` it. @throws ClusterError invalidInput */
 export function partOf<P extends CloudPart>({ cloud }: { readonly cloud: Cloud }, part: P): Cloud & Parts[P] {
   if (offers(cloud, part)) return cloud;
-  throw new ClusterError(`The provider of this cluster has no ${part}.`, { code: 'invalidInput' });
+  throw invalidInput(`The provider of this cluster has no ${part}.`);
 }

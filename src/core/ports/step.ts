@@ -1,10 +1,10 @@
+import { ClusterError, type RetryCommand } from '../model/errors';
+import type { Journal } from '../model/journal';
+import { offers, type CloudPart } from './cloud';
 import type { Log } from './log';
 import type { PlatformTraits } from './platformTraits';
 import type { Provider } from './provider';
 import type { SecretStore } from './secrets';
-import type { Journal } from '../model/journal';
-import { ClusterError, type RetryCommand } from '../model/errors';
-import { offers, type CloudPart } from './cloud';
 
 /** Settings that change how the steps work. */
 export interface StepSettings {
@@ -54,7 +54,13 @@ export interface Step {
   apply(run: Run): Promise<void>;
   /** Rejects when `apply` did not have the expected result. Absent: `observe` must now return true. */
   verify?(run: Run): Promise<void>;
+  /** Without `verify`: the error if `observe` still returns false. Absent: one that is retried. */
+  noEffect?(run: Run): ClusterError | Promise<ClusterError>;
 }
+
+/** Sets fields of the journal. Resolves when they are on disk. */
+export const record = (run: Pick<Run, 'journal'>, fields: Partial<Journal>): Promise<void> =>
+  run.journal.change((journal) => void Object.assign(journal, fields));
 
 /** The `verify` of a step whose result `observe` can't tell. Each use says why. */
 export const unverified = (): Promise<void> => Promise.resolve();
@@ -71,6 +77,7 @@ export async function verifyStep(step: Step, run: Run): Promise<void> {
   if (step.verify !== undefined) {
     await step.verify(run);
   } else if (!(await step.observe(run))) {
+    if (step.noEffect !== undefined) throw await step.noEffect(run);
     // This code is retried: the provider may show a change late.
     throw new ClusterError(`"${step.title}" had no effect.`, { code: 'cloudUnavailable', remedy: 'resumeSetup' });
   }

@@ -1,7 +1,9 @@
+import * as v from 'valibot';
+import { FaultSchema, type Fault } from '../../../practice/src/protocol';
 import type { ProviderName } from '../model/cluster';
+import { invalidInput } from '../model/errors';
 import type { SimulatedFailure } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { parseFault } from '../parse/fault';
 import type { FaultWatch } from './faultWatch';
 
 /** Simulated failures. */
@@ -27,4 +29,13 @@ export function withFaults(cluster: ClusterSnapshot, watch: FaultWatch): Cluster
     return ids === undefined || cluster.nodes.some(({ dropletId }) => ids.includes(dropletId));
   });
   return faults.length === 0 ? cluster : { ...cluster, faults };
+}
+
+/** A fault as a program wrote it. @throws ClusterError invalidInput, with what is wrong in it */
+function parseFault(value: unknown): Fault {
+  const result = v.safeParse(FaultSchema, value);
+  if (result.success) return result.output;
+  const [issue] = result.issues;
+  const where = v.getDotPath(issue);
+  throw invalidInput(`Invalid fault: ${where === null ? '' : `${where}: `}${issue.message}.`);
 }

@@ -1,6 +1,6 @@
-import type { ProviderName } from '../model/cluster';
 import type { ActiveFault, Fault } from '../../../practice/src/protocol';
-import { ClusterError } from '../model/errors';
+import type { ProviderName } from '../model/cluster';
+import { invalidInput } from '../model/errors';
 import type { SimulatedFailure } from '../model/requests';
 import type { Disposable } from '../ports/disposable';
 import type { FaultApi } from '../ports/faults';
@@ -24,15 +24,12 @@ export interface FaultWatchDeps {
 
 /** Keeps the list of simulated failures up to date while there are watchers. */
 export class FaultWatch implements Disposable {
-  readonly #deps: FaultWatchDeps;
   readonly #brokenIn = new Set<ProviderName>();
   #known: ReadonlyMap<ProviderName, readonly ActiveFault[]> = new Map();
   readonly #reads = new ReadOrder();
   readonly #loop = new WatchedLoop((signal) => this.#run(signal));
 
-  constructor(deps: FaultWatchDeps) {
-    this.#deps = deps;
-  }
+  constructor(private readonly deps: FaultWatchDeps) {}
 
   get active(): readonly SimulatedFailure[] {
     return [...this.#known].flatMap(([provider, faults]) => faults.map((fault) => ({ ...fault, provider })));
@@ -60,14 +57,14 @@ export class FaultWatch implements Disposable {
 
   /** Never rejects: other checks report a practice cloud that does not answer. */
   async refresh(): Promise<void> {
-    const names = [...new Set([...this.#deps.providersInUse(), ...this.#brokenIn])];
+    const names = [...new Set([...this.deps.providersInUse(), ...this.#brokenIn])];
     const isNewest = this.#reads.begin();
     const lists = await Promise.all(names.map(async (name) => [name, await this.#list(name)] as const));
     if (!isNewest()) return;
     const failing = lists.filter(([, faults]) => faults.length > 0);
     if (JSON.stringify(failing) === JSON.stringify([...this.#known])) return;
     this.#known = new Map(failing);
-    this.#deps.onDidChange();
+    this.deps.onDidChange();
   }
 
   dispose(): void {
@@ -77,24 +74,24 @@ export class FaultWatch implements Disposable {
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.refresh();
-      await this.#deps.time.sleep(INTERVAL_MS, signal);
+      await this.deps.time.sleep(INTERVAL_MS, signal);
     }
   }
 
   async #list(name: ProviderName): Promise<readonly ActiveFault[]> {
     try {
-      const { faults } = await this.#deps.openProvider(name);
+      const { faults } = await this.deps.openProvider(name);
       return (await faults?.list()) ?? [];
     } catch (error) {
-      this.#deps.log.debug(`Can't read the simulated failures of ${name}: ${String(error)}`);
+      this.deps.log.debug(`Can't read the simulated failures of ${name}: ${String(error)}`);
       return [];
     }
   }
 
   async #faultsOf(name: ProviderName): Promise<FaultApi> {
-    const { faults } = await this.#deps.openProvider(name);
+    const { faults } = await this.deps.openProvider(name);
     if (faults === undefined) {
-      throw new ClusterError('Only practice clouds can simulate failures.', { code: 'invalidInput' });
+      throw invalidInput('Only practice clouds can simulate failures.');
     }
     return faults;
   }

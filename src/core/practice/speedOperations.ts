@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { SPEED_RULE, SpeedSchema } from '../../../practice/src/protocol';
-import { ClusterError } from '../model/errors';
-import { isSimulated, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
 import type { OperatorParts } from '../cluster/operatorParts';
+import { isSimulated, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
+import { invalidInput } from '../model/errors';
 import type { Speed } from '../ports/speed';
 
 export interface SpeedOperations {
@@ -27,7 +27,7 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
       const wanted = parseSpeed(speed);
       const api = isSimulated({ provider }) ? (await deps.openProvider(provider)).speed : undefined;
       if (api === undefined) {
-        throw new ClusterError('Only the practice cloud has a speed.', { code: 'invalidInput' });
+        throw invalidInput('Only the practice cloud has a speed.');
       }
       await api.change(wanted, signal);
     },
@@ -37,5 +37,5 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
 function parseSpeed(value: unknown): Speed {
   const result = v.safeParse(SpeedSchema, value);
   if (result.success) return result.output;
-  throw new ClusterError(SPEED_RULE, { code: 'invalidInput' });
+  throw invalidInput(SPEED_RULE);
 }

@@ -1,18 +1,64 @@
 import type { OperatorParts } from '../cluster/operatorParts';
 import { ensureSameAccount } from '../machines/account';
 import { ensureQuorum, explained } from '../machines/explain';
+import { closeFirewallGaps, findFirewallGaps, openedPorts, type FirewallGap } from '../machines/firewall';
 import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
-import { createPortCheck } from '../machines/portCheck';
-import { REPAIR_COMMAND } from '../plan/tryAgain';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
+import { createPortCheck } from '../machines/portCheck';
+import { findUntagged, restoreTag } from '../machines/tagStep';
+import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { SSH_PORT } from '../model/portNumbers';
 import type { OperationContext } from '../model/requests';
 import { isTransient } from '../plan/retry';
-import type { Run, Step } from '../ports/step';
-import { firewallPart, tagPart } from './cloudParts';
-import type { Findings, Part } from '../ports/repairs';
+import { REPAIR_COMMAND } from '../plan/tryAgain';
 import type { Platform, PlatformRun } from '../ports/platform';
 import type { PlatformSetup } from '../ports/platformSetup';
+import type { Findings, Part } from '../ports/repairs';
+import type { Run, Step } from '../ports/step';
+
+const tagPart: Part = {
+  id: 'tag',
+  title: 'Restore the tag',
+  needsQuorum: false,
+
+  async find(run) {
+    const tag = clusterTag(run.clusterId);
+    const untagged = await findUntagged(run);
+    if (untagged.length > 0) {
+      return { missing: [`the tag ${tag} on ${untagged.map(({ name }) => name).join(', ')}`], left: [] };
+    }
+    const isThere = (await run.provider.cloud.hasTag?.(tag, run.signal)) ?? true;
+    return { missing: isThere ? [] : [`the tag ${tag}`], left: [] };
+  },
+
+  async restore(run) {
+    await restoreTag(run);
+  },
+};
+
+const firewallPart: Part = {
+  id: 'firewall',
+  title: 'Restore the cloud firewall',
+  needsQuorum: false,
+
+  find: async (run) => ({ missing: (await findFirewallGaps(run)).map((gap) => describeGap(run, gap)), left: [] }),
+
+  restore: closeFirewallGaps,
+};
+
+function describeGap(run: Run, gap: FirewallGap): string {
+  switch (gap) {
+    case 'firewall': {
+      const ports = [SSH_PORT, ...openedPorts(run)];
+      return `the cloud firewall, with ${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')} open to the Internet`;
+    }
+    case 'tag':
+      return "the cluster's tag on the cloud firewall";
+    case 'inside':
+      return 'the firewall rules for traffic between the nodes';
+  }
+}
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
 export interface RepairOperations {
@@ -132,13 +178,10 @@ const toStep = (part: Part, isSkipped: (part: Part) => boolean): Step => {
     title: part.title,
     observe: isComplete,
     apply: (run) => (part.needsQuorum ? explained(run, part.restore(run)) : part.restore(run)),
-    async verify(run) {
-      if (!(await isComplete(run))) {
-        throw new ClusterError(
-          `Still missing: ${(await part.find(run)).missing.join('; ')}. Run Repair Cluster again.`,
-          { code: 'badReply', remedy: 'showLog' },
-        );
-      }
-    },
+    noEffect: async (run) =>
+      new ClusterError(`Still missing: ${(await part.find(run)).missing.join('; ')}. Run Repair Cluster again.`, {
+        code: 'badReply',
+        remedy: 'showLog',
+      }),
   };
 };

@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { ClusterError, messageOf } from '../model/errors';
 import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { Observation } from './observation';
@@ -20,7 +20,7 @@ export interface Check {
 export const isHung = ({ provider }: Check): boolean => provider.clock.isHung?.() === true;
 
 export const logFailure = ({ log, cluster }: Check, what: string, error: unknown): undefined =>
-  void log.debug(`${cluster.name}: can't read ${what}: ${error instanceof Error ? error.message : String(error)}`);
+  void log.debug(`${cluster.name}: can't read ${what}: ${messageOf(error)}`);
 
 /** On failure the last result stays. */
 export const tryToRead = <T>(check: Check, what: string, read: () => Promise<T>): Promise<T | undefined> =>

@@ -2,20 +2,22 @@ import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import {
+  ABILITIES,
   voteOf,
   withVote,
   type ClusterSnapshot,
   type CostSnapshot,
   type NodeSnapshot,
   type QuorumSnapshot,
+  type Software,
 } from '../model/snapshot';
+import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
-import { describeSoftware } from './software';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
@@ -157,4 +159,16 @@ function describeProblems(
   }
   const texts = problems.filter((text) => text !== undefined);
   return texts.length === 0 ? undefined : texts.join(' ');
+}
+
+export function describeSoftware(platform: Platform): Software {
+  const { name, title, consensus, unitNames, ports } = platform;
+  return {
+    name,
+    title,
+    consensus,
+    ...unitNames,
+    publicPorts: ports.public,
+    lacks: ABILITIES.filter((ability) => !(ability in platform)),
+  };
 }

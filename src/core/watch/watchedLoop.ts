@@ -2,13 +2,10 @@ import type { Disposable } from '../ports/disposable';
 
 /** Runs a loop from the first call of `watch` until the last of its handles is disposed. */
 export class WatchedLoop implements Disposable {
-  readonly #run: (signal: AbortSignal) => Promise<void>;
   #watchers = 0;
   #loop: AbortController | undefined;
 
-  constructor(run: (signal: AbortSignal) => Promise<void>) {
-    this.#run = run;
-  }
+  constructor(private readonly run: (signal: AbortSignal) => Promise<void>) {}
 
   get isRunning(): boolean {
     return this.#loop !== undefined;
@@ -18,7 +15,7 @@ export class WatchedLoop implements Disposable {
     this.#watchers += 1;
     if (this.#loop === undefined) {
       this.#loop = new AbortController();
-      void this.#run(this.#loop.signal);
+      void this.run(this.#loop.signal);
     }
     let isOver = false;
     return {

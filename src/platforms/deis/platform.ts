@@ -1,23 +1,23 @@
+import { addSlowToRecover } from '../../core/plan/retry';
 import type { Platform } from '../../core/ports/platform';
+import { users } from './admin/users';
 import { deisApps } from './apps/deisApps';
 import { createRouting } from './apps/routing';
-import { deployer } from './deploy/deployer';
-import { type Clients, createClients } from './clients/clients';
-import { installation, settings } from './setup/installation';
-import { fleetUnits } from './units/fleetUnits';
-import { users } from './admin/users';
 import { correctDeisctl } from './bases/deisctl/correctDeisctl';
-import { DEIS_PORTS } from './model/ports';
-import { deisSetup } from './setup/setup';
-import { UNIT_NAMES } from './model/platformUnits';
-import { createVotes } from './watch/votes';
-import { addSlowToRecover } from '../../core/plan/retry';
+import { createClients, type Clients } from './clients/clients';
+import { deployer } from './deploy/deployer';
 import { drillSupport } from './drill/drillSupport';
 import { membership } from './members/membership';
 import { recovery } from './members/recoverSteps';
-import { repairs } from './repair/unitsPart';
+import { UNIT_NAMES } from './model/platformUnits';
+import { DEIS_PORTS } from './model/ports';
 import { deisPlanning } from './preflight/planning';
+import { repairs } from './repair/unitsPart';
+import { installation, settings } from './setup/installation';
+import { deisSetup } from './setup/setup';
+import { fleetUnits } from './units/fleetUnits';
 import { createFleetWatch } from './watch/fleetWatch';
+import { createVotes } from './watch/votes';
 
 declare module '../../core/model/errors' {
   interface PlatformErrorCodes {

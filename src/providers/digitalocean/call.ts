@@ -1,9 +1,10 @@
 import * as v from 'valibot';
-import { ClusterError } from '../../core/model/errors';
-import type { Clock } from '../../core/ports/clock';
 import { abortReason } from '../../adapters/net/abort';
 import { createClock } from '../../adapters/net/clock';
-import { lost, readJson, Refusal, refused, timedOut, unreadable, type Request } from './failures';
+import { ignoring } from '../../core/model/errors';
+import { parseJson } from '../../core/parse/reply';
+import type { Clock } from '../../core/ports/clock';
+import { lost, Refusal, refused, timedOut, unreadable, type Request } from './failures';
 import { send, type Library, type Query, type RawReply } from './session';
 
 /** Timeout of one request, in real milliseconds: the network is real even if the provider's time is not. */
@@ -61,16 +62,8 @@ export async function call(access: Access, spec: CallSpec): Promise<Reply> {
 }
 
 /** Like `call`, but resolves with undefined for 404. */
-export async function callUnlessMissing(access: Access, spec: CallSpec): Promise<Reply | undefined> {
-  try {
-    return await call(access, spec);
-  } catch (error) {
-    if (ClusterError.is(error, 'notFound')) {
-      return undefined;
-    }
-    throw error;
-  }
-}
+export const callUnlessMissing = (access: Access, spec: CallSpec): Promise<Reply | undefined> =>
+  call(access, spec).catch(ignoring('notFound'));
 
 async function tryOnce(access: Access, spec: CallSpec): Promise<Reply | Refusal> {
   spec.signal?.throwIfAborted();
@@ -96,7 +89,7 @@ function read(request: Request, reply: RawReply, now: number): Reply | Refusal {
   if (reply.status < 200 || reply.status > 299) {
     return refused(request, reply, now);
   }
-  const json = reply.status === 204 ? {} : readJson(reply.text);
+  const json = reply.status === 204 ? {} : parseJson(reply.text);
   if (json === undefined) {
     const type = reply.headers['content-type'] ?? 'no content type';
     // Incomplete JSON may be complete at the next attempt. Other content types come from another server.

@@ -1,28 +1,22 @@
 import type { CloudApi } from '../../core/ports/cloud';
-import { callUnlessMissing, type Access } from './call';
+import { callUnlessMissing, type Access, type CallSpec } from './call';
+import { checkId, segment } from './identifiers';
 import { callAllPages } from './pages';
 import { ImageReply, RegionsReply, SizesReply } from './replies';
-import { checkId, segment } from './identifiers';
 
 export function catalogue(access: Access): Pick<CloudApi, 'listRegions' | 'listSizes' | 'getImage'> {
   return {
     async listRegions(signal) {
-      const spec = { what: 'listing the regions', signal };
-      const pages = await callAllPages(
-        access,
-        { ...spec, request: (library) => library.regions.getAllRegions() },
-        RegionsReply,
-      );
-      return pages.flatMap((page) => page.regions);
+      const spec: CallSpec = {
+        what: 'listing the regions',
+        request: (library) => library.regions.getAllRegions(),
+        signal,
+      };
+      return (await callAllPages(access, spec, RegionsReply)).flatMap((page) => page.regions);
     },
     async listSizes(signal) {
-      const spec = { what: 'listing the sizes', signal };
-      const pages = await callAllPages(
-        access,
-        { ...spec, request: (library) => library.sizes.getAllSizes() },
-        SizesReply,
-      );
-      return pages.flatMap((page) => page.sizes);
+      const spec: CallSpec = { what: 'listing the sizes', request: (library) => library.sizes.getAllSizes(), signal };
+      return (await callAllPages(access, spec, SizesReply)).flatMap((page) => page.sizes);
     },
     async getImage(ref, signal) {
       const path = typeof ref === 'number' ? String(checkId(ref)) : segment(ref);

@@ -1,8 +1,8 @@
 import { TTL_SECONDS, type DomainRecord, type StoredRecord } from '../../core/model/dnsRecords';
+import { ignoring, invalidInput } from '../../core/model/errors';
 import type { CloudApi } from '../../core/ports/cloud';
-import { ClusterError } from '../../core/model/errors';
 import { call, callUnlessMissing, type Access } from './call';
-import { checkId, invalid, segment } from './identifiers';
+import { checkId, segment } from './identifiers';
 import { callAllPages } from './pages';
 import { DomainRecordReply, DomainRecordsReply, DomainReply, DomainsReply } from './replies';
 import type { Library } from './session';
@@ -32,14 +32,9 @@ export function domains(access: Access): DomainCalls {
     async listDomainRecords(domain, signal) {
       const checked = segment(domain);
       const request = (library: Library): Promise<unknown> => library.domainRecords.getAllDomainRecords(checked);
-      try {
-        const spec = { what: `listing the records of ${domain}`, request, signal };
-        const pages = await callAllPages(access, spec, DomainRecordsReply);
-        return pages.flatMap((page) => page.domain_records.map((record) => fromZone(domain, record)));
-      } catch (error) {
-        if (ClusterError.is(error, 'notFound')) return undefined;
-        throw error;
-      }
+      const spec = { what: `listing the records of ${domain}`, request, signal };
+      const pages = await callAllPages(access, spec, DomainRecordsReply).catch(ignoring('notFound'));
+      return pages?.flatMap((page) => page.domain_records.map((record) => fromZone(domain, record)));
     },
     async createDomainRecord(domain, record, signal) {
       const checked = segment(domain);
@@ -78,9 +73,9 @@ type Body = Parameters<Library['domainRecords']['createDomainRecord']>[1];
 
 function toZone(domain: string, { type, name, data }: DomainRecord): Body {
   if (name !== domain && !name.endsWith(`.${domain}`)) {
-    throw invalid(`${name} is not a name below ${domain}.`);
+    throw invalidInput(`${name} is not a name below ${domain}.`);
   }
-  if (type !== 'A' && type !== 'CNAME') throw invalid(`Can't create a record of the type ${type}.`);
+  if (type !== 'A' && type !== 'CNAME') throw invalidInput(`Can't create a record of the type ${type}.`);
   return {
     type,
     name: name === domain ? '@' : name.slice(0, -domain.length - 1),

@@ -1,11 +1,11 @@
 import type { Droplet, DropletActionType, DropletRequest } from '../../core/model/cloud';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { CloudApi } from '../../core/ports/cloud';
-import { ClusterError } from '../../core/model/errors';
 import { call, callUnlessMissing, type Access, type CallSpec } from './call';
+import { checkedTag, checkId } from './identifiers';
 import { callAllPages } from './pages';
 import { ActionReply, ActionsReply, DropletNamesReply, DropletReply, DropletsReply, PageReply } from './replies';
 import type { Library } from './session';
-import { checkId, checkedTag, invalid } from './identifiers';
 
 /** DigitalOcean's limit for one call (OpenAPI description, `droplets_create`). */
 const MAX_NAMES = 10;
@@ -51,7 +51,7 @@ export function droplets(access: Access): DropletCalls {
     },
     async listDropletsByName(name, signal) {
       if (name === '') {
-        throw invalid('An empty name would mean every droplet of the account.');
+        throw invalidInput('An empty name would mean every droplet of the account.');
       }
       const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
       return await list({ what: `looking for droplets called ${name}`, query: { name }, request, signal });
@@ -126,10 +126,10 @@ function startAction({ dropletActions }: Library, id: number, type: DropletActio
 
 function toBody(request: DropletRequest): Parameters<Library['droplets']['createMultipleDroplets']>[0] {
   if (request.names.length === 0 || request.names.length > MAX_NAMES) {
-    throw invalid(`DigitalOcean creates 1 to ${MAX_NAMES} droplets in one call, not ${request.names.length}.`);
+    throw invalidInput(`DigitalOcean creates 1 to ${MAX_NAMES} droplets in one call, not ${request.names.length}.`);
   }
   if (Buffer.byteLength(request.userData) > MAX_USER_DATA_BYTES) {
-    throw invalid("The user data is larger than DigitalOcean's limit of 64 KiB.");
+    throw invalidInput("The user data is larger than DigitalOcean's limit of 64 KiB.");
   }
   return {
     names: [...request.names],

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
 import { scopeOf } from '../../core/model/scopes';
+import { parseJson } from '../../core/parse/reply';
 import { ErrorReply } from './replies';
 import type { Lost, RawReply } from './session';
 
@@ -131,21 +132,13 @@ function otherStatus(request: Request, reply: RawReply, details: string): Refusa
 
 /** The API's message and the request id, for which DigitalOcean's support asks. */
 function describe(request: Request, reply: RawReply): string {
-  const parsed = v.safeParse(ErrorReply, readJson(reply.text));
+  const parsed = v.safeParse(ErrorReply, parseJson(reply.text));
   if (!parsed.success) {
     return `status ${reply.status}`;
   }
   const { message, request_id } = parsed.output;
   const details = message.replaceAll(request.token, '[token]').replace(/\s+/g, ' ').trim().slice(0, MAX_MESSAGE_LENGTH);
   return request_id === undefined ? details : `${details} (request ${request_id.slice(0, 64)})`;
-}
-
-export function readJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** From `retry-after` in seconds, else from `ratelimit-reset`, the time when the hourly limit ends (epoch seconds). */

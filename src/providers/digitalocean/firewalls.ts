@@ -1,10 +1,10 @@
 import type { FirewallRule, FirewallSpec } from '../../core/model/cloud';
 import type { CloudApi } from '../../core/ports/cloud';
-import { call, callUnlessMissing, type Access } from './call';
+import { call, callUnlessMissing, type Access, type CallSpec } from './call';
+import { checkedTag, segment } from './identifiers';
 import { callAllPages } from './pages';
 import { FirewallReply, FirewallsReply } from './replies';
 import type { Library } from './session';
-import { checkedTag, segment } from './identifiers';
 
 type FirewallCalls = Pick<
   CloudApi,
@@ -14,13 +14,12 @@ type FirewallCalls = Pick<
 export function firewalls(access: Access): FirewallCalls {
   return {
     async listFirewalls(signal) {
-      const spec = { what: 'listing the firewalls', signal };
-      const pages = await callAllPages(
-        access,
-        { ...spec, request: (library) => library.firewalls.getAllFirewalls() },
-        FirewallsReply,
-      );
-      return pages.flatMap((page) => page.firewalls);
+      const spec: CallSpec = {
+        what: 'listing the firewalls',
+        request: (library) => library.firewalls.getAllFirewalls(),
+        signal,
+      };
+      return (await callAllPages(access, spec, FirewallsReply)).flatMap((page) => page.firewalls);
     },
     async getFirewall(id, signal) {
       const checked = segment(id);

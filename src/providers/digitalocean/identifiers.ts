@@ -1,11 +1,11 @@
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 
 /** Checks values that become part of an address, because the library does not escape them. */
 
 /** Escapes one segment of a path. Refuses empty text, `.` and `..`, which would lead to another resource. */
 export function segment(text: string): string {
   if (text === '' || text === '.' || text === '..') {
-    throw invalid(`Invalid DigitalOcean name: "${text}".`);
+    throw invalidInput(`Invalid DigitalOcean name: "${text}".`);
   }
   // Tags contain ":", which needs no escaping; other clients of the API send it unescaped too.
   return encodeURIComponent(text).replaceAll('%3A', ':');
@@ -13,7 +13,7 @@ export function segment(text: string): string {
 
 export function checkId(id: number): number {
   if (!Number.isSafeInteger(id) || id <= 0) {
-    throw invalid(`Invalid DigitalOcean id: ${id}.`);
+    throw invalidInput(`Invalid DigitalOcean id: ${id}.`);
   }
   return id;
 }
@@ -21,11 +21,7 @@ export function checkId(id: number): number {
 /** Refuses an empty tag, which would mean "every droplet in the account". */
 export function checkedTag(tag: string): string {
   if (!/^[\w:-]{1,255}$/.test(tag)) {
-    throw invalid(`Invalid tag "${tag}". Use at most 255 letters, digits, ":", "-" and "_".`);
+    throw invalidInput(`Invalid tag "${tag}". Use at most 255 letters, digits, ":", "-" and "_".`);
   }
   return tag;
-}
-
-export function invalid(message: string): ClusterError {
-  return new ClusterError(message, { code: 'invalidInput' });
 }

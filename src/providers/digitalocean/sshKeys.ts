@@ -1,19 +1,14 @@
 import type { CloudApi } from '../../core/ports/cloud';
-import { call, callUnlessMissing, type Access } from './call';
+import { call, callUnlessMissing, type Access, type CallSpec } from './call';
+import { checkId, segment } from './identifiers';
 import { callAllPages } from './pages';
 import { SshKeyReply, SshKeysReply } from './replies';
-import { checkId, segment } from './identifiers';
 
 export function sshKeys(access: Access): Pick<CloudApi, 'listSshKeys' | 'getSshKey' | 'createSshKey' | 'deleteSshKey'> {
   return {
     async listSshKeys(signal) {
-      const spec = { what: 'listing the SSH keys', signal };
-      const pages = await callAllPages(
-        access,
-        { ...spec, request: (library) => library.ssh.getAllKeys() },
-        SshKeysReply,
-      );
-      return pages.flatMap((page) => page.ssh_keys);
+      const spec: CallSpec = { what: 'listing the SSH keys', request: (library) => library.ssh.getAllKeys(), signal };
+      return (await callAllPages(access, spec, SshKeysReply)).flatMap((page) => page.ssh_keys);
     },
     async getSshKey(fingerprint, signal) {
       const checked = segment(fingerprint);

@@ -2,10 +2,11 @@ import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import * as v from 'valibot';
 import { InfoReply, TimeReply, type PracticeInfo, type PracticeTime } from '../../../practice/src/protocol';
-import { ClusterError } from '../../core/model/errors';
-import type { Disposable } from '../../core/ports/disposable';
 import { nodeCode } from '../../adapters/net/dialer';
-import { getJson, open, parseJson, type PracticeAddress } from './get';
+import { ClusterError } from '../../core/model/errors';
+import { parseJson } from '../../core/parse/reply';
+import type { Disposable } from '../../core/ports/disposable';
+import { getJson, open, type PracticeAddress } from './get';
 
 export interface OpenPractice extends PracticeAddress {
   readonly info: PracticeInfo;

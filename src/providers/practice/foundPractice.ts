@@ -1,6 +1,6 @@
+import { createClock } from '../../adapters/net/clock';
 import { ClusterError } from '../../core/model/errors';
 import type { Disposable } from '../../core/ports/disposable';
-import { createClock } from '../../adapters/net/clock';
 import { attach, type Attached, type OpenPractice } from './attach';
 import type { PracticeAddress } from './get';
 
@@ -23,17 +23,15 @@ interface Check {
  * The extension attaches to it but never starts it.
  */
 export class FoundPractice implements Disposable {
-  readonly #address: () => Promise<PracticeAddress>;
-  readonly #onOpen: (practice: Attached) => void;
   readonly #stop = new AbortController();
   #attached: Attached | undefined;
   #isPractice = false;
   #check: Check | undefined;
 
-  constructor(address: () => Promise<PracticeAddress>, onOpen: (practice: Attached) => void) {
-    this.#address = address;
-    this.#onOpen = onOpen;
-  }
+  constructor(
+    private readonly address: () => Promise<PracticeAddress>,
+    private readonly onOpen: (practice: Attached) => void,
+  ) {}
 
   /** While nothing answers, the last result is returned. */
   async isPractice(): Promise<boolean> {
@@ -58,13 +56,13 @@ export class FoundPractice implements Disposable {
   }
 
   async #absence(): Promise<ClusterError> {
-    const { api } = await this.#address();
+    const { api } = await this.address();
     const message = `No practice cloud answers at ${api}. Start it again, or change deis.digitalOcean.apiUrl.`;
     return new ClusterError(message, { code: 'cloudUnavailable', remedy: 'openSettings' });
   }
 
   async #known(): Promise<Attached | undefined> {
-    const { token } = await this.#address();
+    const { token } = await this.address();
     return this.#attached?.isOpen === true && this.#attached.token === token ? this.#attached : undefined;
   }
 
@@ -81,7 +79,7 @@ export class FoundPractice implements Disposable {
   }
 
   async #find(): Promise<Attached | undefined> {
-    const address = await this.#address();
+    const address = await this.address();
     const silence = AbortSignal.timeout(CHECK_MS);
     this.#attached?.dispose();
     this.#attached = undefined;
@@ -90,7 +88,7 @@ export class FoundPractice implements Disposable {
       if (attached === undefined) return undefined;
       this.#attached = attached;
       this.#isPractice = true;
-      this.#onOpen(attached);
+      this.onOpen(attached);
       return attached;
     } catch {
       // Another server answered, or the token was refused. Without an answer the last result stays.

@@ -1,6 +1,7 @@
 import http from 'node:http';
-import { ClusterError } from '../../core/model/errors';
 import { abortReason } from '../../adapters/net/abort';
+import { ClusterError } from '../../core/model/errors';
+import { parseJson } from '../../core/parse/reply';
 
 /** 500 droplets with a dozen ports each have about 200 KiB. */
 const MAX_REPLY_BYTES = 8 * 1024 * 1024;
@@ -78,13 +79,4 @@ export async function getJson(address: PracticeAddress, path: string, signal: Ab
 export function unexpected(path: string, status: number): ClusterError {
   const message = `Unexpected reply of the practice cloud (${path}, status ${status}).`;
   return new ClusterError(message, { code: 'practiceUnavailable' });
-}
-
-/** Undefined if it is not JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

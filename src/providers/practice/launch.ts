@@ -3,9 +3,8 @@ import { once } from 'node:events';
 import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ProcessFacts } from '../../../practice/src/protocol';
-import { ClusterError } from '../../core/model/errors';
 import { abortReason } from '../../adapters/net/abort';
-import { lastError } from './lastError';
+import { ClusterError } from '../../core/model/errors';
 import { findProcess } from './processFile';
 
 /** Interval for reading the process's file, in real milliseconds. */
@@ -89,4 +88,18 @@ function argumentsOf({ main, stateFolder, speed, catalogue }: LaunchOptions): st
 function environment(): NodeJS.ProcessEnv {
   const isForeign = (name: string): boolean => /^(VSCODE|ELECTRON)_|^NODE_OPTIONS$/i.test(name);
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
+}
+
+/** `Error: …`, `TypeError [ERR_X]: …`: the first line of an uncaught error in Node. */
+const UNCAUGHT = /^[\w$]*(?:Error|Exception)[\w [\]]*: (?<message>.+)/;
+/** Other lines of an uncaught error: the source line, the stack, the error's properties, and Node's version at the end. */
+const DETAILS = /^(?:\s|node:|\w+:\/\/|[{}^]|Node\.js v\d)/;
+const MAX_LENGTH = 300;
+
+/** Finds the line of the output that says why a process ended. Undefined if there is no output. */
+export function lastError(text: string): string | undefined {
+  const lines = text.split(/\r?\n/).filter((line) => line.trim() !== '');
+  const uncaught = lines.map((line) => UNCAUGHT.exec(line)?.groups?.['message']).filter((line) => line !== undefined);
+  const line = uncaught.at(-1) ?? lines.filter((each) => !DETAILS.test(each)).at(-1) ?? lines.at(-1);
+  return line?.trim().slice(0, MAX_LENGTH).replace(/\.$/, '');
 }

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import { PROCESS_FILE, ProcessSchema, type ProcessFacts } from '../../../practice/src/protocol';
+import { hasCode } from '../../core/model/errors';
 
 /** The running process of this state folder. The file of a dead process is ignored. */
 export async function findProcess(stateFolder: string): Promise<ProcessFacts | undefined> {
@@ -18,6 +19,6 @@ export function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+    return hasCode(error, 'EPERM');
   }
 }

@@ -1,11 +1,11 @@
-import type { UserRequest } from '../../core/ports/users';
+import * as vscode from 'vscode';
 import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/credentials';
+import type { Invitation, UserRequest } from '../../core/ports/users';
 import type { Arguments } from '../arguments';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { ask, askFor, pick, runSteps, type Outcome } from '../create/wizard';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { offerLogin } from './offerLogin';
 import { withRunningPlatform } from './withPlatform';
 
 /** Adds a colleague, who can then deploy apps. A program gets what the colleague needs to log in. */
@@ -89,3 +89,22 @@ async function askForPassword(
     if (typed !== 'back') return typed;
   }
 }
+
+/** Offers to copy the login of a new user. A notification could close unseen, and nothing else knows the password. */
+export async function offerLogin(cluster: string, invitation: Invitation): Promise<void> {
+  const copy = 'Copy Login';
+  const message = `Added "${invitation.username}" to ${cluster}.`;
+  const detail = 'Copy the login now and send it to your colleague: its password is not shown again.';
+  if ((await vscode.window.showInformationMessage(message, { modal: true, detail }, copy)) === copy) {
+    await vscode.env.clipboard.writeText(describeInvitation(invitation));
+  }
+}
+
+/** The text for the colleague. The password is not in the command, so that the shell does not store it. */
+const describeInvitation = ({ username, password, address, command }: Invitation): string =>
+  [
+    ...(address === undefined ? [] : [`Deis controller: ${address}`]),
+    `Username: ${username}`,
+    `Password: ${password}`,
+    ...(command === undefined ? [] : [`Log in: ${command}`]),
+  ].join('\n');

@@ -1,7 +1,6 @@
-import * as vscode from 'vscode';
 import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/registrationModes';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
+import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';
@@ -29,7 +28,7 @@ export const changeRegistration: Command = async ({ operator }, call) => {
   const mode = given ?? (await askForMode(name, admin.seen(id)?.registration));
   if (mode === undefined) return;
   await withProgress(`Changing registration on ${name}`, (context) => admin.changeRegistration(id, mode, context));
-  if (call.by === 'user') void vscode.window.showInformationMessage(`${name}: ${LABELS[mode].label.toLowerCase()}.`);
+  tell(call, `${name}: ${LABELS[mode].label.toLowerCase()}.`);
 };
 
 async function askForMode(cluster: string, current: string | undefined): Promise<RegistrationMode | undefined> {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { resolveTarget } from '../target';
 import { withPlatform } from './withPlatform';
 

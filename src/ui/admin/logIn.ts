@@ -1,8 +1,8 @@
-import * as vscode from 'vscode';
 import { parsePassword, parseUsername } from '../../core/model/credentials';
 import type { Login } from '../../core/ports/users';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { askFor, runSteps } from '../create/wizard';
+import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';
@@ -24,7 +24,7 @@ export const logIn: Command = async ({ operator }, call) => {
   const login = given ?? (await askForLogin(name, admin.seen(id)?.admin ?? 'admin'));
   if (login === undefined) return;
   await withProgress(`Logging in to ${name}`, (context) => admin.logIn(id, login, context));
-  if (call.by === 'user') void vscode.window.showInformationMessage(`Logged in to ${name} as "${login.username}".`);
+  tell(call, `Logged in to ${name} as "${login.username}".`);
 };
 
 async function askForLogin(cluster: string, username: string): Promise<Login | undefined> {

@@ -1,11 +1,11 @@
-import * as vscode from 'vscode';
 import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
+import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { hasPlatform } from './withPlatform';
 import { list } from '../words';
+import { hasPlatform } from './withPlatform';
 
 const BUTTON = 'Open Ports';
 
@@ -28,8 +28,7 @@ export const openPorts: Command = async ({ operator }, call) => {
   const { admin, dns } = await operator.get();
   await withProgress(`Opening the ports of ${name}`, (context) => admin.openPorts(id, context));
   if (dns.lastCheck(id)?.state === 'failed') void dns.check(id).catch(() => undefined); // The tree shows its result.
-  if (call.by === 'user')
-    void vscode.window.showInformationMessage(`Ports ${portsOf(found.cluster)} of ${name} are open.`);
+  tell(call, `Ports ${portsOf(found.cluster)} of ${name} are open.`);
 };
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
@@ -39,6 +38,5 @@ async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
     : '';
   const what = cluster.software.lacks.includes('users') ? 'Apps' : 'Apps, the Deis controller and git push';
   const detail = `${what} are then reachable from ${where}.${closing}`;
-  const question = `Open ports ${portsOf(cluster)} of ${cluster.name} to ${where}?`;
-  return (await vscode.window.showWarningMessage(question, { modal: true, detail }, BUTTON)) === BUTTON;
+  return await confirm(`Open ports ${portsOf(cluster)} of ${cluster.name} to ${where}?`, detail, BUTTON);
 }

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { TargetOptions } from '../target';
 import { isPlatformInstalled } from '../../core/model/units';
+import { canBeChanged } from '../calls/nodes';
+import type { TargetOptions } from '../target';
 
 export const hasPlatform = (cluster: ClusterSnapshot): boolean =>
   // Before the cluster was checked, nothing is known.

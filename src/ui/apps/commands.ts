@@ -1,14 +1,14 @@
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { createApp } from './create';
 import { deployApp } from './deploy';
 import { destroyApp } from './destroy';
 import { addDomain, removeDomain } from './domains';
 import { openApp } from './open';
-import { runInApp } from './runInApp';
-import { showLogs } from './showLogs';
 import { rollBack } from './rollBack';
+import { runInApp } from './runInApp';
 import { scaleApp } from './scale';
 import { setConfig } from './setConfig';
+import { showLogs } from './showLogs';
 
 export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.deploy': deployApp,

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { askForAppName } from './askForAppName';

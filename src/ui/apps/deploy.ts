@@ -1,19 +1,17 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/apps/deployOperations';
-import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Services } from '../calls/services';
-import type { Command } from '../calls/command';
-import { reportError } from '../reportError';
+import { isPlatformInstalled } from '../../core/model/units';
+import type { DeployContext, DeploySource } from '../../core/ports/deployer';
+import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
+import { reportError } from '../reportError';
 import { resolveTarget, Target } from '../target';
-import { askForLogin } from './askForLogin';
-import { askForDeploy } from './deployQuestions';
 import { readDeployArguments } from './deployArguments';
 import { deployOutput } from './deployOutput';
 import { settlePort } from './deployPort';
-import { isPlatformInstalled } from '../../core/model/units';
+import { askForDeploy, askForLogin } from './deployQuestions';
 
 /** Deploys the open folder, the sample app or an image. */
 export const deployApp: Command = async (services, call) => {

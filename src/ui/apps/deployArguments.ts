@@ -1,10 +1,10 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
 import { MAX_PORT } from '../../core/apps/portRules';
-import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../calls/services';
+import { invalidInput } from '../../core/model/errors';
+import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
 import type { Arguments } from '../arguments';
+import type { Services } from '../calls/services';
 
 const SOURCES = ['folder', 'image', 'sample'] as const;
 
@@ -21,7 +21,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
-  if (given.length !== 1) throw invalid('Pass exactly one of "folder", "image" and "sample".');
+  if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
   if (kind === 'image') {
@@ -29,7 +29,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
     const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
     return { app, source: () => Promise.resolve({ kind: 'image', image, ...port, ...login }) };
   }
-  if (args.has('login')) throw invalid('"login" is for an "image".');
+  if (args.has('login')) throw invalidInput('"login" is for an "image".');
   if (kind === 'sample') {
     args.boolean('sample', false);
     return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
@@ -43,7 +43,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
       const { deploys } = await services.operator.get();
       const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';
       if (isDocker) return { kind: 'docker', folder, ...port };
-      if ('port' in port) throw invalid('"port" is for a Dockerfile that is built on a node, not for git push.');
+      if ('port' in port) throw invalidInput('"port" is for a Dockerfile that is built on a node, not for git push.');
       requireTrust();
       return { kind: 'git', folder, withChanges };
     },
@@ -53,16 +53,14 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
 function readLogin(value: unknown): RegistryLogin {
   const { username, password }: Partial<Record<string, unknown>> = typeof value === 'object' ? { ...value } : {};
   if (typeof username === 'string' && typeof password === 'string') return { username, password };
-  throw invalid('"login" must be an object with the texts "username" and "password".');
+  throw invalidInput('"login" must be an object with the texts "username" and "password".');
 }
 
 /** A repository may name programs that git runs. @throws ClusterError invalidInput */
 export function requireTrust(): void {
   if (!vscode.workspace.isTrusted) {
-    throw invalid(
+    throw invalidInput(
       'git push needs a trusted folder, because its repository may name programs that git runs. Run Workspaces: Manage Workspace Trust, or deploy with a Dockerfile.',
     );
   }
 }
-
-const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });

@@ -1,11 +1,11 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
-import type { DeploySource } from '../../core/ports/deployer';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
+import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
 import type { Services } from '../calls/services';
-import { choose } from '../choose';
+import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { count, list } from '../words';
 import { askForAppName } from './askForAppName';
@@ -171,3 +171,21 @@ function freeName(name: string, apps: readonly string[]): string {
 /** `team/web:2` suggests `web`. */
 const nameOfImage = (source: DeploySource): string =>
   source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '') : '';
+
+/** Undefined: the user cancelled. */
+export async function askForLogin(registry: string, image: string): Promise<RegistryLogin | undefined> {
+  const box = { title: `Log In to ${registry}`, ignoreFocusOut: true };
+  const username = await vscode.window.showInputBox({
+    ...box,
+    prompt: `${registry} refused ${image}. If the image is private, enter your user name there.`,
+    validateInput: (text) => (text.trim() === '' ? 'Enter a user name.' : undefined),
+  });
+  if (username === undefined) return undefined;
+  const password = await vscode.window.showInputBox({
+    ...box,
+    prompt: "Password or access token. It stays in VS Code's secret storage until the cluster is destroyed.",
+    password: true,
+    validateInput: (text) => (text === '' ? 'Enter a password or a token.' : undefined),
+  });
+  return password === undefined ? undefined : { username: username.trim(), password };
+}

@@ -1,6 +1,6 @@
-import * as vscode from 'vscode';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { confirmByTyping } from '../commands/confirmLoss';
+import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { findApp } from './findApp';
 
@@ -13,5 +13,5 @@ export const destroyApp: Command = async (services, call) => {
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   const core = await services.operator.get();
   await withProgress(`Destroying ${app}`, (context) => core.apps.destroy(cluster.id, app, context));
-  if (call.by === 'user') void vscode.window.showInformationMessage(`${app} is destroyed.`);
+  tell(call, `${app} is destroyed.`);
 };

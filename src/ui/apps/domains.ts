@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/appRules';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
+import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { findApp } from './findApp';
 
@@ -15,11 +15,7 @@ export const addDomain: Command = async (services, call) => {
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
   if (domain === undefined) return;
   await withProgress(`Adding ${domain} to ${app}`, (context) => core.apps.addDomain(cluster.id, app, domain, context));
-  if (call.by === 'user') {
-    void vscode.window.showInformationMessage(
-      `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`,
-    );
-  }
+  tell(call, `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`);
 };
 
 const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
@@ -53,14 +49,10 @@ export const removeDomain: Command = async (services, call) => {
   await withProgress(`Removing ${chosen} from ${app}`, (context) =>
     core.apps.removeDomain(cluster.id, app, chosen, context),
   );
-  if (call.by === 'user') void vscode.window.showInformationMessage(`Removed ${chosen} from ${app}.`);
+  tell(call, `Removed ${chosen} from ${app}.`);
 };
 
 async function isRemovalConfirmed(app: string, domain: string): Promise<boolean> {
-  const button = 'Remove Domain';
   const detail = `${app} no longer answers requests for ${domain}. Its DNS record stays.`;
-  return (
-    (await vscode.window.showWarningMessage(`Remove ${domain} from ${app}?`, { modal: true, detail }, button)) ===
-    button
-  );
+  return await confirm(`Remove ${domain} from ${app}?`, detail, 'Remove Domain');
 }

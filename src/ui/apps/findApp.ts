@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
-import { choose } from '../choose';
+import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';

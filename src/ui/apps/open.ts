@@ -1,16 +1,17 @@
 import { lookup } from 'node:dns/promises';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import { isPublic } from '../../core/model/cluster';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { Services } from '../calls/services';
-import type { Command } from '../calls/command';
+import type { Log } from '../../core/ports/log';
+import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { findApp } from './findApp';
-import { openLocalRouter } from './localRouter';
 
 const LOOKUP_MS = 3_000;
 const CONNECT_MS = 5_000;
@@ -88,4 +89,46 @@ async function hasAddress(host: string): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<boolean>((resolve) => (timer = setTimeout(() => resolve(false), LOOKUP_MS)));
   return await Promise.race([found, late]).finally(() => clearTimeout(timer));
+}
+
+/** The forwarding ports of this window, by cluster. */
+const servers = new Map<string, Promise<Server>>();
+
+interface Options {
+  readonly operator: Pick<Operator, 'apps'>;
+  readonly clusterId: string;
+  readonly log: Log;
+  readonly context: Pick<vscode.ExtensionContext, 'subscriptions'>;
+}
+
+/** Opens a port on loopback that forwards each connection to a running router. Resolves with the port. */
+async function openLocalRouter(options: Options): Promise<number> {
+  const { clusterId, context } = options;
+  let server = servers.get(clusterId);
+  if (server === undefined) {
+    server = listen(options);
+    servers.set(clusterId, server);
+    server.catch(() => servers.delete(clusterId));
+    context.subscriptions.push(new vscode.Disposable(() => void servers.get(clusterId)?.then((open) => open.close())));
+  }
+  return ((await server).address() as AddressInfo).port; // Listens on TCP.
+}
+
+function listen({ operator, clusterId, log }: Options): Promise<Server> {
+  const forward = async (socket: Socket): Promise<void> => {
+    const ended = new AbortController();
+    socket.on('close', () => ended.abort());
+    try {
+      const router = await operator.apps.addresses.connectToRouter(clusterId, ended.signal);
+      await Promise.all([pipeline(socket, router), pipeline(router, socket)]);
+    } catch (error) {
+      log.debug(`A connection to the routers of ${clusterId} ended: ${String(error)}`);
+      socket.destroy();
+    }
+  };
+  return new Promise((resolve, reject) => {
+    const server = createServer({ allowHalfOpen: true }, (socket) => void forward(socket));
+    server.once('error', reject);
+    server.listen(0, '127.0.0.1', () => resolve(server));
+  });
 }

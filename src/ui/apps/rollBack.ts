@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { AppRelease } from '../../core/model/apps';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
+import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { age } from '../words';
 import { findApp } from './findApp';
@@ -34,7 +34,7 @@ export const rollBack: Command = async (services, call) => {
   await withProgress(`Rolling back ${app} to v${chosen}`, (context) =>
     core.apps.rollBack(cluster.id, app, chosen, context),
   );
-  if (call.by === 'user') void vscode.window.showInformationMessage(`Rolled back ${app} to v${chosen}.`);
+  tell(call, `Rolled back ${app} to v${chosen}.`);
 };
 
 const releaseItem = ({ version, summary, createdAt }: AppRelease): vscode.QuickPickItem => ({
@@ -44,8 +44,6 @@ const releaseItem = ({ version, summary, createdAt }: AppRelease): vscode.QuickP
 });
 
 async function isConfirmed(app: string, version: number): Promise<boolean> {
-  const button = 'Roll Back';
   const detail = `This makes a new release with the image and the configuration of v${version}, and restarts all processes.`;
-  const message = `Roll back ${app} to v${version}?`;
-  return (await vscode.window.showWarningMessage(message, { modal: true, detail }, button)) === button;
+  return await confirm(`Roll back ${app} to v${version}?`, detail, 'Roll Back');
 }

@@ -1,10 +1,9 @@
 import * as vscode from 'vscode';
 import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
-import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../calls/services';
+import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command, Services } from '../calls/services';
+import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { list } from '../words';
@@ -21,10 +20,8 @@ export const scaleApp: Command = async (services, call) => {
   await withProgress(`Scaling ${found.app}`, (context) =>
     core.apps.scale(found.cluster.id, found.app, processes, context),
   );
-  if (call.by === 'user') {
-    const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
-    void vscode.window.showInformationMessage(`Scaled ${found.app} to ${list(numbers)}.`);
-  }
+  const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
+  tell(call, `Scaled ${found.app} to ${list(numbers)}.`);
 };
 
 function readProcesses(args: Arguments): Record<string, number> {
@@ -32,9 +29,7 @@ function readProcesses(args: Arguments): Record<string, number> {
   const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
   const numbers = entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number');
   if (numbers.length === 0 || numbers.length < entries.length) {
-    throw new ClusterError('"processes" must be an object with a number for each type, such as { "web": 2 }.', {
-      code: 'invalidInput',
-    });
+    throw invalidInput('"processes" must be an object with a number for each type, such as { "web": 2 }.');
   }
   return Object.fromEntries(numbers);
 }

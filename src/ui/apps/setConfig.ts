@@ -1,10 +1,9 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
-import type { Services } from '../calls/services';
 import type { AppRules } from '../../core/model/appRules';
+import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command, Services } from '../calls/services';
+import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { list } from '../words';
 import { askForConfigLines, askForValue } from './configInput';
@@ -37,9 +36,8 @@ function readValues(args: Arguments): Values {
   const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
   const texts = entries.filter((entry): entry is [string, string | null] => typeof (entry[1] ?? '') === 'string');
   if (texts.length === 0 || texts.length < entries.length) {
-    throw new ClusterError(
+    throw invalidInput(
       '"values" must be an object of texts, such as { "LOG_LEVEL": "debug" }. Use null to remove a value.',
-      { code: 'invalidInput' },
     );
   }
   return Object.fromEntries(texts);

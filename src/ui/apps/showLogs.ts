@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { findApp } from './findApp';
 import { LOG_LINES, LogTerminal } from './logTerminal';

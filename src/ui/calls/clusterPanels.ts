@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
-import type { Services } from './services';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
+import { resolveTarget } from '../target';
 import { pagesFolder } from '../webPage';
+import type { Command, Services } from './services';
 
 /** A webview for a cluster. It disposes itself with its panel, which closes when the cluster is destroyed. */
 export abstract class ClusterPanel {
@@ -61,7 +62,13 @@ export class ClusterPanels {
     private readonly Panel: PanelClass,
   ) {}
 
-  show(services: Services, clusterId: string): void {
+  readonly open: Command = async (services, call) => {
+    if (call.by === 'program') call.args.allow('cluster');
+    const found = await resolveTarget(services.operator, call, { question: 'Which cluster do you want to see?' });
+    if (found !== undefined) this.#show(services, found.cluster.id);
+  };
+
+  #show(services: Services, clusterId: string): void {
     const known = this.#open.get(clusterId);
     if (known !== undefined) {
       known.panel.reveal();

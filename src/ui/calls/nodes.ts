@@ -1,6 +1,9 @@
-import type { NodeSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { LazyOperator } from '../lazyOperator';
 import { findNamed, Target, type Call } from '../target';
+
+/** False while the cluster is being created or destroyed. */
+export const canBeChanged = ({ state }: ClusterSnapshot): boolean => state !== 'creating' && state !== 'destroying';
 
 /** False before the droplet is created and after it was deleted. */
 export const hasDroplet = ({ state }: NodeSnapshot): boolean => state !== 'missing' && state !== 'gone';

@@ -3,6 +3,7 @@ import type { Log } from '../../core/ports/log';
 import type { SecretStore } from '../../core/ports/secrets';
 import type { LazyOperator } from '../lazyOperator';
 import type { PlanDocuments } from '../planDocument';
+import type { Call } from '../target';
 import type { ClusterTree } from '../tree/clusterTree';
 import type { UnitFiles } from '../unitFile';
 
@@ -17,3 +18,9 @@ export interface Services {
   readonly secrets: SecretStore;
   readonly context: vscode.ExtensionContext;
 }
+
+/**
+ * Resolves the target, asks for confirmation and calls the operator with a progress notification. A program that called the
+ * command gets the result.
+ */
+export type Command = (services: Services, call: Call) => Promise<unknown>;

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { Arguments } from '../arguments';
 
@@ -22,8 +22,7 @@ export async function readAccess(file: vscode.Uri): Promise<string> {
       return decodeText(await vscode.workspace.fs.readFile(file));
     }
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw invalid(`Can't read ${file.fsPath}: ${reason}`, error);
+    throw invalid(`Can't read ${file.fsPath}: ${messageOf(error)}`, error);
   }
   throw invalid(`${file.fsPath} is not from Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`);
 }

@@ -1,9 +1,9 @@
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
 
 export const addNode: Command = async ({ operator }, call) => {
   if (call.by === 'program') {

@@ -1,7 +1,9 @@
 import * as vscode from 'vscode';
-import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
+import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
+import { hasDroplet } from '../calls/nodes';
+import type { Command, Services } from '../calls/services';
 import {
   askForApiFault,
   askForDuration,
@@ -15,13 +17,10 @@ import { describeFault } from '../faults/faultWords';
 import { askForOutsideFault, isOutsideFault } from '../faults/outsideFaults';
 import { findPracticeCloud, readProvider } from '../practice/findPracticeCloud';
 import { withProgress } from '../progress';
+import { readSetting } from '../settings';
 import { resolveTarget, type Call } from '../target';
 import { nodeNamer } from '../tree/faultRows';
-import type { Services } from '../calls/services';
-import type { Command } from '../calls/command';
 import { confirmLoss, confirmSplit } from './confirmLoss';
-import { hasDroplet } from '../calls/nodes';
-import { readSetting } from '../settings';
 
 /** Starts a simulated failure in the practice cloud. */
 export const breakSomething: Command = async (services, call) => {

@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import type {
   MemberOperations,
   NodeChangeForecast,
@@ -8,7 +7,9 @@ import type {
 } from '../../core/members/memberOperations';
 import { isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
+import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { confirm } from '../dialogs';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { Target } from '../target';
@@ -44,7 +45,7 @@ export async function confirmChange({ forecast, title, button, sentences }: Ques
       `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is no member. It is permanently deleted with all its data.`,
   );
   const detail = [...sentences, ...namesakes, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
-  return (await vscode.window.showWarningMessage(title, { modal: true, detail }, button)) === button;
+  return await confirm(title, detail, button);
 }
 
 /** `droplet 1234`, as the control panel shows it. The id of a container is not Docker's. */

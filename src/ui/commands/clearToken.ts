@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import { ownerName } from '../../core/machines/owner';
 import { addPrices, formatPrice } from '../../core/model/cost';
-import type { Operator } from '../../core/operator';
+import { ClusterError } from '../../core/model/errors';
 import type { Billed } from '../../core/model/requests';
 import { tokenSecret } from '../../core/model/secretKeys';
-import type { Services } from '../calls/services';
+import type { Operator } from '../../core/operator';
+import type { Command, Services } from '../calls/services';
+import { tell } from '../dialogs';
 import { Target } from '../target';
 import { count } from '../words';
-import type { Command } from '../calls/command';
 
 const DESTROY = 'Destroy First';
 const REMOVE = 'Remove Token Anyway';
@@ -21,7 +21,7 @@ export const clearToken: Command = async (services, call) => {
   }
   const token = await services.secrets.get(key);
   if (token === undefined) {
-    if (call.by === 'user') void vscode.window.showInformationMessage('No DigitalOcean token is stored.');
+    tell(call, 'No DigitalOcean token is stored.');
     return;
   }
   const billed = await findBilled(services, token);
@@ -34,7 +34,7 @@ export const clearToken: Command = async (services, call) => {
   }
   await services.secrets.delete(key);
   services.log.info('The DigitalOcean token was removed');
-  if (call.by === 'user') void vscode.window.showInformationMessage('DigitalOcean token removed.');
+  tell(call, 'DigitalOcean token removed.');
 };
 
 interface BilledDroplets {

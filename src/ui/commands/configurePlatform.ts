@@ -1,16 +1,16 @@
-import * as vscode from 'vscode';
+import type { PlatformChanges } from '../../core/manage/platformConfig';
 import type { ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
-import type { PlatformChanges } from '../../core/manage/platformConfig';
 import type { Arguments } from '../arguments';
-import { readDns, type DnsManager } from '../create/readSpec';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
 import { askForPlatform } from '../create/askForPlatform';
 import { readKeyFile } from '../create/readKeyFile';
+import { readDns, type DnsManager } from '../create/readSpec';
+import { tell } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
 
 /** Changes domain and SSH key of the platform. The current values are preselected. */
 export const configurePlatform: Command = async ({ operator }, call) => {
@@ -32,9 +32,7 @@ export const configurePlatform: Command = async ({ operator }, call) => {
   await withProgress(`Configuring the platform of ${name}`, (context) =>
     core.platformConfig.change(id, changes, context),
   );
-  if (call.by === 'user') {
-    void vscode.window.showInformationMessage(`Platform of ${name} configured.${describeLeftRecords(core.dns, id)}`);
-  }
+  tell(call, `Platform of ${name} configured.${describeLeftRecords(core.dns, id)}`);
 };
 
 /** Finds the domain of the account in which the DNS records belong. */

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { PowerOffForecast } from '../../core/model/requests';
+import { confirm } from '../dialogs';
 
 interface Question {
   readonly node: string;
@@ -15,19 +16,14 @@ export async function confirmLoss({ node, verb, detail, forecast }: Question): P
     ? '\n\nWithout quorum, nothing can be deployed, scaled or moved. Apps on the other nodes keep running.'
     : '';
   const button = forecast.breaksQuorum ? `${verb} Anyway…` : verb;
-  const options = { modal: true, detail: `${detail}${warning}` };
-  if ((await vscode.window.showWarningMessage(`${verb} ${node}?`, options, button)) !== button) {
-    return false;
-  }
+  if (!(await confirm(`${verb} ${node}?`, `${detail}${warning}`, button))) return false;
   return !forecast.breaksQuorum || (await confirmByTyping(node, `${verb} ${node} Anyway`));
 }
 
 /** Asks before a network split that leaves no side with quorum. */
 export async function confirmSplit(cluster: string, sentence: string): Promise<boolean> {
-  const button = 'Split Anyway';
   const detail = `${sentence} Until you end the split, nothing can be deployed, scaled or moved. Apps keep running.`;
-  const message = `Split the network of ${cluster}?`;
-  return (await vscode.window.showWarningMessage(message, { modal: true, detail }, button)) === button;
+  return await confirm(`Split the network of ${cluster}?`, detail, 'Split Anyway');
 }
 
 /** True if the user types `name` exactly. After a typo the box stays open. */

@@ -1,13 +1,13 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
+import type { NodeAccess } from '../../core/cluster/nodeOperations';
 import { hasControlPanel } from '../../core/model/cluster';
+import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
-import type { NodeAccess } from '../../core/cluster/nodeAccess';
+import type { Command } from '../calls/services';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
 import { resolveTarget } from '../target';
-import type { Command } from '../calls/command';
 
 const notFound = (message: string): ClusterError => new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
 

@@ -1,31 +1,24 @@
+import type { Operator } from '../../core/operator';
+import type { Command } from '../calls/services';
 import { askForSpec, type Answers } from '../create/askForSpec';
+import type { Place } from '../create/items';
 import { readSpec } from '../create/readSpec';
 import { review } from '../create/review';
 import { runSetup } from '../create/runSetup';
-import type { Command } from '../calls/command';
-import type { Operator } from '../../core/operator';
-import type { Place } from '../create/items';
 import type { PlanDocuments } from '../planDocument';
 
 /** Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation. */
 export const createCluster: Command = async (services, call) => {
   const operator = await services.operator.get();
-  if (call.by === 'program') {
-    const spec = await readSpec(call.args, operator);
-    return await runSetup(services, {
-      title: `Creating ${spec.prefix}`,
-      isInteractive: false,
-      run: (context) => operator.clusters.create(spec, context),
-    });
-  }
-  const answers = await askAndReview(operator, services.documents);
-  if (answers === undefined) {
-    return undefined;
-  }
+  const answers: Answers | undefined =
+    call.by === 'program'
+      ? { spec: await readSpec(call.args, operator) }
+      : await askAndReview(operator, services.documents);
+  if (answers === undefined) return undefined;
   const { spec, ownKey } = answers;
   return await runSetup(services, {
     title: `Creating ${spec.prefix}`,
-    isInteractive: true,
+    isInteractive: call.by === 'user',
     run: (context) => operator.clusters.create(spec, context, ownKey),
   });
 };

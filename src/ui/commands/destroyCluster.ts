@@ -1,17 +1,17 @@
 import * as vscode from 'vscode';
-import { choose } from '../choose';
 import { isBilled, isOnComputer, isSimulated, machineWord } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
+import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { UnknownCluster } from '../../core/model/requests';
+import type { Command } from '../calls/services';
+import { choose } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
+import { reportError } from '../reportError';
 import { clusterItem, resolveTarget, Target } from '../target';
 import { count } from '../words';
-import type { Command } from '../calls/command';
 import { confirmByTyping } from './confirmLoss';
-import { reportError } from '../reportError';
 
 const QUESTION = 'Which cluster do you want to destroy?';
 

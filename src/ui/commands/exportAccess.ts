@@ -2,12 +2,12 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { isOnComputer, isPublic } from '../../core/model/cluster';
+import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { FILTERS, passphraseOf } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
-import type { Command } from '../calls/command';
 
 /** Saves a file that gives another computer full access to the cluster. */
 export const exportAccess: Command = async ({ operator, log }, call) => {

@@ -1,13 +1,12 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { AccessOperations } from '../../core/access/access';
+import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
-import type { Services } from '../calls/services';
-import { runRemedy, REMEDIES } from '../reportError';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Command, Services } from '../calls/services';
+import { REMEDIES, runRemedy } from '../reportError';
 import { FILTERS, passphraseOf, readAccess } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
-import type { Command } from '../calls/command';
 
 /** Gives this computer access to a cluster from another one, with a file from Export Access. */
 export const importAccess: Command = async (services, call) => {

@@ -1,8 +1,8 @@
+import { isPoweredOn } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { resolveTarget } from '../target';
 import { withLoginStep } from '../terminals/loginStep';
 import { openNodeTerminal } from '../terminals/openNodeTerminal';
-import { resolveTarget } from '../target';
-import type { Command } from '../calls/command';
-import { isPoweredOn } from '../calls/nodes';
 
 export const openTerminal: Command = async ({ operator, log }, call) => {
   if (call.by === 'program') {

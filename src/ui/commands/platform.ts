@@ -1,9 +1,9 @@
-import * as vscode from 'vscode';
 import type { PlatformVerb } from '../../core/model/requests';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
 
 interface Texts {
   readonly question: string;
@@ -67,17 +67,13 @@ export function platformCommand(verb: Verb): Command {
     await withProgress(`${texts.progress} of ${cluster.name}`, (context) =>
       core.installation.run(cluster.id, verb, context),
     );
-    if (call.by === 'user') {
-      void vscode.window.showInformationMessage(`${cluster.name}: ${texts.done}`);
-    }
+    tell(call, `${cluster.name}: ${texts.done}`);
   };
 }
 
 async function isConfirmed({ confirmation }: Texts, name: string): Promise<boolean> {
-  if (confirmation === undefined) {
-    return true;
-  }
-  const { detail, button } = confirmation;
-  const question = `${button} on ${name}?`;
-  return (await vscode.window.showWarningMessage(question, { modal: true, detail }, button)) === button;
+  return (
+    confirmation === undefined ||
+    (await confirm(`${confirmation.button} on ${name}?`, confirmation.detail, confirmation.button))
+  );
 }

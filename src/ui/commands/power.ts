@@ -1,16 +1,17 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import { isBilled, isSimulated } from '../../core/model/cluster';
-import { isPlatformInstalled, unitWords } from '../../core/model/units';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
-import { REMEDIES, runRemedy } from '../reportError';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { isPlatformInstalled, unitWords } from '../../core/model/units';
+import { dropRunningNode, isPoweredOn } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { tell } from '../dialogs';
 import { withProgress } from '../progress';
+import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
-import type { Command } from '../calls/command';
 import { confirmLoss } from './confirmLoss';
-import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */
@@ -99,9 +100,7 @@ export function powerCommand(action: PowerVerb): Command {
     } catch (error) {
       throw call.by === 'program' ? withBreakQuorumHint(error) : error;
     }
-    if (call.by === 'user' && done !== undefined) {
-      void vscode.window.showInformationMessage(`${node.name} ${done}.`);
-    }
+    if (done !== undefined) tell(call, `${node.name} ${done}.`);
     if (call.by === 'user' && action === 'power_on') {
       void offerNextNode(
         core.snapshots().find(({ id }) => id === cluster.id),

@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/members/recoverQuorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Command } from '../calls/services';
+import { confirm } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
-import type { Command } from '../calls/command';
 import { confirmByTyping } from './confirmLoss';
 
 const BUTTON = 'Recover Quorum';
@@ -42,10 +43,7 @@ export const recoverQuorum: Command = async ({ operator }, call) => {
 };
 
 async function isConfirmed({ name, software }: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
-  const options = { modal: true, detail: describe(forecast, software.consensus) };
-  if ((await vscode.window.showWarningMessage(`Recover the quorum of ${name}?`, options, BUTTON)) !== BUTTON) {
-    return false;
-  }
+  if (!(await confirm(`Recover the quorum of ${name}?`, describe(forecast, software.consensus), BUTTON))) return false;
   if (forecast.isUnderWay || !(forecast.canReturn || forecast.wouldSaveData)) {
     return true;
   }

@@ -1,4 +1,4 @@
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 
 /** Refreshes everything, even while the view is hidden. A program can choose one cluster. */
 export const refresh: Command = async ({ operator }, call) => {

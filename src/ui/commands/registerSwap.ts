@@ -1,8 +1,8 @@
-import * as vscode from 'vscode';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
-import type { Command } from '../calls/command';
-import { canBeChanged } from '../calls/canBeChanged';
 
 export const registerSwap: Command = async ({ operator }, call) => {
   if (call.by === 'program') {
@@ -21,7 +21,5 @@ export const registerSwap: Command = async ({ operator }, call) => {
   await withProgress(`Registering swapon.service on ${cluster.name}`, (context) =>
     core.installation.registerSwap(cluster.id, context),
   );
-  if (call.by === 'user') {
-    void vscode.window.showInformationMessage(`swapon.service is active on every node of ${cluster.name}.`);
-  }
+  tell(call, `swapon.service is active on every node of ${cluster.name}.`);
 };

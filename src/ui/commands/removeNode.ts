@@ -1,11 +1,11 @@
+import { machineWord } from '../../core/model/cluster';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
-import { machineWord } from '../../core/model/cluster';
 
 export const removeNode: Command = async ({ operator }, call) => {
   if (call.by === 'program') {

@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
-import { choose } from '../choose';
 import type { ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
+import type { Command } from '../calls/services';
+import { choose } from '../dialogs';
 import { describeFault } from '../faults/faultWords';
 import type { LazyOperator } from '../lazyOperator';
 import { nodeNamer } from '../tree/faultRows';
-import type { Command } from '../calls/command';
 
 /** Ends one simulated failure or all of them. */
 export const repair: Command = async ({ operator }, call) => {

@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
+import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Findings } from '../../core/ports/repairs';
 import type { RepairOperations } from '../../core/repair/repairOperations';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
-import { isOnComputer } from '../../core/model/cluster';
 
 const BUTTON = 'Repair Cluster';
 

@@ -1,10 +1,10 @@
+import { machineWord } from '../../core/model/cluster';
 import type { NodeSnapshot } from '../../core/model/snapshot';
+import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
-import type { Command } from '../calls/command';
-import { machineWord } from '../../core/model/cluster';
 
 const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
   isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';

@@ -1,8 +1,8 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { resolveTarget } from '../target';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
 import { runSetup } from '../create/runSetup';
-import { canBeChanged } from '../calls/canBeChanged';
-import type { Command } from '../calls/command';
+import { resolveTarget } from '../target';
 
 /** Also true for a cluster whose state is a lost quorum. */
 const isUnfinished = ({ steps }: ClusterSnapshot): boolean => steps.some(({ state }) => state !== 'done');

@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import { ownerName } from '../../core/machines/owner';
 import type { Account } from '../../core/model/cloud';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import { describeScopes } from '../../core/model/scopes';
-import type { Operator } from '../../core/operator';
-import type { Log } from '../../core/ports/log';
-import { parseToken } from '../../core/parse/token';
 import { tokenSecret } from '../../core/model/secretKeys';
-import type { Command } from '../calls/command';
+import type { Operator } from '../../core/operator';
+import { parseToken } from '../../core/parse/token';
+import type { Log } from '../../core/ports/log';
+import type { Command } from '../calls/services';
 
 /** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {
@@ -15,7 +15,7 @@ export const setToken: Command = async ({ operator, secrets, log }, call) => {
   const key = tokenSecret('digitalocean');
   if (call.by === 'program') {
     const parsed = parseToken(call.args.allow('token').string('token'));
-    if ('problem' in parsed) throw new ClusterError(parsed.problem, { code: 'invalidInput' });
+    if ('problem' in parsed) throw invalidInput(parsed.problem);
     const { token } = parsed;
     await check(core, token, log);
     await secrets.store(key, token);

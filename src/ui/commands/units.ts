@@ -1,16 +1,14 @@
-import * as vscode from 'vscode';
-import { choose } from '../choose';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitVerb } from '../../core/ports/units';
-import type { Services } from '../calls/services';
-import { withProgress } from '../progress';
-import { withLoginStep } from '../terminals/loginStep';
-import { resolveTarget, Target, type Call } from '../target';
-import { openNodeTerminal } from '../terminals/openNodeTerminal';
-import type { Command } from '../calls/command';
-import { followJournal } from '../../core/nodes/journalctl';
 import { withoutSuffix } from '../../core/model/units';
+import { followJournal } from '../../core/nodes/journalctl';
+import type { UnitVerb } from '../../core/ports/units';
+import type { Command, Services } from '../calls/services';
+import { choose, confirm, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { resolveTarget, Target, type Call } from '../target';
+import { withLoginStep } from '../terminals/loginStep';
+import { openNodeTerminal } from '../terminals/openNodeTerminal';
 
 const JOURNAL_LINES = 200;
 
@@ -34,7 +32,7 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
   const { cluster } = found;
   if (cluster.software.lacks.includes('units')) {
     const message = `${cluster.software.title} has no commands for single units. Run Show App Logs, or open a terminal on the node.`;
-    throw new ClusterError(message, { code: 'invalidInput' });
+    throw invalidInput(message);
   }
   if (call.by === 'program') {
     const unit = call.args.string('unit');
@@ -82,13 +80,12 @@ export const unitCommand =
     const core = await services.operator.get();
     const { doing, done } = WORDS[verb];
     await withProgress(`${doing} ${unit}`, (context) => core.units.run(cluster.id, unit, verb, context, node));
-    if (call.by === 'user') void vscode.window.showInformationMessage(`${done} ${unit}.`);
+    tell(call, `${done} ${unit}.`);
   };
 
 async function isStopConfirmed(unit: string): Promise<boolean> {
   const detail = 'The unit stops on all nodes until you start it again.';
-  const button = 'Stop Unit';
-  return (await vscode.window.showWarningMessage(`Stop ${unit}?`, { modal: true, detail }, button)) === button;
+  return await confirm(`Stop ${unit}?`, detail, 'Stop Unit');
 }
 
 export const showJournal: Command = async (services, call) => {

@@ -1,17 +1,17 @@
 import * as vscode from 'vscode';
+import { isOnComputer, type ClusterSpec } from '../../core/model/cluster';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { freePrefix } from '../../core/model/names';
-import { isOnComputer, type ClusterSpec } from '../../core/model/cluster';
+import type { Choices, OwnKey, Preferences, Suggestion } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
-import type { Choices, OwnKey, Suggestion, Preferences } from '../../core/model/requests';
+import { checkPrefix } from '../../core/preflight/specRules';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { askForDomain, type DomainAnswer } from './askForDomain';
-import { askForKey } from './askForKey';
-import { askForPrefix, renameButton } from './askForPrefix';
-import { defaultSpec, takenNames, preferencesFromSettings } from './defaults';
+import { askForKey } from './askForKeyFile';
+import { defaultSpec, preferencesFromSettings, takenNames } from './defaults';
 import { instanceItems, placeItems, regionItems, sizeItems, type Place } from './items';
-import { pick, runSteps, type Outcome, type StepInfo } from './wizard';
+import { ask, pick, runSteps, type Outcome, type StepInfo } from './wizard';
 
 export interface Answers {
   readonly spec: ClusterSpec;
@@ -191,4 +191,31 @@ async function askForInstances(
     active: (instances) => instances === state.instances,
   });
   return withAnswer(state, outcome, (instances) => ({ instances }));
+}
+
+/** The button that changes the name. It is in the title of each question, because most users keep the default name. */
+const renameButton = (prefix: string): vscode.QuickInputButton => ({
+  iconPath: new vscode.ThemeIcon('edit'),
+  tooltip: `Change the Name "${prefix}"`,
+});
+
+/** Asks for the name of the cluster. `taken`: names of existing droplets. */
+async function askForPrefix(prefix: string, taken: readonly string[], info: StepInfo): Promise<Outcome<string>> {
+  return await ask({
+    title: info.title,
+    step: info.step,
+    totalSteps: info.totalSteps,
+    value: prefix,
+    prompt: 'Droplets are named after the cluster: deis-1 to deis-5, for example.',
+    placeholder: 'deis',
+    read: (text) => {
+      const value = text.trim();
+      const [invalid] = checkPrefix({ prefix: value });
+      if (invalid !== undefined) return { problem: invalid.message };
+      const free = freePrefix(value, taken);
+      return free === value
+        ? { value }
+        : { problem: `Droplets named ${value}-… already exist. "${free}" is available.` };
+    },
+  });
 }

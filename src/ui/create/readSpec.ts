@@ -1,7 +1,3 @@
-import { ClusterError } from '../../core/model/errors';
-import { parseDomain } from '../../core/model/domain';
-import { freePrefix } from '../../core/model/names';
-import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import {
   GUIDE_NODES,
   isOnComputer,
@@ -10,10 +6,14 @@ import {
   PLATFORM_NAMES,
   type ClusterSpec,
 } from '../../core/model/cluster';
-import type { Operator } from '../../core/operator';
+import { parseDomain } from '../../core/model/domain';
+import { invalidInput } from '../../core/model/errors';
+import { freePrefix } from '../../core/model/names';
 import type { Preferences } from '../../core/model/requests';
+import type { Operator } from '../../core/operator';
+import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
-import { defaultSpec, hasSettings, takenNames, preferencesFromSettings } from './defaults';
+import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';
 import { toImageRef } from './imageRef';
 import type { Place } from './items';
 
@@ -66,7 +66,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   // Report invalid arguments before calling the provider's API.
   const errors = operator.clusters.checkSpec(draft).filter((obstacle) => !obstacle.isWarning);
   if (errors.length > 0) {
-    throw new ClusterError(errors.map(({ message }) => message).join(' '), { code: 'invalidInput' });
+    throw invalidInput(errors.map(({ message }) => message).join(' '));
   }
   const completed = await complete(operator, draft, { preferences, isNamed: args.has('prefix') });
   const spec = args.has('swapSizeMb') ? { ...completed, swapSizeMb: draft.swapSizeMb } : completed;
@@ -83,7 +83,7 @@ function readPlace(args: Arguments): Place {
   const refuse = (names: readonly string[], where: string): void => {
     const given = names.filter((name) => args.has(name)).map((name) => `"${name}"`);
     if (given.length === 0) return;
-    throw new ClusterError(`A cluster ${where} has no ${given.join(', ')}. Leave it out.`, { code: 'invalidInput' });
+    throw invalidInput(`A cluster ${where} has no ${given.join(', ')}. Leave it out.`);
   };
   if (isOnComputer({ provider })) refuse(ONLY_DROPLETS, 'on this computer');
   if (hasSettings({ platform })) return { provider };

@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
-import { choose } from '../choose';
-import type { Remedy } from '../../core/model/errors';
-import { formatPrice } from '../../core/model/cost';
 import { isBilled, isPublic, isSimulated, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
-import type { Operator } from '../../core/operator';
+import { formatPrice } from '../../core/model/cost';
+import type { Remedy } from '../../core/model/errors';
+import type { Obstacle } from '../../core/model/obstacles';
 import type { PlanPreview } from '../../core/model/requests';
-import { REMEDIES, runRemedy } from '../reportError';
+import type { Operator } from '../../core/operator';
+import { choose } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
+import { REMEDIES, runRemedy } from '../reportError';
 import { count } from '../words';
-import type { Obstacle } from '../../core/model/obstacles';
 
 const PLAN = 'Show Plan';
 const SWARM = 'Use Docker Swarm';

@@ -2,7 +2,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { toCsv } from '../../core/history/csv';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 

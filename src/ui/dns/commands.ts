@@ -3,11 +3,10 @@ import type { DnsReport } from '../../core/dns/checkDns';
 import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { Command } from '../calls/command';
-import { MAX_BUTTONS, REMEDIES, runRemedy } from '../reportError';
+import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
+import { MAX_BUTTONS, REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target, type Call } from '../target';
-import type { Services } from '../calls/services';
 
 const hasNodes = (cluster: ClusterSnapshot): boolean =>
   !isOnComputer(cluster) && cluster.nodes.some(({ publicAddress }) => publicAddress !== undefined);

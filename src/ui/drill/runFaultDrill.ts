@@ -1,20 +1,20 @@
 import os from 'node:os';
 import * as vscode from 'vscode';
-import { ClusterError } from '../../core/model/errors';
 import type { DrillReport } from '../../core/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
 import { isBilled, isSimulated } from '../../core/model/cluster';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { unitWords } from '../../core/model/units';
 import type { Speed } from '../../core/ports/speed';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
-import { reportError } from '../reportError';
+import type { Arguments } from '../arguments';
+import type { Command } from '../calls/services';
+import { choose } from '../dialogs';
 import { withProgress } from '../progress';
+import { reportError } from '../reportError';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
-import type { Arguments } from '../arguments';
-import { unitWords } from '../../core/model/units';
 
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
   const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
@@ -59,7 +59,7 @@ function readRequest(args: Arguments): DrillRequest {
   args.allow('cluster', 'app', 'nodes', 'allowDegraded', 'confirmed').confirmed('Powering off nodes for a fault drill');
   const nodes = args.value('nodes');
   if (nodes !== undefined && !(Array.isArray(nodes) && nodes.every((name) => typeof name === 'string'))) {
-    throw new ClusterError('"nodes" must be a list of one or two node names.', { code: 'invalidInput' });
+    throw invalidInput('"nodes" must be a list of one or two node names.');
   }
   return {
     allowDegraded: args.boolean('allowDegraded', false),

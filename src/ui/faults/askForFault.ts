@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { choose } from '../choose';
 import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { quorumSize } from '../../core/model/quorum';
+import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { hasDroplet } from '../calls/nodes';
+import { choose } from '../dialogs';
 import { count, list } from '../words';
 import { API_LIE_TEXTS } from './faultWords';
 

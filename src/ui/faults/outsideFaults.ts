@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
-import { choose } from '../choose';
-import type { InstalledParts } from '../../core/ports/installation';
 import type { Fault, OutsideFault, RegistryName } from '../../../practice/src/protocol';
+import type { InstalledParts } from '../../core/ports/installation';
+import { choose } from '../dialogs';
 
 /** Questions and texts for failures of registries, downloads and units. */
 

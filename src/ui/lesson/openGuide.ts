@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
 
 export const openGuide: Command = async ({ context }, call) => {
   if (call.by === 'program') call.args.allow();

@@ -1,11 +1,10 @@
-import { ClusterError } from '../../core/model/errors';
 import { isDisposable, isSimulated, type ClusterSpec } from '../../core/model/cluster';
+import { invalidInput } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import { readArguments } from '../arguments';
-import type { Command } from '../calls/command';
+import type { Command, Services } from '../calls/services';
 import { readSpec } from '../create/readSpec';
 import { runSetup } from '../create/runSetup';
-import type { Services } from '../calls/services';
 import { readEngineSettings } from '../settings';
 import { resolveTarget, type Call } from '../target';
 import { forgetProgress } from './progress';
@@ -45,9 +44,7 @@ async function findStart(
     if (practice.length === 1) return practice[0]?.id;
     if (call.by === 'program') {
       const ids = practice.map(({ id }) => id).join(', ');
-      throw new ClusterError(`"cluster" is missing, and there are several practice clusters: ${ids}.`, {
-        code: 'invalidInput',
-      });
+      throw invalidInput(`"cluster" is missing, and there are several practice clusters: ${ids}.`);
     }
   }
   const found = await resolveTarget(operator, call, {

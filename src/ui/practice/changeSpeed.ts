@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Speed } from '../../core/ports/speed';
-import { choose } from '../choose';
-import type { Command } from '../calls/command';
+import type { Command } from '../calls/services';
+import { choose } from '../dialogs';
 import { readEngineSettings } from '../settings';
 import { findPracticeCloud, readProvider } from './findPracticeCloud';
 import { describeSpeed } from './speedWords';

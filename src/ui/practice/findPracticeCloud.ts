@@ -1,5 +1,5 @@
 import { isSimulated, PROVIDER_NAMES as PROVIDERS, type ProviderName } from '../../core/model/cluster';
-import { choose } from '../choose';
+import { choose } from '../dialogs';
 import type { LazyOperator } from '../lazyOperator';
 import { resolveTarget, type Call } from '../target';
 import { PROVIDER_NAMES } from '../words';

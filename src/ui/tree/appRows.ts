@@ -4,14 +4,13 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { UnitHealth } from '../../core/model/unitHealth';
 import type { Operator } from '../../core/operator';
 import { Target, type AppTarget } from '../target';
-import { age, count } from '../words';
+import { age, count, lastSeen } from '../words';
 import { appsToShow, processesOf, type ShownProcess } from './appProcesses';
 import { groupIcon, UNIT_ICONS } from './icons';
-import { lastSeen } from '../lastSeen';
 import { Row } from './row';
+import { platformSuffix } from './rowContext';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';
-import { platformSuffix } from './rowContext';
 
 const READING = 'reading…';
 /** Older releases are offered by Roll Back. */

@@ -1,21 +1,20 @@
-import { isBilled, isSimulated } from '../../core/model/cluster';
 import type * as vscode from 'vscode';
+import { isBilled, isSimulated } from '../../core/model/cluster';
 import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { CLUSTER_STATES, describeCost, describeState, PROVIDER_NAMES, shortHourly } from '../words';
+import { CLUSTER_STATES, describeCost, describeState, lastSeen, PROVIDER_NAMES, shortHourly } from '../words';
 import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
-import { lastSeen } from '../lastSeen';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { Row } from './row';
+import { menuSuffix } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { speedRow } from './speedRow';
 import { tooltip } from './tooltip';
-import { menuSuffix } from './rowContext';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: string): Row {
   const stale = lastSeen(cluster);

@@ -1,15 +1,20 @@
 import * as vscode from 'vscode';
+import { isSimulated } from '../../core/model/cluster';
+import { formatMoney, formatPrice } from '../../core/model/cost';
+import { messageOf } from '../../core/model/errors';
+import type { UnknownCluster } from '../../core/model/requests';
 import { ABILITIES, type ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
-import { isSimulated } from '../../core/model/cluster';
+import { Target } from '../target';
+import { count, shortHourly } from '../words';
 import { clusterRow } from './clusterRow';
-import { faultsRow } from './faultRows';
-import { FAILURE_ICON } from './icons';
-import { Row } from './row';
-import { unknownClusterRow } from './unknownClusterRows';
 import { failuresOf } from './failures';
+import { faultsRow } from './faultRows';
+import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
+import { Row } from './row';
+import { tooltip } from './tooltip';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;
@@ -65,7 +70,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
       await this.operator.loadIfNeeded();
     } catch (error) {
       this.log.error('Could not read the clusters', error);
-      return [failureRow(error instanceof Error ? error.message : String(error))];
+      return [failureRow(messageOf(error))];
     }
     this.#root = this.#createRoot();
     return this.#root.showChildren();
@@ -162,5 +167,33 @@ function failureRow(message: string): Row {
     tooltip: `${message}\nClick to retry.`,
     context: 'failure',
     command: { command: 'deis.refresh', title: 'Refresh' },
+  });
+}
+
+/** A cluster from another computer, with its cost. It can be imported or destroyed. */
+function unknownClusterRow(cluster: UnknownCluster): Row {
+  const { clusterId, droplets, foundIn, isWithinReach } = cluster;
+  const price = `${shortHourly(cluster.hourly)} · ${formatMoney(cluster.monthly)}/month`;
+  const advice = isWithinReach
+    ? 'To use it here, run Export Access on the other computer and Import Access here. To stop the cost, run Destroy Cluster.'
+    : `The stored token has no access to it. To import or destroy it, set a token of ${foundIn}.`;
+  return new Row({
+    id: `unknown/${clusterId}`,
+    label: clusterId,
+    description: `created on another computer · ${price}${isWithinReach ? '' : ` · in ${foundIn}`}`,
+    icon: UNKNOWN_CLUSTER_ICON,
+    context: isWithinReach ? 'unknownCluster' : 'unknownCluster.beyond',
+    target: new Target(clusterId),
+    tooltip: tooltip(
+      `Cluster ${clusterId}`,
+      [
+        ['Droplets', count(droplets, 'droplet')],
+        ['Cost', formatPrice(cluster)],
+        ['Found in', foundIn],
+      ],
+      'This cluster was created on another computer and is billed.',
+      advice,
+    ),
+    screenReaderText: advice,
   });
 }

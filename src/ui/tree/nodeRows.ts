@@ -1,18 +1,17 @@
 import type * as vscode from 'vscode';
+import { isAppUnit } from '../../core/model/apps';
+import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { healthOf } from '../../core/model/unitHealth';
+import { withoutSuffix } from '../../core/model/units';
 import { nodeTarget, Target } from '../target';
-import { count, NO_MEMBER, NODE_STATES, ROLES } from '../words';
+import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
-import { lastSeen } from '../lastSeen';
 import { Row } from './row';
+import { menuSuffix } from './rowContext';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
-import { withoutSuffix } from '../../core/model/units';
-import { menuSuffix } from './rowContext';
-import { isOnComputer } from '../../core/model/cluster';
-import { isAppUnit } from '../../core/model/apps';
-import { healthOf } from '../../core/model/unitHealth';
 
 const WITHOUT_QUORUM = 'no quorum';
 const explainVotes = ({ software }: ClusterSnapshot): string =>

@@ -1,15 +1,16 @@
 import * as vscode from 'vscode';
-import type { SecuritySeen } from '../../core/manage/securityFiles';
+import type { DnsReport } from '../../core/dns/checkDns';
+import type { DnsChoice } from '../../core/dns/dnsChoice';
+import type { SecuritySeen } from '../../core/manage/securityWatch';
 import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { age, count, list } from '../words';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
-import { dnsFacts } from '../dns/dnsFacts';
 import { Row } from './row';
-import { isPlatformInstalled } from '../../core/model/units';
 
 /** One thing that protects the cluster, as last observed. */
 interface Fact {
@@ -266,3 +267,27 @@ function hostKeyFact({ nodes }: ClusterSnapshot, seen: SecuritySeen | undefined)
 /** Empty while the platform answers. */
 const whenSeen = ({ isOutdated, seenAt }: SecuritySeen): string[] =>
   isOutdated && seenAt !== undefined ? [`seen ${age(Date.now() - seenAt)} ago`] : [];
+
+const STATES: Readonly<Record<DnsReport['state'], { readonly text: string; readonly state: 'good' | 'wrong' }>> = {
+  working: { text: 'works', state: 'good' },
+  limited: { text: 'works, with limits', state: 'good' },
+  failed: { text: 'does not work', state: 'wrong' },
+};
+const CHOICES: Readonly<Record<DnsChoice['kind'], string>> = {
+  automatic: 'An sslip.io name, which points to one node. Apps are unreachable while that node is down.',
+  digitalocean: 'The DNS records at DigitalOcean follow the routers while this view is open.',
+  own: 'Copy DNS Records has the records to create at your DNS provider.',
+};
+
+/** The domain of the platform, as a row of the Security section. Empty before the platform has a domain. */
+function dnsFacts({ id, domain }: Pick<ClusterSnapshot, 'id' | 'domain'>, { dns }: Pick<Operator, 'dns'>) {
+  const choice = dns.choiceOf(id);
+  if (domain === undefined || choice === undefined) return [];
+  const report = dns.lastCheck(id);
+  const row = { id: 'dns', label: 'DNS', remedy: { command: 'deis.dns.check', title: 'Check DNS' } };
+  if (report?.domain !== domain) {
+    return [{ ...row, text: domain, state: 'unknown' as const, explanation: CHOICES[choice.kind] }];
+  }
+  const { text, state } = STATES[report.state];
+  return [{ ...row, text: `${domain} · ${text}`, state, explanation: report.message }];
+}

@@ -1,11 +1,10 @@
 import * as vscode from 'vscode';
 import { isBilled } from '../../core/model/cluster';
 import { addPrices, billedPrice, formatPrice } from '../../core/model/cost';
-import type { ClusterSnapshot, ClusterState } from '../../core/model/snapshot';
 import type { UnknownCluster } from '../../core/model/requests';
+import type { ClusterSnapshot, ClusterState } from '../../core/model/snapshot';
 import type { LazyOperator } from '../lazyOperator';
-import { lastSeen } from '../lastSeen';
-import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, shortHourly } from '../words';
+import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, lastSeen, shortHourly } from '../words';
 
 /** With several clusters, the status bar shows the first of these states that occurs. */
 const WORST_FIRST: readonly ClusterState[] = [

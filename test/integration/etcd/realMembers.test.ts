@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
-import { joinEtcdStep } from '../../../src/platforms/deis/members/joinEtcdStep';
-import { leaveSteps } from '../../../src/platforms/deis/members/leaveSteps';
-import { recoverPlan } from '../../../src/core/members/recoverSteps';
-import { runPlan } from '../../../src/core/plan/runPlan';
-import { withRetry } from '../../../src/core/plan/retry';
-import type { Step } from '../../../src/core/ports/step';
-import type { Clock } from '../../../src/core/ports/clock';
-import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
-import type { EtcdMember } from '../../../src/platforms/deis/clients/etcdApi';
-import { runOnNodes, type NodesRun } from '../../nodesRun';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { skipWithoutPackage } from '../../../practice/test/integration/programs';
 import { temporaryFolder } from '../../../practice/test/integration/support';
+import { recoverPlan } from '../../../src/core/members/recoverSteps';
+import { withRetry } from '../../../src/core/plan/retry';
+import { runPlan } from '../../../src/core/plan/runPlan';
+import type { Clock } from '../../../src/core/ports/clock';
+import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
+import type { Step } from '../../../src/core/ports/step';
+import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../../../src/platforms/deis/bases/shared/staticMembers';
+import { clientsOf } from '../../../src/platforms/deis/clients/clients';
+import type { EtcdMember } from '../../../src/platforms/deis/clients/etcdApi';
+import { onHealthyMember } from '../../../src/platforms/deis/clients/etcdMembers';
+import { joinEtcdStep } from '../../../src/platforms/deis/members/joinEtcdStep';
+import { leaveSteps } from '../../../src/platforms/deis/members/leaveSteps';
+import { createDeisPlatform } from '../../../src/platforms/deis/platform';
+import { runOnNodes, type NodesRun } from '../../nodesRun';
+import { SUITE_LIMIT } from '../../suiteLimit';
 import { removeFolder } from '../removeFolder';
 import { RealNode } from './realNode';
-import { SUITE_LIMIT } from '../../suiteLimit';
-import { clientsOf } from '../../../src/platforms/deis/clients/clients';
-import { onHealthyMember } from '../../../src/platforms/deis/clients/onHealthyMember';
-import { createDeisPlatform } from '../../../src/platforms/deis/platform';
 
 const clock: Clock = {
   now: () => Date.now(),

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { isCancelled } from '../../../src/core/model/errors';
-import { COMPONENTS } from '../../../src/platforms/deis/members/nextToMove';
-import type { Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/model/requests';
+import type { Operator } from '../../../src/core/operator';
+import { COMPONENTS } from '../../../src/platforms/deis/members/spreadStep';
 import { PRACTICE_SPEC } from '../../samples';
+import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { fails, one, World } from '../faults/world';
-import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
-import { SUITE_LIMIT } from '../../suiteLimit';
 
 const LOST = ['deis-1', 'deis-3', 'deis-4'];
 

@@ -1,21 +1,21 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { generatePrivateKey } from '../../../src/core/keys/privateKey';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { findGit } from '../../../src/adapters/git/findGit';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createOperator } from '../../../src/core/createOperator';
+import { generatePrivateKey } from '../../../src/core/keys/privateKey';
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
+import type { Journal } from '../../../src/core/model/journal';
+import type { OperationContext } from '../../../src/core/model/requests';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
-import type { OperationContext } from '../../../src/core/model/requests';
-import type { Journal } from '../../../src/core/model/journal';
-import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
-import { FakeWorld } from './fakeWorld';
-import { SETTINGS } from '../../samples';
 import { partOf } from '../../../src/core/ports/cloud';
-import { describeSoftware } from '../../../src/core/watch/software';
+import { describeSoftware } from '../../../src/core/watch/describe';
+import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
+import { SETTINGS } from '../../samples';
+import { FakeWorld } from './fakeWorld';
 
 /** Generated once, because RSA keys are slow. */
 export const OWN_KEY = { privateKey: await generatePrivateKey() };

@@ -1,5 +1,5 @@
-import type { Controller, ControllerApi } from '../../../src/platforms/deis/clients/controllerApi';
 import { ClusterError } from '../../../src/core/model/errors';
+import type { Controller, ControllerApi } from '../../../src/platforms/deis/clients/controllerApi';
 
 const refuse = (): Promise<never> =>
   Promise.reject(new ClusterError('The Deis controller is not running.', { code: 'controllerUnavailable' }));
@@ -8,13 +8,11 @@ const controller: Controller = {
   listUsers: refuse,
   listKeys: refuse,
   addKey: refuse,
-  removeKey: refuse,
   listApps: refuse,
   createApp: refuse,
   destroyApp: refuse,
   listProcesses: refuse,
   scale: refuse,
-  restart: refuse,
   getConfig: refuse,
   setConfig: refuse,
   listDomains: refuse,

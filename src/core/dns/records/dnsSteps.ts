@@ -1,5 +1,5 @@
-import { isCancelled } from '../../model/errors';
 import type { ClusterSpec } from '../../model/cluster';
+import { isCancelled } from '../../model/errors';
 import { waitFor } from '../../plan/poll';
 import { unverified, type Run, type Step } from '../../ports/step';
 import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwnersDomain } from './syncRecords';
@@ -24,12 +24,11 @@ export const dnsRecordsStep: Step = {
     await applyRecords(run, await compareRecords(run));
   },
 
-  async verify(run) {
-    await waitFor(run, () => areRecordsListed(run), {
+  verify: (run) =>
+    waitFor(run, () => areRecordsListed(run), {
       timeoutMs: LISTED_MS,
       message: 'DigitalOcean accepted the DNS records but does not list them. Run Resume Setup to try again.',
-    });
-  },
+    }),
 };
 
 /** Run after the public ports are opened. */

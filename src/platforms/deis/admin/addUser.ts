@@ -1,14 +1,14 @@
-import { readAdminAccount } from '../apps/adminAccount';
-import type { Controller } from '../clients/controllerApi';
-import { withController } from '../apps/withController';
-import { ClusterError } from '../../../core/model/errors';
-import type { Run } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
-import { readRegistrationMode } from './registration';
-import { clientsOf } from '../clients/clients';
-import { readPlatformConfig } from '../clients/storedConfig';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
 import type { Invitation, UserRequest } from '../../../core/ports/users';
+import { readAdminAccount } from '../apps/adminAccount';
+import { withController } from '../apps/withController';
+import { clientsOf } from '../clients/clients';
+import type { Controller } from '../clients/controllerApi';
+import { readPlatformConfig } from '../clients/storedConfig';
+import { readRegistrationMode } from './registration';
 
 /** Registers a user as the administrator. */
 export async function addUser(run: Run, request: UserRequest): Promise<Invitation> {
@@ -39,7 +39,7 @@ export async function addUser(run: Run, request: UserRequest): Promise<Invitatio
 }
 
 function read(parsed: { readonly value: string } | { readonly problem: string }): string {
-  if ('problem' in parsed) throw new ClusterError(parsed.problem, { code: 'invalidInput' });
+  if ('problem' in parsed) throw invalidInput(parsed.problem);
   return parsed.value;
 }
 

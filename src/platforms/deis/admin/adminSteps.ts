@@ -1,15 +1,11 @@
-import { readAdminAccount } from '../apps/adminAccount';
 import type { Journal } from '../../../core/model/journal';
-import type { Run, Step } from '../../../core/ports/step';
+import { record, unverified, type Run, type Step } from '../../../core/ports/step';
+import { readAdminAccount } from '../apps/adminAccount';
 import { registerAdmin } from './registerAdmin';
 import { changeRegistrationMode, readRegistrationMode, waitForRegistrationMode } from './registration';
 
-async function note({ journal }: Run, admin: Journal['admin']): Promise<void> {
-  if (admin !== undefined && journal.data.admin !== admin) {
-    await journal.change((data) => {
-      data.admin = admin;
-    });
-  }
+async function note(run: Run, admin: NonNullable<Journal['admin']>): Promise<void> {
+  if (run.journal.data.admin !== admin) await record(run, { admin });
 }
 
 const registerStep: Step = {
@@ -32,7 +28,7 @@ const registerStep: Step = {
     if (!(await registerAdmin(run))) await note(run, 'settled');
   },
 
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` ends when the controller has answered.
 };
 
 /** Administrators can still add users. `disabled` would refuse these too. */

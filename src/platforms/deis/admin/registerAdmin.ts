@@ -1,16 +1,16 @@
 import { randomInt } from 'node:crypto';
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { generatePassword } from '../../../core/model/credentials';
+import { ClusterError, ignoring } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { SILENCE_MS, waitForValue } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
 import { forgetAdminAccount, readAdminAccount, storeAdminAccount, type AdminAccount } from '../apps/adminAccount';
 import { ignoreUnavailable } from '../apps/askController';
-import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import type { Run } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { generatePassword } from '../../../core/model/credentials';
-import { isAdministrator } from './isAdministrator';
 import { clientsOf } from '../clients/clients';
+import type { Controller } from '../clients/controllerApi';
 
 const USERNAME = 'admin';
 /** The controller wants an address but sends no mail. */
@@ -28,14 +28,10 @@ export async function registerAdmin(run: Run): Promise<boolean> {
   const attempt = (): Promise<Outcome | undefined> =>
     ignoreUnavailable(() => onAnyNode(run, (node) => signUp(run, node)));
   // Without quorum the controller would never start.
-  const result = await waitUntil(noticeLostQuorum(run, attempt), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  const result = await waitForValue(run, noticeLostQuorum(run, attempt), {
     timeoutMs: TIMEOUT_MS,
     maxSilenceMs: SILENCE_MS,
-    onTimeout: () => ({
-      message: `The Deis controller did not answer for 15 minutes. ${tryAgain(run)}`,
-    }),
+    message: `The Deis controller did not answer for 15 minutes. ${tryAgain(run)}`,
   });
   return result === 'registered';
 }
@@ -63,14 +59,12 @@ async function signUp(run: Run, node: NodeConnection): Promise<Outcome> {
 }
 
 /** Resolves with the token, or with undefined if the controller rejects the login. */
-export async function logIn(run: Run, node: NodeConnection, account: AdminAccount): Promise<string | undefined> {
-  try {
-    return await clientsOf(run).controllers.login(node, account.username, account.password, run.signal);
-  } catch (error) {
-    if (ClusterError.is(error, 'loginRejected')) return undefined;
-    throw error;
-  }
-}
+export const logIn = (
+  run: Run,
+  node: NodeConnection,
+  { username, password }: AdminAccount,
+): Promise<string | undefined> =>
+  clientsOf(run).controllers.login(node, username, password, run.signal).catch(ignoring('loginRejected'));
 
 /** Resolves with the token, or with undefined if registration is closed. */
 async function register(run: Run, node: NodeConnection, account: AdminAccount): Promise<string | undefined> {
@@ -88,4 +82,10 @@ async function register(run: Run, node: NodeConnection, account: AdminAccount): 
     return await register(run, node, other);
   }
   return await controllers.login(node, username, password, run.signal);
+}
+
+/** `controller` is logged in as this user. Only administrators may list the users. */
+export async function isAdministrator(controller: Controller, username: string): Promise<boolean> {
+  const users = await controller.listUsers().catch(ignoring('controllerRefused'));
+  return users?.some((user) => user.username === username && user.isAdmin) === true;
 }

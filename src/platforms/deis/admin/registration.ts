@@ -1,13 +1,14 @@
+import type { RegistrationMode } from '../../../core/model/registrationModes';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import { waitFor } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
 import { readAdminAccount } from '../apps/adminAccount';
 import { ignoreUnavailable } from '../apps/askController';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { waitUntil } from '../../../core/plan/poll';
-import type { Run } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { logIn } from './registerAdmin';
-import type { RegistrationMode } from '../../../core/model/registrationModes';
+import { getKey, setKey } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';
+import { logIn } from './registerAdmin';
 
 const MODE_KEY = '/deis/controller/registrationMode';
 /** What the controller sets when it finds no mode. */
@@ -16,26 +17,20 @@ const DEFAULT_MODE = 'enabled';
 const TIMEOUT_MS = 5 * 60_000;
 
 /** As set in etcd, where the user may have written anything. */
-export const readRegistrationMode = async (run: Run): Promise<string> =>
-  (await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, MODE_KEY, run.signal))) ?? DEFAULT_MODE;
+export const readRegistrationMode = async (run: Run): Promise<string> => (await getKey(run, MODE_KEY)) ?? DEFAULT_MODE;
 
 /** Resolves when the controller follows the new mode. */
 export async function changeRegistrationMode(run: Run, mode: RegistrationMode): Promise<void> {
-  await onAnyNode(run, (node) => clientsOf(run).etcd.setKey(node, MODE_KEY, mode, run.signal));
+  await setKey(run, MODE_KEY, mode);
   await waitForRegistrationMode(run, mode);
 }
 
 /** Waits until registrations are accepted and refused by this mode, whatever etcd says. */
 export async function waitForRegistrationMode(run: Run, mode: string): Promise<void> {
-  const check = async (): Promise<true | undefined> =>
-    (await onAnyNode(run, (node) => isFollowed(run, node, mode))) ? true : undefined;
-  await waitUntil(() => ignoreUnavailable(check), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  const check = (): Promise<boolean> => onAnyNode(run, (node) => isFollowed(run, node, mode));
+  await waitFor(run, async () => (await ignoreUnavailable(check)) === true, {
     timeoutMs: TIMEOUT_MS,
-    onTimeout: () => ({
-      message: `The Deis controller did not read the new registration mode, ${mode}, for 5 minutes. ${tryAgain(run)}`,
-    }),
+    message: `The Deis controller did not read the new registration mode, ${mode}, for 5 minutes. ${tryAgain(run)}`,
   });
 }
 

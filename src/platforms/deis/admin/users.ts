@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { type Run, unverified } from '../../../core/ports/step';
+import { unverified, type Run } from '../../../core/ports/step';
 import type { Login, Users } from '../../../core/ports/users';
 import { readAdminAccount, requireAdminAccount, storeAdminAccount } from '../apps/adminAccount';
 import { waitForController } from '../apps/askController';
@@ -9,7 +9,7 @@ import { withController } from '../apps/withController';
 import { clientsOf } from '../clients/clients';
 import { addUser } from './addUser';
 import { adminSteps } from './adminSteps';
-import { isAdministrator } from './isAdministrator';
+import { isAdministrator } from './registerAdmin';
 import { changeRegistrationMode, readRegistrationMode } from './registration';
 
 /** The users of the Deis controller. */

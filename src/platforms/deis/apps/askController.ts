@@ -1,8 +1,8 @@
 import { ensureQuorum } from '../../../core/machines/explain';
-import { waitUntil } from '../../../core/plan/poll';
-import type { Run } from '../../../core/ports/step';
-import { ClusterError } from '../../../core/model/errors';
+import { ignoring } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
+import { waitForValue } from '../../../core/plan/poll';
+import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 
 /** After its node has failed, the controller starts on another one, and its database may have to be restored first. */
@@ -13,26 +13,16 @@ const TIMEOUT_MS = 5 * 60_000;
  * @throws ClusterError quorumLost, timedOut
  */
 export async function askController<T>(run: Run, ask: () => Promise<T | undefined>): Promise<T> {
-  return await waitUntil(
-    async () => {
-      const answer = await ignoreUnavailable(ask);
-      if (answer === undefined) run.report('waiting for the Deis controller');
-      return answer;
-    },
-    {
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs: TIMEOUT_MS,
-      onTimeout: async () => {
-        await ensureQuorum(run);
-        return {
-          message:
-            'The Deis controller did not answer for 5 minutes. Check the units under Platform, and run Start Platform if it is stopped.',
-          remedy: 'startPlatform',
-        };
-      },
-    },
-  );
+  const probe = async (): Promise<T | undefined> => {
+    const answer = await ignoreUnavailable(ask);
+    if (answer === undefined) run.report('waiting for the Deis controller');
+    return answer;
+  };
+  const message = async (): Promise<string> => {
+    await ensureQuorum(run);
+    return 'The Deis controller did not answer for 5 minutes. Check the units under Platform, and run Start Platform if it is stopped.';
+  };
+  return await waitForValue(run, probe, { timeoutMs: TIMEOUT_MS, message, remedy: 'startPlatform' });
 }
 
 /** Before a request that must not be repeated. @throws ClusterError quorumLost, timedOut */
@@ -45,11 +35,5 @@ export async function waitForController(run: Run): Promise<void> {
 }
 
 /** Resolves with undefined while the controller does not answer, so that `waitUntil` asks again. */
-export async function ignoreUnavailable<T>(probe: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await probe();
-  } catch (error) {
-    if (ClusterError.is(error, 'controllerUnavailable')) return undefined;
-    throw error;
-  }
-}
+export const ignoreUnavailable = <T>(probe: () => Promise<T>): Promise<T | undefined> =>
+  probe().catch(ignoring('controllerUnavailable'));

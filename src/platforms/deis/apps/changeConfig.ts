@@ -1,11 +1,11 @@
-import { ClusterError } from '../../../core/model/errors';
-import type { Run } from '../../../core/ports/step';
-import { applyChanges, changeProblem, configProblem, timesOf, type Config } from './configRules';
 import type { ConfigChanges } from '../../../core/model/apps';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
+import type { Run } from '../../../core/ports/step';
 import type { Controller } from '../clients/controllerApi';
+import { waitForController } from './askController';
+import { applyChanges, changeProblem, configProblem, timesOf, type Config } from './configRules';
 import { releaseOnce } from './releaseOnce';
 import { readRunning, restoreAfter, type Running } from './restore';
-import { waitForController } from './askController';
 import { withController } from './withController';
 
 interface Before {
@@ -27,7 +27,7 @@ export function changeConfig(
   return async (controller, run) => {
     before ??= { running: await readRunning(controller, app), config: await controller.getConfig(app) };
     const problem = changeProblem(app, before.config, values);
-    if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+    if (problem !== undefined) throw invalidInput(problem);
     send ??= sendConfig(app, before.config, values);
     try {
       await send(controller, run);

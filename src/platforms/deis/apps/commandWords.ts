@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
 
 /** Quoted text, an escaped character, or one that means nothing to a shell. */
 const PART = /'([^']*)'|"((?:[^"\\$`]|\\[^])*)"|\\([^])|([^\s'"\\$`|&;<>()*?])/gy;
@@ -26,7 +26,6 @@ export function commandWords(app: string, command: string): string[] {
 }
 
 const needsShell = (app: string): ClusterError =>
-  new ClusterError(
+  invalidInput(
     `The image of ${app} has no shell (/bin/sh), so variables, patterns, pipes and redirections don't work. Enter one program of the image with its arguments, and put special characters in single quotes.`,
-    { code: 'invalidInput' },
   );

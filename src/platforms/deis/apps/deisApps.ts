@@ -1,6 +1,6 @@
 import { refuse, requireDomain } from '../../../core/model/appRules';
 import type { App } from '../../../core/model/apps';
-import { ClusterError } from '../../../core/model/errors';
+import { ignoring } from '../../../core/model/errors';
 import type { PlatformApps } from '../../../core/ports/platformApps';
 import type { Controller } from '../clients/controllerApi';
 import { readDetails } from './appDetails';
@@ -42,10 +42,8 @@ export const deisApps: PlatformApps = {
 
   destroy(app) {
     const send = (controller: Controller): Promise<void> => controller.destroyApp(app);
-    const resume = (controller: Controller): Promise<void> =>
-      send(controller).catch((error: unknown) => {
-        if (!ClusterError.is(error, 'notFound')) throw error; // The first call has destroyed it.
-      });
+    // The first call may have destroyed it.
+    const resume = (controller: Controller): Promise<void> => send(controller).catch(ignoring('notFound'));
     return callController(sendOnce(send, resume), {
       async progress(controller) {
         const left = (await controller.listProcesses(app)).length;

@@ -1,13 +1,13 @@
-import { ClusterError } from '../../../core/model/errors';
 import type { App } from '../../../core/model/apps';
-import { waitUntil } from '../../../core/plan/poll';
+import { ClusterError } from '../../../core/model/errors';
+import { waitForValue } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
-import { readReleases } from './appDetails';
-import { timesOf } from './configRules';
 import type { Controller } from '../clients/controllerApi';
-import { releaseOnce, readNewestVersion } from './releaseOnce';
-import { endOldCommand, readProcessTypes, rollBackTo } from './serving';
+import { readReleases } from './appDetails';
 import { waitForController } from './askController';
+import { timesOf } from './configRules';
+import { readNewestVersion, releaseOnce } from './releaseOnce';
+import { endOldCommand, readProcessTypes, rollBackTo } from './serving';
 import { withController } from './withController';
 
 /** When their node has failed, the registry and the database start on another one. Until then the controller refuses releases. */
@@ -82,14 +82,12 @@ export async function restore(run: Run, app: string, before: Running): Promise<R
     warn(error);
   };
   try {
-    await waitUntil(() => attempt().then(() => true, tryAgain), {
-      clock: run.provider.clock,
-      signal: run.signal,
+    await waitForValue(run, () => attempt().then(() => true, tryAgain), {
       timeoutMs: TIMEOUT_MS,
       firstWaitMs: PAUSE_MS,
       maxWaitMs: PAUSE_MS,
       frequentForMs: TIMEOUT_MS,
-      onTimeout: () => ({ message: 'The Deis controller refused it for 5 minutes.' }),
+      message: 'The Deis controller refused it for 5 minutes.',
     });
     const text = state.isRolledBack || state.isScaled ? ` ${app} runs v${version} again.` : '';
     return { text, hasFailed: false };

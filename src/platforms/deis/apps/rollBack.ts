@@ -1,9 +1,9 @@
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
+import type { Controller } from '../clients/controllerApi';
 import { readReleases } from './appDetails';
 import { changesTo } from './changeConfig';
 import { configProblem } from './configRules';
-import type { Controller } from '../clients/controllerApi';
 import { readNewestVersion, releaseOnce } from './releaseOnce';
 import { readRunning, restore, restoreAfter, type Running } from './restore';
 import { countServing, keepServing, rollBackTo } from './serving';
@@ -18,7 +18,7 @@ export function rollBack(app: string, version: number): Work {
   return async (controller, run) => {
     if (before === undefined) {
       const problem = await rollBackProblem(controller, app, version);
-      if (problem !== undefined) throw new ClusterError(problem, { code: 'invalidInput' });
+      if (problem !== undefined) throw invalidInput(problem);
       keep = keepConfig(app, await controller.getConfig(app));
       before = await readRunning(controller, app);
     }
@@ -47,7 +47,7 @@ async function findBadConfig(
   const [newest, config] = await read.catch(() => [0, {}] as const);
   const advice = `v${version} has this configuration: choose another release.`;
   const problem = newest > before.version ? configProblem(app, config, advice) : undefined;
-  return problem === undefined ? undefined : new ClusterError(problem, { code: 'invalidInput' });
+  return problem === undefined ? undefined : invalidInput(problem);
 }
 
 /**

@@ -1,18 +1,19 @@
-import { findRegistry } from './registry';
-import { ClusterError } from '../../../core/model/errors';
-import { isNodeFailure, nodesToAsk, withNode } from '../../../core/nodes/nodes';
-import { parseProcessUnit } from '../../../core/model/apps';
 import { lostCommand } from '../../../core/apps/runInTerminal';
+import { parseProcessUnit } from '../../../core/model/apps';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { isNodeFailure, nodesToAsk, withNode } from '../../../core/nodes/nodes';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
-import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { AppCommand, CommandOutput } from '../../../core/ports/platformApps';
+import type { Run } from '../../../core/ports/step';
+import type { Controller } from '../clients/controllerApi';
 import { askController } from './askController';
-import { withController } from './withController';
 import { runContainer, type Container } from './commandContainer';
-import { readCommandImage, type CommandImage } from './commandImage';
 import { commandWords } from './commandWords';
+import { findRegistry } from './registry';
+import { readRunning } from './restore';
+import { withController } from './withController';
 
 /** As long as a process of an app may take to pull its image. */
 const PULL_MS = 20 * 60_000;
@@ -93,3 +94,35 @@ async function containerFor(run: Run, node: NodeConnection, image: string, wante
 
 const lastLine = (text: string): string =>
   excerpt(splitLines(text).findLast((line) => !line.startsWith("See 'docker")) ?? 'no output', 200);
+
+/** What a command runs in. */
+interface CommandImage {
+  /** `shop:v3`, in the platform's registry. It has the app's configuration as its environment. */
+  readonly name: string;
+  /** `v3` */
+  readonly release: string;
+  readonly isFromBuildpack: boolean;
+}
+
+/**
+ * The image of the release that the app runs: a later one may have failed, and has no image then.
+ * @throws ClusterError invalidInput before the first deploy
+ */
+async function readCommandImage(controller: Controller, app: string): Promise<CommandImage> {
+  const [running, processes, builds] = await Promise.all([
+    readRunning(controller, app),
+    controller.listProcesses(app),
+    controller.listBuilds(app),
+  ]);
+  const versions = processes.filter(({ state }) => state === 'up').map(({ release }) => Number(release.slice(1)));
+  if (versions.length === 0 && !running.hasImage) {
+    throw invalidInput(`${app} has no image to run a command in. Run Deploy App first.`);
+  }
+  const version = versions.length === 0 ? running.version : Math.max(...versions);
+  const build = builds.find(({ releases }) => releases.includes(version));
+  return {
+    name: `${app}:v${version}`,
+    release: `v${version}`,
+    isFromBuildpack: build?.types.includes('cmd') === false,
+  };
+}

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { App, AppProcess, AppRelease } from '../../../core/model/apps';
-import { parseReply } from '../../../core/parse/reply';
-import type { AppKey, ControllerUser } from './controllerApi';
+import { parseJson, parseReply } from '../../../core/parse/reply';
+import type { AppImage, AppKey, ControllerUser } from './controllerApi';
 
 /** Replies of the Deis controller's REST API. */
 
@@ -58,13 +58,8 @@ export const parseConfig = (text: string): Record<string, string> =>
 
 /** The reason in an error reply: `{"detail": …}`, or messages by field. Undefined: there is none. */
 export function parseControllerError(text: string): string | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined; // A page of nginx or Django.
-  }
-  const messages = collectMessages(value);
+  // A page of nginx or Django has none.
+  const messages = collectMessages(parseJson(text));
   return messages.length === 0 ? undefined : messages.join(' ').slice(0, 500);
 }
 
@@ -92,12 +87,8 @@ const withField = (text: string, field: string): string =>
 /** The controller of Deis 1.13 sends the log as it is, earlier ones as a JSON string. Log lines begin with a date, never with a quote. */
 export function parseLog(reply: string): string {
   if (!reply.startsWith('"')) return reply;
-  try {
-    const text: unknown = JSON.parse(reply);
-    return typeof text === 'string' ? text : reply;
-  } catch {
-    return reply;
-  }
+  const text = parseJson(reply);
+  return typeof text === 'string' ? text : reply;
 }
 
 const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
@@ -109,4 +100,29 @@ export function looksLikeTime(value: string): boolean {
   if (day === undefined) return whole !== undefined;
   const time = Date.parse(day);
   return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
+}
+
+const builds = v.object({
+  results: v.array(
+    v.object({
+      uuid: v.string(),
+      sha: v.nullish(v.string(), ''),
+      dockerfile: v.nullish(v.string(), ''),
+      procfile: v.fallback(v.record(v.string(), v.unknown()), {}),
+    }),
+  ),
+});
+const releases = v.object({ results: v.array(v.object({ version: v.number(), build: v.nullish(v.string()) })) });
+
+/** Joins the controller's lists of builds and releases. */
+export function parseBuilds(buildsText: string, releasesText: string): AppImage[] {
+  const released = parseReply(releases, releasesText, "the controller's list of releases").results;
+  return parseReply(builds, buildsText, "the controller's list of builds").results.map((build) => {
+    // What a buildpack has built has no command of its own.
+    const hasCommand = build.sha === '' || build.dockerfile !== '';
+    return {
+      types: [...Object.keys(build.procfile).filter((type) => type !== 'cmd'), ...(hasCommand ? ['cmd'] : [])],
+      releases: released.filter((release) => release.build === build.uuid).map(({ version }) => version),
+    };
+  });
 }

@@ -64,7 +64,7 @@ export interface AppImage {
   readonly releases: readonly number[];
 }
 
-/** The controller for one user. `deploy`, `scale`, `setConfig`, `restart` and `rollBack` start processes, which may take minutes. */
+/** The controller for one user. `deploy`, `scale`, `setConfig` and `rollBack` start processes, which may take minutes. */
 export interface Controller {
   /** Administrators only. */
   listUsers(): Promise<ControllerUser[]>;
@@ -73,7 +73,6 @@ export interface Controller {
   listKeys(): Promise<AppKey[]>;
   /** ed25519 is refused; RSA and ECDSA are accepted. */
   addKey(id: string, publicKey: string): Promise<void>;
-  removeKey(id: string): Promise<void>;
 
   listApps(): Promise<App[]>;
   /** Without `id`, the controller chooses a name. */
@@ -82,7 +81,6 @@ export interface Controller {
 
   listProcesses(app: string): Promise<AppProcess[]>;
   scale(app: string, structure: Readonly<Record<string, number>>): Promise<void>;
-  restart(app: string, type?: string): Promise<void>;
 
   getConfig(app: string): Promise<Readonly<Record<string, string>>>;
   /** A null removes the value. Rejects with locked, and changes nothing, while the app is being configured elsewhere. */

@@ -1,10 +1,10 @@
-import type { Controller, ControllerApi } from './controllerApi';
-import { parseBuilds } from './parseBuilds';
 import { ClusterError } from '../../../core/model/errors';
+import type { HttpReply, NodeConnection } from '../../../core/ports/nodeConnection';
 import {
   looksLikeTime,
   parseApp,
   parseApps,
+  parseBuilds,
   parseConfig,
   parseDomains,
   parseKeys,
@@ -14,9 +14,9 @@ import {
   parseUser,
   parseUsers,
 } from './controller';
-import type { HttpReply, NodeConnection } from '../../../core/ports/nodeConnection';
-import type { EtcdApi } from './etcdApi';
+import type { Controller, ControllerApi } from './controllerApi';
 import { call, describeRefusal, send, type Call } from './controllerCall';
+import type { EtcdApi } from './etcdApi';
 
 /** The controller waits up to 20 minutes for each new process. */
 const START_MS = 25 * 60_000;
@@ -98,9 +98,6 @@ function openController(
     async addKey(id, publicKey) {
       await request('POST', '/keys/', { id, public: publicKey });
     },
-    async removeKey(id) {
-      await request('DELETE', `/keys/${encodeURIComponent(id)}`);
-    },
 
     listApps: async () => parseApps(await read(`/apps${PAGE}`)),
     createApp: async (id) => parseApp((await request('POST', '/apps/', id === undefined ? {} : { id })).body),
@@ -111,10 +108,6 @@ function openController(
     listProcesses: async (app) => parseProcesses(await read(appPath(app, `containers/${PAGE}`))),
     async scale(app, structure) {
       await request('POST', appPath(app, 'scale/'), structure, START_MS);
-    },
-    async restart(app, type) {
-      const part = type === undefined ? '' : `${encodeURIComponent(type)}/`;
-      await request('POST', appPath(app, `containers/${part}restart/`), {}, START_MS);
     },
 
     async getConfig(app) {

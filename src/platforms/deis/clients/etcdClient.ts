@@ -1,14 +1,6 @@
-import { ClusterError } from '../../../core/model/errors';
-import {
-  parseCopy,
-  parseEtcdError,
-  parseHealth,
-  parseKeyValue,
-  parseMember,
-  parseMembers,
-  parseSelf,
-} from './etcd';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
 import type { HttpReply, NodeConnection } from '../../../core/ports/nodeConnection';
+import { parseCopy, parseEtcdError, parseHealth, parseKeyValue, parseMember, parseMembers, parseSelf } from './etcd';
 import type { EtcdApi } from './etcdApi';
 import { createEtcdRequest, type EtcdRequest } from './etcdRequest';
 
@@ -36,7 +28,7 @@ function expectSuccess(node: NodeConnection, reply: HttpReply): HttpReply {
 function keyPath(key: string): string {
   const parts = key.split('/').slice(1);
   if (!key.startsWith('/') || parts.some((part) => part === '' || part === '.' || part === '..')) {
-    throw new ClusterError(`Invalid etcd key: "${key.slice(0, 80)}".`, { code: 'invalidInput' });
+    throw invalidInput(`Invalid etcd key: "${key.slice(0, 80)}".`);
   }
   return `/v2/keys/${parts.map(encodeURIComponent).join('/')}`;
 }
@@ -52,6 +44,9 @@ export function createEtcdApi(): EtcdApi {
     const reply = await request(node, call, signal);
     return isNoQuorum(reply) ? await request(node, call, signal) : reply;
   };
+  const read = async (node: NodeConnection, path: string, signal?: AbortSignal): Promise<HttpReply> =>
+    expectSuccess(node, await request(node, { method: 'GET', path }, signal));
+
   return {
     async isHealthy(node, signal) {
       const reply = await request(node, { method: 'GET', path: '/health' }, signal);
@@ -59,11 +54,7 @@ export function createEtcdApi(): EtcdApi {
       return reply.status === 503 ? false : parseHealth(expectSuccess(node, reply).body);
     },
 
-    async listMembers(node, signal) {
-      return parseMembers(
-        expectSuccess(node, await request(node, { method: 'GET', path: '/v2/members' }, signal)).body,
-      );
-    },
+    listMembers: async (node, signal) => parseMembers((await read(node, '/v2/members', signal)).body),
 
     async addMember(node, peerUrl, signal) {
       const body = { contentType: 'application/json', text: JSON.stringify({ peerURLs: [peerUrl] }) };
@@ -79,17 +70,13 @@ export function createEtcdApi(): EtcdApi {
     },
 
     async getCopy(node, signal) {
-      const { headers } = expectSuccess(node, await request(node, { method: 'GET', path: '/v2/keys/' }, signal));
+      const { headers } = await read(node, '/v2/keys/', signal);
       const path = '/v2/keys/_coreos.com/fleet/machines?recursive=true';
       const machines = await request(node, { method: 'GET', path }, signal);
       return parseCopy(headers['x-raft-index'], machines.status === 404 ? '' : expectSuccess(node, machines).body);
     },
 
-    async getSelf(node, signal) {
-      return parseSelf(
-        expectSuccess(node, await request(node, { method: 'GET', path: '/v2/stats/self' }, signal)).body,
-      );
-    },
+    getSelf: async (node, signal) => parseSelf((await read(node, '/v2/stats/self', signal)).body),
 
     async getKey(node, key, signal) {
       // Without `quorum=true` the member would answer from its own data, which may be old.

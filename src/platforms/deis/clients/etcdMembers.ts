@@ -1,13 +1,22 @@
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
 import type { JournalNode } from '../../../core/model/journal';
-import { isTransient } from '../../../core/plan/retry';
-import type { Run } from '../../../core/ports/step';
-import type { EtcdMember } from './etcdApi';
-import { clientsOf } from './clients';
 import { isJoining, type Member } from '../../../core/model/members';
-import { onHealthyMember } from './onHealthyMember';
+import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
+import { isTransient } from '../../../core/plan/retry';
 import type { ChangeVotes } from '../../../core/ports/membership';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
+import { clientsOf } from './clients';
+import type { EtcdMember } from './etcdApi';
+
+/** Calls `work` with a node whose etcd has quorum. A member without quorum may have an old list. */
+export const onHealthyMember = async <T>(run: Run, work: (node: NodeConnection) => Promise<T>): Promise<T> =>
+  await onAnyNode(run, async (node, name) => {
+    if (!(await clientsOf(run).etcd.isHealthy(node, run.signal))) {
+      throw new ClusterError(`etcd on ${name} has no quorum.`, { code: 'etcdUnavailable', remedy: 'powerOnNode' });
+    }
+    return await work(node);
+  });
 
 /** For long waits that would not notice a lost quorum. With `maxSilenceMs` they end in time. */
 export async function withQuorum<T>(run: Run, look: () => Promise<T>): Promise<T> {

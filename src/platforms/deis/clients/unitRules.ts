@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../core/model/errors';
+import { invalidInput } from '../../../core/model/errors';
 import type { DesiredState, UnitOption } from '../model/units';
 
 /**
@@ -12,35 +12,33 @@ const STATES: readonly string[] = ['inactive', 'loaded', 'launched'] satisfies D
 /** The maximum line length of fleet's parser for unit files (go-systemd, unit/deserialize.go). */
 const MAX_LINE_BYTES = 2048;
 
-const refuse = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
-
 export function checkUnitName(name: string): void {
   const dot = name.lastIndexOf('.');
   if (!NAME.test(name) || dot < 1 || !SUFFIXES.includes(name.slice(dot + 1))) {
-    throw refuse(`fleet does not accept the unit name "${name.slice(0, 80)}".`);
+    throw invalidInput(`fleet does not accept the unit name "${name.slice(0, 80)}".`);
   }
 }
 
 export function checkDesiredState(name: string, state: string): void {
   if (!STATES.includes(state)) {
-    throw refuse(`Invalid state "${state.slice(0, 40)}" for ${name}. Use inactive, loaded or launched.`);
+    throw invalidInput(`Invalid state "${state.slice(0, 40)}" for ${name}. Use inactive, loaded or launched.`);
   }
 }
 
 /** A line break in a value would add further options, and a backslash at its end would join the next line. */
 export function checkOptions(name: string, options: readonly UnitOption[]): void {
   if (options.length === 0) {
-    throw refuse(`The unit ${name} is empty.`);
+    throw invalidInput(`The unit ${name} is empty.`);
   }
   for (const { section, name: option, value } of options) {
     if (!/^[A-Za-z0-9-]+$/.test(section) || !/^[A-Za-z0-9-]+$/.test(option)) {
-      throw refuse(`${name} has an option with an invalid name.`);
+      throw invalidInput(`${name} has an option with an invalid name.`);
     }
     if (/[\r\n\0]/.test(value) || value.endsWith('\\')) {
-      throw refuse(`The option ${option} of ${name} must be a single line.`);
+      throw invalidInput(`The option ${option} of ${name} must be a single line.`);
     }
     if (Buffer.byteLength(`${option}=${value}`) > MAX_LINE_BYTES) {
-      throw refuse(`The option ${option} of ${name} is longer than fleet's limit of ${MAX_LINE_BYTES} bytes.`);
+      throw invalidInput(`The option ${option} of ${name} is longer than fleet's limit of ${MAX_LINE_BYTES} bytes.`);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { refuse } from '../../../core/model/appRules';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/deployer';
 import type { GitState, PackedFolder } from '../../../core/ports/deployTools';
@@ -92,7 +92,7 @@ async function releaseFrom(run: Run, wanted: Wanted): Promise<void> {
     return;
   }
   if (dockerfile === undefined) {
-    throw new ClusterError(`${source.folder} has no Dockerfile.`, { code: 'invalidInput' });
+    throw invalidInput(`${source.folder} has no Dockerfile.`);
   }
   context.report('Reading the folder', 0.05);
   const pack = (): Promise<PackedFolder> => folders.pack(source.folder, run.signal);
@@ -120,7 +120,7 @@ async function releaseByName(
     await checkImage(run, image);
   } else {
     const message = 'On CoreOS an image keeps its own ports. Leave "port" out, or deploy a folder with a Dockerfile.';
-    throw new ClusterError(message, { code: 'invalidInput' });
+    throw invalidInput(message);
   }
   const release = await wanted.create();
   context.report(`Releasing ${image}`, 0.5);

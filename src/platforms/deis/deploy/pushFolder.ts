@@ -1,14 +1,15 @@
-import { ClusterError } from '../../../core/model/errors';
-import { BUILDER_PORT } from '../model/ports';
-import { onAnyNode } from '../../../core/nodes/nodes';
 import type { OpenSshReader } from '../../../core/keys/privateKey';
+import { ClusterError } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
 import { stripColours } from '../../../core/parse/lines';
-import type { Run } from '../../../core/ports/step';
-import { BuildOutput, explainFailure } from './buildOutput';
 import type { DeployContext } from '../../../core/ports/deployer';
 import type { GitClient } from '../../../core/ports/deployTools';
-import { preparePushKey, publicLineOf } from './pushKey';
+import type { Run } from '../../../core/ports/step';
+import { getKey } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';
+import { BUILDER_PORT } from '../model/ports';
+import { BuildOutput, explainFailure } from './buildOutput';
+import { preparePushKey, publicLineOf } from './pushKey';
 
 const CONNECT_MS = 10_000;
 /** Private keys, which deis-builder shares with its successors on other nodes. Only their public part leaves this file. */
@@ -17,8 +18,7 @@ const HOST_KEYS = ['ecdsa', 'rsa', 'ed25519'].map((type) => `/deis/builder/sshHo
 const MAX_OUTPUT = 64 * 1024;
 
 /** deis-builder publishes its address while it runs. */
-export const hasBuilder = async (run: Run): Promise<boolean> =>
-  (await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, '/deis/builder/host', run.signal))) !== undefined;
+export const hasBuilder = async (run: Run): Promise<boolean> => (await getKey(run, '/deis/builder/host')) !== undefined;
 
 interface Push {
   readonly app: string;

@@ -1,15 +1,13 @@
-import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import type { CephHealth, CephOsd } from '../clients/ceph';
-import { parseCephHealth, parseOsds } from '../clients/ceph';
-import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
-import type { Run } from '../../../core/ports/step';
+import { ClusterError, ignoring } from '../../../core/model/errors';
+import { SILENCE_MS, waitFor, waitForValue } from '../../../core/plan/poll';
 import { Stopwatch } from '../../../core/plan/stopwatch';
-import { ceph, hasCeph } from './cephClient';
+import type { Run } from '../../../core/ports/step';
+import { deleteKey, getKey } from '../clients/anyNode';
+import type { CephHealth, CephOsd } from '../clients/ceph';
 import { withQuorum } from '../clients/etcdMembers';
-import { deleteKey, MAX_STOPPING_MS, stopContainer, type LeavingNode } from './leavingNode';
+import { ceph, hasCeph, listOsds, readHealth } from './cephClient';
+import { MAX_STOPPING_MS, stopContainer, type LeavingNode } from './leavingNode';
 import { refuseToBreakMajority, releaseMonitor, removeMonitor, removeStoppedMonitor } from './removeMonitor';
-import { clientsOf } from '../clients/clients';
 
 /** Deis keeps three copies of all data, each on another node. */
 const COPIES = 3;
@@ -25,7 +23,7 @@ const POLL_MS = 2_000;
 
 /** The state of the platform's data. Undefined if the platform is not installed or was never started. */
 export async function cephHealth(run: Run): Promise<CephHealth | undefined> {
-  return (await hasCeph(run)) ? parseCephHealth(await ceph(run, ['status', '--format', 'json'])) : undefined;
+  return (await hasCeph(run)) ? await readHealth(run) : undefined;
 }
 
 /**
@@ -54,7 +52,7 @@ export async function leaveCeph(run: Run, node: LeavingNode): Promise<void> {
 export async function refuseToLeaveCeph(run: Run, node: LeavingNode): Promise<void> {
   if (!(await hasCeph(run))) return;
   await refuseToBreakMajority(run, node);
-  const up = (await listOsds(run, node)).filter(({ isUp }) => isUp);
+  const up = (await listOsds(run, node.name)).filter(({ isUp }) => isUp);
   if (up.length < COPIES && up.some(({ address }) => address === node.privateAddress)) {
     throw new ClusterError(
       `${node.name} may have the only copy of some of the platform's data: ${up.length} Ceph OSDs are up, ${COPIES} needed. Power on the other nodes, or run Replace Node on the deleted ones first.`,
@@ -72,21 +70,13 @@ export async function moveData(run: Run, node: LeavingNode): Promise<void> {
 /** Stores data on the node again after `moveData`. First waits for its monitor, which Ceph may need for a majority. */
 export async function returnData(run: Run, node: LeavingNode): Promise<void> {
   if (!(await hasCeph(run))) return;
-  const osds = await waitUntil(() => osdsOf(run, node).catch(ignoreNoQuorum), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  const osds = await waitForValue(run, () => osdsOf(run, node).catch(ignoring('quorumLost')), {
     timeoutMs: MAX_STARTING_MS,
-    onTimeout: () => ({
-      message: `The Ceph monitor on ${node.name} did not start again within ${MAX_STARTING_MS / 60_000} minutes. Check the journal of deis-store-monitor there, then run Resume Setup.`,
-    }),
+    message: `The Ceph monitor on ${node.name} did not start again within ${MAX_STARTING_MS / 60_000} minutes. Check the journal of deis-store-monitor there, then run Resume Setup.`,
   });
   for (const { id } of osds.filter(({ isIn }) => !isIn)) {
     await ceph(run, ['osd', 'in', String(id)], node.name);
   }
-}
-
-function ignoreNoQuorum(error: unknown): undefined {
-  if (!ClusterError.is(error, 'quorumLost')) throw error;
 }
 
 /** Removes a node from Ceph that was lost together with others. Nothing is copied. */
@@ -102,13 +92,10 @@ export async function forgetInCeph(run: Run, node: LeavingNode): Promise<void> {
   await removeMonitor(run, node);
 }
 
-const listOsds = async (run: Run, node: LeavingNode): Promise<CephOsd[]> =>
-  parseOsds(await ceph(run, ['osd', 'dump', '--format', 'json'], node.name));
-
 /** Compared by address: an OSD number may have been reused. Only an OSD that never started has no address. */
 async function osdsOf(run: Run, node: LeavingNode): Promise<CephOsd[]> {
-  const id = await onAnyNode(run, (any) => clientsOf(run).etcd.getKey(any, osdKey(node), run.signal));
-  return (await listOsds(run, node)).filter(
+  const id = await getKey(run, osdKey(node));
+  return (await listOsds(run, node.name)).filter(
     (osd) => osd.address === node.privateAddress || (osd.address === undefined && String(osd.id) === id),
   );
 }
@@ -117,7 +104,7 @@ const osdKey = ({ privateAddress }: LeavingNode): string => `/deis/store/osds/${
 
 async function copyData(run: Run, node: LeavingNode, id: number): Promise<void> {
   run.report(`copying the data of ${node.name} to other nodes`);
-  const osds = await listOsds(run, node);
+  const osds = await listOsds(run, node.name);
   const own = osds.find((osd) => osd.id === id);
   const isOut = own?.isIn === false;
   const others = osds.filter((osd) => osd.isUp && osd.isIn && osd.id !== id).length;
@@ -163,7 +150,7 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
       await node.check?.();
       sinceCheck.reset();
     }
-    const { clean } = parseCephHealth(await ceph(run, ['status', '--format', 'json'], node.name));
+    const { clean } = await readHealth(run, node.name);
     percent = Math.floor(100 * clean);
     run.report(`${percent} % of the platform's data is fully replicated${where}`);
     return clean === 1;
@@ -186,7 +173,7 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
 }
 
 const isUp = async (run: Run, node: LeavingNode, id: number): Promise<boolean> =>
-  (await listOsds(run, node)).some((osd) => osd.id === id && osd.isUp);
+  (await listOsds(run, node.name)).some((osd) => osd.id === id && osd.isUp);
 
 async function staysUp(run: Run, node: LeavingNode, id: number): Promise<boolean> {
   const { clock } = run.provider;

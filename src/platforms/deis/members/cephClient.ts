@@ -1,9 +1,18 @@
 import { ClusterError } from '../../../core/model/errors';
 import { commandFailed, succeeds } from '../../../core/nodes/command';
 import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../../../core/nodes/nodes';
-import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run } from '../../../core/ports/step';
+import { getUnit } from '../clients/anyNode';
+import {
+  parseCephHealth,
+  parseMonitors,
+  parseOsds,
+  type CephHealth,
+  type CephMonitor,
+  type CephOsd,
+} from '../clients/ceph';
 import { clientsOf } from '../clients/clients';
 
 export const MONITOR_CONTAINER = 'deis-store-monitor';
@@ -29,6 +38,15 @@ export const hasCeph = (run: Run): Promise<boolean> =>
 export const ceph = (run: Run, command: readonly string[], lost?: string): Promise<string> =>
   runInMonitor(run, ['ceph', ...command], lost);
 
+export const listOsds = async (run: Run, lost?: string): Promise<CephOsd[]> =>
+  parseOsds(await ceph(run, ['osd', 'dump', '--format', 'json'], lost));
+
+export const listMonitors = async (run: Run, lost?: string): Promise<CephMonitor[]> =>
+  parseMonitors(await ceph(run, ['quorum_status'], lost));
+
+export const readHealth = async (run: Run, lost?: string): Promise<CephHealth> =>
+  parseCephHealth(await ceph(run, ['status', '--format', 'json'], lost));
+
 /** Runs a command in the container of any monitor, except on the node `lost`. Waits for monitors that are still starting. */
 export async function runInMonitor(run: Run, command: readonly string[], lost?: string): Promise<string> {
   const { clock } = run.provider;
@@ -46,11 +64,8 @@ export async function runInMonitor(run: Run, command: readonly string[], lost?: 
   }
 }
 
-export const isMonitorLaunched = (run: Run): Promise<boolean> =>
-  onAnyNode(
-    run,
-    async (node) => (await clientsOf(run).fleet.getUnit(node, UNIT, run.signal))?.desiredState === 'launched',
-  );
+export const isMonitorLaunched = async (run: Run): Promise<boolean> =>
+  (await getUnit(run, UNIT))?.desiredState === 'launched';
 
 async function runInAnyMonitor(run: Run, command: readonly string[], lost?: string): Promise<string | undefined> {
   for (const name of nodesToAsk(run).filter((candidate) => candidate !== lost)) {

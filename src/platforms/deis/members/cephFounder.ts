@@ -1,11 +1,10 @@
 import { ClusterError } from '../../../core/model/errors';
-import { nodeNamed, onAnyNode } from '../../../core/nodes/nodes';
-import { parseMonitors } from '../clients/ceph';
+import { nodeNamed } from '../../../core/nodes/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
-import { ceph, hasCeph, isMonitorLaunched } from './cephClient';
+import { getKey, setKey } from '../clients/anyNode';
 import { withQuorum } from '../clients/etcdMembers';
-import { clientsOf } from '../clients/clients';
+import { hasCeph, isMonitorLaunched, listMonitors } from './cephClient';
 
 /**
  * The host name of the first monitor. Deis writes it into ceph.conf as the only initial member, so an empty monitor with this name
@@ -14,9 +13,6 @@ import { clientsOf } from '../clients/clients';
 const FOUNDER_KEY = '/deis/store/monSetupLock';
 /** The monitor runs by now, unless its image is still being pulled. */
 const JOIN_MS = 10 * 60_000;
-
-const getKey = (run: Run, key: string): Promise<string | undefined> =>
-  onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, key, run.signal));
 
 /** Runs before a node gets a new droplet, and after nodes have left. `changing`: the node that leaves or joins. */
 export const keepFounderStep = (changing?: string): Step => ({
@@ -30,7 +26,7 @@ export const keepFounderStep = (changing?: string): Step => ({
     const staying = await findStaying(run, changing);
     const [first] = staying;
     if (first === undefined || staying.includes((await getKey(run, FOUNDER_KEY)) ?? '')) return;
-    await onAnyNode(run, (node) => clientsOf(run).etcd.setKey(node, FOUNDER_KEY, first, run.signal));
+    await setKey(run, FOUNDER_KEY, first);
   },
 
   verify: unverified, // `observe` only tells whether there is a Ceph.
@@ -42,7 +38,7 @@ async function findStaying(run: Run, changing: string | undefined): Promise<stri
     name === changing || privateAddress === undefined ? [] : [privateAddress],
   );
   try {
-    const monitors = parseMonitors(await ceph(run, ['quorum_status'], changing));
+    const monitors = await listMonitors(run, changing);
     const up = monitors.filter(({ isUp, address }) => isUp && addresses.includes(address));
     if (up.length > 0) return up.map(({ name }) => name);
   } catch (error) {
@@ -62,7 +58,7 @@ export const joinCephStep = (name: string): Step => ({
   async apply(run) {
     const { privateAddress } = nodeNamed(run, name);
     const hasJoined = async (): Promise<boolean> => {
-      const up = parseMonitors(await ceph(run, ['quorum_status'], name)).filter(({ isUp }) => isUp);
+      const up = (await listMonitors(run, name)).filter(({ isUp }) => isUp);
       // Ceph's client asks any monitor, so the answer may come from the new one.
       return up.length > 1 && up.some(({ address }) => address === privateAddress);
     };

@@ -1,15 +1,14 @@
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand } from '../../../core/nodes/command';
-import { nodeNamed, onAllNodes, onAnyNode, onEachNode, withNode } from '../../../core/nodes/nodes';
-import { parseMonitors } from '../clients/ceph';
-import { parseMonmap, type Monmap } from '../clients/monmap';
-import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
-import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { nodeNamed, onAllNodes, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { isRunning, systemctl } from '../../../core/nodes/systemctl';
+import { SILENCE_MS, waitFor, waitForValue } from '../../../core/plan/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { hasCeph } from './cephClient';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { deleteKey } from '../clients/anyNode';
+import { parseMonitors, parseMonmap, type Monmap } from '../clients/ceph';
 import { listMembers, memberAt, withQuorum } from '../clients/etcdMembers';
-import { clientsOf } from '../clients/clients';
-import { systemctl, isRunning } from '../../../core/nodes/systemctl';
+import { hasCeph } from './cephClient';
 
 const UNIT = 'deis-store-monitor';
 /** A container may take ten seconds to stop, and much longer on a node that swaps. */
@@ -54,7 +53,7 @@ export const recoverMonitorsStep: Step = {
     const lost = newest.monmap.monitors.filter(({ address }) => !staying.has(address));
     for (const { address } of lost) {
       // Clients would keep using it.
-      await onAnyNode(run, (any) => clientsOf(run).etcd.deleteKey(any, `/deis/store/hosts/${address}`, run.signal));
+      await deleteKey(run, `/deis/store/hosts/${address}`);
     }
     const names = lost.map(({ name }) => name);
     const shortened = await withNode(run, newest.node, (node) => removeFromMonmap(run, node, { folder, names }));
@@ -73,13 +72,9 @@ export const recoverMonitorsStep: Step = {
 
 /** Resolves with `hasCeph`. fleet may be back only minutes after etcd, which has just been restored. */
 const waitForFleet = (run: Run): Promise<boolean> =>
-  waitUntil(() => hasCeph(run), {
-    clock: run.provider.clock,
-    signal: run.signal,
+  waitForValue(run, () => hasCeph(run), {
     timeoutMs: SILENCE_MS,
-    onTimeout: () => ({
-      message: 'fleet did not answer for 5 minutes after etcd was restored. Run Resume Setup to keep waiting.',
-    }),
+    message: 'fleet did not answer for 5 minutes after etcd was restored. Run Resume Setup to keep waiting.',
   });
 
 /** The nodes that are members of etcd. */

@@ -1,9 +1,10 @@
 import { onAnyNode } from '../../../core/nodes/nodes';
-import { storeRouterCount } from '../units/storedRouterCount';
+import { record, type Run, type Step } from '../../../core/ports/step';
+import { putUnit } from '../clients/anyNode';
+import { clientsOf } from '../clients/clients';
 import { isRouter, plannedRouters, routerNumber } from '../model/platformUnits';
 import type { Unit } from '../model/units';
-import type { Run, Step } from '../../../core/ports/step';
-import { clientsOf } from '../clients/clients';
+import { storeRouterCount } from '../units/storedRouterCount';
 
 /** Each node can run one router. With more routers than nodes, one would never be scheduled. */
 export const fitRoutersStep: Step = {
@@ -54,15 +55,13 @@ export const addRouterStep: Step = {
 
   async apply(run) {
     const routerMeshSize = run.journal.data.nodes.length;
-    await run.journal.change((journal) => {
-      journal.spec = { ...journal.spec, routerMeshSize };
-    });
+    await record(run, { spec: { ...run.journal.data.spec, routerMeshSize } });
     const router = (await listUnits(run)).find(({ name }) => isRouter(name));
     if (router === undefined) return; // The platform is not installed.
     await storeRouterCount(run, routerMeshSize);
     // deisctl creates all routers from the same file.
     const unit = { ...router, name: `deis-router@${routerMeshSize}.service` };
-    await onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, unit, run.signal));
+    await putUnit(run, unit);
   },
 };
 

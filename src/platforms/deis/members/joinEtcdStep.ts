@@ -1,19 +1,18 @@
-import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
-import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { nodeNamed, withNode } from '../../../core/nodes/nodes';
-import { startEtcd } from '../setup/staticMembersStart';
-import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
-import { unverified, type Run, type Step } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { EtcdMember } from '../clients/etcdApi';
-import { countVotes, hostOf, listForJoin, memberAt, peerUrlOf } from '../clients/etcdMembers';
-import { clientsOf } from '../clients/clients';
-import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
-import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
-import { readLine } from '../../../core/nodes/files';
 import { ensureVotes } from '../../../core/members/forecastVotes';
-import { onHealthyMember } from '../clients/onHealthyMember';
+import { ClusterError, ignoring } from '../../../core/model/errors';
+import { runCommand } from '../../../core/nodes/command';
+import { readLine } from '../../../core/nodes/files';
+import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
+import { nodeNamed, withNode } from '../../../core/nodes/nodes';
+import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
+import { clientsOf } from '../clients/clients';
+import type { EtcdMember } from '../clients/etcdApi';
+import { countVotes, hostOf, listForJoin, memberAt, onHealthyMember, peerUrlOf } from '../clients/etcdMembers';
+import { startEtcd } from '../setup/etcdStep';
 
 /** A new member loads all data of etcd, which is slow on a node that swaps. */
 const TIMEOUT_MS = 10 * 60_000;
@@ -42,17 +41,12 @@ export const joinEtcdStep = (name: string): Step => ({
 /** True if the node's etcd is healthy and the others know its name, which they learn when it starts. */
 async function isMember(run: Run, name: string): Promise<boolean> {
   const own = memberAt(await listForJoin(run), addressOf(run, name));
-  return (
-    own !== undefined &&
-    own.name !== '' &&
-    (await withNode(run, name, async (node) => {
-      const { etcd } = clientsOf(run);
-      return (await etcd.isHealthy(node, run.signal)) && (await etcd.getSelf(node, run.signal)).id === own.id;
-    }).catch((error: unknown) => {
-      if (ClusterError.is(error, 'etcdUnavailable')) return false; // Its etcd has not started yet.
-      throw error;
-    }))
-  );
+  if (own === undefined || own.name === '') return false;
+  const { etcd } = clientsOf(run);
+  const isOwn = async (node: NodeConnection): Promise<boolean> =>
+    (await etcd.isHealthy(node, run.signal)) && (await etcd.getSelf(node, run.signal)).id === own.id;
+  // Its etcd may not have started yet.
+  return (await withNode(run, name, isOwn).catch(ignoring('etcdUnavailable'))) === true;
 }
 
 function addressOf(run: Run, name: string): string {

@@ -1,16 +1,15 @@
-import { ClusterError } from '../../../core/model/errors';
-import { withNode } from '../../../core/nodes/nodes';
 import { ensurePoweredOff } from '../../../core/machines/powerSteps';
+import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
+import { ClusterError, ignoring } from '../../../core/model/errors';
+import { withNode } from '../../../core/nodes/nodes';
+import { systemctl } from '../../../core/nodes/systemctl';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { clientsOf } from '../clients/clients';
 import type { EtcdMember } from '../clients/etcdApi';
+import { listMembers, memberAt, onHealthyMember } from '../clients/etcdMembers';
 import { leaveCeph, moveData } from './ceph';
-import { listMembers, memberAt } from '../clients/etcdMembers';
 import { refuseToLeave } from './refuseToLeave';
 import { releaseMonitor, removeSpareMonitor } from './removeMonitor';
-import { clientsOf } from '../clients/clients';
-import { systemctl } from '../../../core/nodes/systemctl';
-import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
-import { onHealthyMember } from '../clients/onHealthyMember';
 
 /** fleet stops each unit, and a container may take ten seconds. */
 const STOP_MS = 3 * 60_000;
@@ -39,10 +38,7 @@ const handOverStep = (name: string): Step => ({
     const privateAddress = leavingOf(run)?.privateAddress;
     if (privateAddress !== undefined) {
       // A node that is only off may return.
-      const check = (): Promise<void> =>
-        refuseToLeave(run, name).catch((error: unknown) => {
-          if (!ClusterError.is(error, 'quorumLost')) throw error;
-        });
+      const check = (): Promise<void> => refuseToLeave(run, name).catch(ignoring('quorumLost'));
       await moveData(run, { name, privateAddress, check });
       await releaseMonitor(run, { name, privateAddress });
     }
@@ -91,15 +87,9 @@ const leaveEtcdStep = (name: string): Step => ({
     if (privateAddress !== undefined) await removeSpareMonitor(run, { name, privateAddress });
     await onHealthyMember(run, (node) => clientsOf(run).etcd.removeMember(node, member.id, run.signal));
   },
-  async verify(run) {
-    if (!(await this.observe(run))) {
-      throw new ClusterError(
-        `etcd accepted the removal of ${name} but still lists it. Run Resume Setup to try again.`,
-        {
-          code: 'etcdUnavailable',
-          remedy: 'resumeSetup',
-        },
-      );
-    }
-  },
+  noEffect: () =>
+    new ClusterError(`etcd accepted the removal of ${name} but still lists it. Run Resume Setup to try again.`, {
+      code: 'etcdUnavailable',
+      remedy: 'resumeSetup',
+    }),
 });

@@ -1,9 +1,8 @@
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand, succeeds } from '../../../core/nodes/command';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
-import type { Run } from '../../../core/ports/step';
+import { withNode } from '../../../core/nodes/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { clientsOf } from '../clients/clients';
+import type { Run } from '../../../core/ports/step';
 
 /** Stopping a container, and until Ceph notices it. */
 export const MAX_STOPPING_MS = 2 * 60_000;
@@ -40,6 +39,3 @@ export async function stopContainer(run: Run, { name, powerOff }: LeavingNode, c
     await powerOff();
   }
 }
-
-export const deleteKey = (run: Run, key: string): Promise<void> =>
-  onAnyNode(run, (any) => clientsOf(run).etcd.deleteKey(any, key, run.signal));

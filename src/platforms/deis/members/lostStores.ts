@@ -1,12 +1,12 @@
-import { nodeNamed, onEachNode, type Outcome } from '../../../core/nodes/nodes';
 import { ensurePoweredOff } from '../../../core/machines/powerSteps';
-import { parseMonitors, parseOsds, parseStuckGroups } from '../clients/ceph';
+import { findDroplet } from '../../../core/members/quorumLoss';
+import { nodeNamed, onEachNode, type Outcome } from '../../../core/nodes/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
-import { forgetInCeph } from './ceph';
-import { ceph, hasCeph, runInMonitor } from './cephClient';
+import { parseStuckGroups } from '../clients/ceph';
 import { withQuorum } from '../clients/etcdMembers';
-import { findDroplet } from '../../../core/members/quorumLoss';
+import { forgetInCeph } from './ceph';
+import { ceph, hasCeph, listMonitors, listOsds, runInMonitor } from './cephClient';
 
 const START_MS = 10 * 60_000;
 /** An OSD that has a copy reports it within seconds. Data that stays stale this long has no copy. */
@@ -42,8 +42,8 @@ async function stopLeavingNode(run: Run): Promise<void> {
 
 /** The addresses that Ceph knows but that no node has, including those of nodes that left long ago. */
 async function lostAddresses(run: Run): Promise<string[]> {
-  const osds = parseOsds(await ceph(run, ['osd', 'dump', '--format', 'json']));
-  const monitors = parseMonitors(await ceph(run, ['quorum_status']));
+  const osds = await listOsds(run);
+  const monitors = await listMonitors(run);
   const known = [...osds, ...monitors].flatMap(({ address }) => (address === undefined ? [] : [address]));
   const kept = await keptAddresses(run);
   return [...new Set(known)].filter((address) => !kept.has(address));
@@ -96,7 +96,7 @@ const listLost = async (run: Run): Promise<string[]> =>
 async function waitForStores(run: Run): Promise<void> {
   let missing: string[] = [];
   const areUp = async (): Promise<boolean> => {
-    const osds = parseOsds(await ceph(run, ['osd', 'dump', '--format', 'json']));
+    const osds = await listOsds(run);
     // An OSD that has never started has no data.
     missing = osds.flatMap(({ id, address, isUp }) =>
       isUp || address === undefined ? [] : [`osd.${id} at ${address}`],

@@ -1,9 +1,8 @@
-import { onAnyNode } from '../../../core/nodes/nodes';
 import { clusterTag } from '../../../core/model/cluster';
 import type { Run } from '../../../core/ports/step';
+import { getKey } from '../clients/anyNode';
 import type { EtcdMember } from '../clients/etcdApi';
 import { hostOf, listForJoin, memberAt } from '../clients/etcdMembers';
-import { clientsOf } from '../clients/clients';
 
 /**
  * Resume Setup of earlier versions recorded a droplet that was made by hand under the name of a deleted node. etcd and Ceph still have
@@ -27,7 +26,7 @@ export async function findOldAddresses(run: Run, members: readonly EtcdMember[])
   const found = new Map<string, string>();
   for (const address of lost) {
     const key = `/deis/store/hosts/${address}`;
-    const host = await onAnyNode(run, (node) => clientsOf(run).etcd.getKey(node, key, run.signal));
+    const host = await getKey(run, key);
     // Without Ceph, it does not matter which node takes the place of which member.
     const name = outside.find((each) => !found.has(each) && (host === undefined || host.split('.')[0] === each));
     if (name !== undefined) found.set(name, address);

@@ -1,9 +1,9 @@
 import { nodeNamed } from '../../../core/nodes/nodes';
-import { notInstalled, notLaunched, notRunning, readPlatform, type PlatformState } from '../units/platformState';
-import { preseedStep } from '../setup/preseedStep';
-import { describeStuck, StartWatchdog } from '../units/startWatchdog';
-import { isRouter, type PlatformUnit } from '../model/platformUnits';
 import { inScope, unverified, type Run, type Step } from '../../../core/ports/step';
+import { isRouter, type PlatformUnit } from '../model/platformUnits';
+import { preseedStep } from '../setup/preseedStep';
+import { notInstalled, notLaunched, notRunning, readPlatform, type PlatformState } from '../units/platformState';
+import { describeStuck, StartWatchdog } from '../units/startWatchdog';
 
 const POLL_MS = 2_000;
 
@@ -52,9 +52,4 @@ async function readNode(run: Run, name: string): Promise<PlatformState> {
 }
 
 const missing = (state: PlatformState): unknown[] =>
-  state.expected.length > 0 && state.machines.length === 0
-    ? [...state.expected]
-    : notRunning(
-        state,
-        state.machines.map(({ id }) => id),
-      );
+  state.expected.length > 0 && state.machines.length === 0 ? [...state.expected] : notRunning(state);

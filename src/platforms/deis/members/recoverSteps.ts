@@ -1,23 +1,23 @@
-import { renderStaticMembers, STATIC_MEMBERS_FILE, MEMBER_DATA } from '../bases/shared/staticMembers';
-import { baseOf } from '../bases/base';
-import { ClusterError } from '../../../core/model/errors';
+import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/members/recoverSteps';
+import { ClusterError, ignoring } from '../../../core/model/errors';
 import { runCommand, succeeds } from '../../../core/nodes/command';
+import { isFolder, readLine } from '../../../core/nodes/files';
 import { isNodeFailure, nodeNamed, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
 import { waitFor } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Recovery } from '../../../core/ports/recovery';
+import type { Run, Step } from '../../../core/ports/step';
+import { baseOf } from '../bases/base';
+import { MEMBER_DATA, renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
+import { clientsOf } from '../clients/clients';
 import { hostOf, listForJoin } from '../clients/etcdMembers';
-import { joinEtcdStep } from './joinEtcdStep';
 import { keepFounderStep } from './cephFounder';
 import { recoverMonitorsStep } from './cephMonitors';
+import { joinEtcdStep } from './joinEtcdStep';
 import { forgetStoresStep, recreateLostDataStep } from './lostStores';
 import { spreadStep } from './spreadStep';
-import { clientsOf } from '../clients/clients';
-import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/members/recoverSteps';
-import type { Recovery } from '../../../core/ports/recovery';
-import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
-import { readLine, isFolder } from '../../../core/nodes/files';
 
 /** In /run, so that a reboot always deletes it: with this file, etcd forgets all other members when it starts. */
 const FORCE_FILE = '/run/systemd/system/etcd2.service.d/90-force-new-cluster.conf';
@@ -88,12 +88,7 @@ const forceStep: Step = {
 };
 
 const isHealthy = async (run: Run, node: NodeConnection): Promise<boolean> =>
-  await clientsOf(run)
-    .etcd.isHealthy(node, run.signal)
-    .catch((error: unknown) => {
-      if (ClusterError.is(error, 'etcdUnavailable')) return false;
-      throw error;
-    });
+  (await clientsOf(run).etcd.isHealthy(node, run.signal).catch(ignoring('etcdUnavailable'))) === true;
 
 /** A member list with this node alone. Without it, a node that loses its data would create a new cluster at its next boot. */
 async function singleMemberText(run: Run, node: NodeConnection): Promise<string> {

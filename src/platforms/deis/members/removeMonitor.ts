@@ -1,9 +1,10 @@
 import { ClusterError } from '../../../core/model/errors';
 import { quorumSize } from '../../../core/model/quorum';
-import { parseMonitors, type CephMonitor } from '../clients/ceph';
 import type { Run } from '../../../core/ports/step';
-import { ceph, hasCeph, MONITOR_CONTAINER } from './cephClient';
-import { deleteKey, stopContainer, type LeavingNode } from './leavingNode';
+import { deleteKey } from '../clients/anyNode';
+import type { CephMonitor } from '../clients/ceph';
+import { ceph, hasCeph, listMonitors, MONITOR_CONTAINER } from './cephClient';
+import { stopContainer, type LeavingNode } from './leavingNode';
 
 interface Monitors {
   readonly count: number;
@@ -45,7 +46,7 @@ async function dropMonitor(run: Run, node: LeavingNode, own: readonly CephMonito
 }
 
 async function readMonitors(run: Run, { name, privateAddress }: LeavingNode): Promise<Monitors> {
-  const monitors = parseMonitors(await ceph(run, ['quorum_status'], name));
+  const monitors = await listMonitors(run, name);
   const own = monitors.filter(({ address }) => address === privateAddress);
   const othersUp = monitors.filter(({ isUp, address }) => isUp && address !== privateAddress).length;
   return { count: monitors.length, own, othersUp, isNeeded: othersUp < quorumSize(monitors.length) };

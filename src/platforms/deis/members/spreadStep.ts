@@ -1,18 +1,16 @@
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import { isUnavailable, nodeOfMachine, readFleet, type Fleet } from '../units/platformState';
-import { DeadStarts, refuseDead } from '../units/deadStarts';
-import { StartWatchdog } from '../units/startWatchdog';
-import { BUILDER } from '../model/platformUnits';
-import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import type { DesiredState } from '../model/units';
-import { SILENCE_MS, waitUntil } from '../../../core/plan/poll';
-import { unverified, type Run, type Step } from '../../../core/ports/step';
-import { COMPONENTS, CONTROLLER, nextToMove } from './nextToMove';
-import { listMembers, memberAt } from '../clients/etcdMembers';
-import { clientsOf } from '../clients/clients';
-import { withoutSuffix } from '../../../core/model/units';
 import type { UnitInstance } from '../../../core/model/snapshot';
+import { hasStopped, isRunning } from '../../../core/model/unitHealth';
+import { withoutSuffix } from '../../../core/model/units';
+import { SILENCE_MS, waitForValue } from '../../../core/plan/poll';
+import { record, unverified, type Run, type Step } from '../../../core/ports/step';
+import { getUnit, putUnit } from '../clients/anyNode';
+import { listMembers, memberAt } from '../clients/etcdMembers';
+import { BUILDER, platformUnits } from '../model/platformUnits';
+import type { DesiredState, FleetMachine, Unit } from '../model/units';
+import { DeadStarts, refuseDead } from '../units/deadStarts';
+import { isUnavailable, nodeOfMachine, readFleet, type Fleet } from '../units/platformState';
+import { StartWatchdog } from '../units/startWatchdog';
 
 const SETTLE_MS = 5 * 60_000;
 /** A component may first have to pull its image. */
@@ -31,7 +29,7 @@ export const spreadStep: Step = {
 
   async apply(run) {
     await launchMoving(run);
-    const controller = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, CONTROLLER, run.signal));
+    const controller = await getUnit(run, CONTROLLER);
     try {
       if (controller?.desiredState === 'launched') await spread(run);
     } catch (error) {
@@ -69,30 +67,27 @@ async function spread(run: Run): Promise<void> {
   }
 }
 
-const waitFor = (
+function waitForFleet(
   run: Run,
   what: string,
   timeoutMs: number,
   holds: (fleet: Fleet) => boolean | Promise<boolean>,
-): Promise<Fleet> =>
-  waitUntil(
-    async () => {
-      const fleet = await readFleet(run);
-      return (await holds(fleet)) ? fleet : undefined;
-    },
-    {
-      clock: run.provider.clock,
-      signal: run.signal,
-      timeoutMs,
-      maxSilenceMs: SILENCE_MS,
-      frequentForMs: timeoutMs, // A crash is visible for five seconds.
-      onTimeout: () => ({ message: `${what} within ${timeoutMs / 60_000} minutes.` }),
-    },
-  );
+): Promise<Fleet> {
+  const probe = async (): Promise<Fleet | undefined> => {
+    const fleet = await readFleet(run);
+    return (await holds(fleet)) ? fleet : undefined;
+  };
+  return waitForValue(run, probe, {
+    timeoutMs,
+    maxSilenceMs: SILENCE_MS,
+    frequentForMs: timeoutMs, // A crash is visible for five seconds.
+    message: `${what} within ${timeoutMs / 60_000} minutes.`,
+  });
+}
 
 /** fleet lists a node some time after etcd, and a deleted one for up to 30 s. */
 const waitForMachines = (run: Run): Promise<Fleet> =>
-  waitFor(run, 'Not every node was back in fleet', SETTLE_MS, async ({ machines }) => {
+  waitForFleet(run, 'Not every node was back in fleet', SETTLE_MS, async ({ machines }) => {
     const members = await listMembers(run);
     return (
       machines.length === members.length &&
@@ -105,7 +100,7 @@ async function waitForComponents(run: Run, timeoutMs: number, moved?: string): P
   const watchdog = new StartWatchdog(run.provider.clock);
   const deadStarts = new DeadStarts(run);
   const wanted = moved === undefined ? COMPONENTS.filter((name) => name !== BUILDER) : [moved];
-  await waitFor(run, `${moved ?? 'The components'} did not start`, timeoutMs, async (fleet) => {
+  await waitForFleet(run, `${moved ?? 'The components'} did not start`, timeoutMs, async (fleet) => {
     const units = fleet.units.filter(({ name, desiredState }) => wanted.includes(name) && desiredState === 'launched');
     const rows = fleet.rows.filter((row) => units.some(({ name }) => name === row.name));
     const state = { ...fleet, units, rows, expected: [] };
@@ -128,9 +123,9 @@ async function move(run: Run, name: string): Promise<void> {
   try {
     // Stopped first: without its unit file, systemd would leave the container running.
     await setState(run, name, 'loaded');
-    await waitFor(run, `${name} did not stop`, SETTLE_MS, (fleet) => rowsOf(fleet).every(hasStopped));
+    await waitForFleet(run, `${name} did not stop`, SETTLE_MS, (fleet) => rowsOf(fleet).every(hasStopped));
     await setState(run, name, 'inactive');
-    await waitFor(
+    await waitForFleet(
       run,
       `${name} did not leave its node`,
       SETTLE_MS,
@@ -149,18 +144,42 @@ async function move(run: Run, name: string): Promise<void> {
 /** Launches the unit of an unfinished move, and notes that the components are being spread. */
 async function launchMoving(run: Run): Promise<void> {
   const name = run.journal.data.spreading?.moving;
-  const unit =
-    name === undefined
-      ? undefined
-      : await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
+  const unit = name === undefined ? undefined : await getUnit(run, name);
   if (unit !== undefined) await setState(run, unit.name, 'launched');
   await noteMoving(run);
 }
 
 const noteMoving = (run: Run, moving?: string): Promise<void> =>
-  run.journal.change((journal) => {
-    journal.spreading = moving === undefined ? {} : { moving };
-  });
+  record(run, { spreading: moving === undefined ? {} : { moving } });
 
 const setState = (run: Run, name: string, desiredState: DesiredState): Promise<void> =>
-  onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, { name, desiredState }, run.signal));
+  putUnit(run, { name, desiredState });
+
+export const CONTROLLER = 'deis-controller.service';
+
+/** The units of the platform that run on one node only. Routers exclude each other, so they are spread anyway. */
+export const COMPONENTS = platformUnits(0).flatMap(({ name, isGlobal }) => (isGlobal ? [] : [name]));
+
+/**
+ * In this order. The database stays: elsewhere it would start from its backup in Ceph, which may be damaged after a recovery. So does
+ * the gateway, through which that backup is read and written.
+ */
+const MOVABLE = [CONTROLLER, 'deis-registry@1.service', 'deis-logger.service', BUILDER];
+
+/** A component that fleet would put on a node with at least two components fewer. fleet chooses the node with the fewest units. */
+export function nextToMove(
+  { units, machines }: { readonly units: readonly Unit[]; readonly machines: readonly FleetMachine[] },
+  isMovable: (name: string) => boolean,
+): string | undefined {
+  return MOVABLE.filter(isMovable).find((name) => {
+    const unit = units.find((each) => each.name === name);
+    if (unit?.desiredState !== 'launched') return false;
+    const loads = machines.map(({ id }) => {
+      const others = units.filter((other) => other !== unit && other.machineId === id);
+      return { id, all: others.length, components: others.filter((other) => COMPONENTS.includes(other.name)).length };
+    });
+    const own = loads.find(({ id }) => id === unit.machineId);
+    const fewest = Math.min(...loads.map(({ all }) => all));
+    return own !== undefined && loads.every(({ all, components }) => all > fewest || components < own.components);
+  });
+}

@@ -1,10 +1,24 @@
 import { isBilled, type ClusterSpec } from '../../../core/model/cluster';
-import type { Finding } from '../../../core/ports/outside';
-import { BUILDER_BASE_IMAGE } from '../model/platformImages';
-import { neededArchives, neededImages, neededUnitFiles } from './needs';
-import { obstacle, warning, type Obstacle, type Verdict } from '../../../core/model/obstacles';
-import type { Downloads, Findings } from '../../../core/ports/planning';
 import { joinNames } from '../../../core/model/joinNames';
+import { obstacle, warning, type Obstacle, type Verdict } from '../../../core/model/obstacles';
+import type { Finding } from '../../../core/ports/outside';
+import type { Downloads, Findings } from '../../../core/ports/planning';
+import { baseOf } from '../bases/base';
+import { BUILDER_BASE_IMAGE, platformImages, type NeededImage } from '../model/platformImages';
+import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';
+import { isRelease } from './rules';
+
+/** What the nodes download while a cluster is set up. */
+
+export const neededImages = ({ installPlatform, release }: ClusterSpec): NeededImage[] =>
+  installPlatform && isRelease(release) ? platformImages(release) : [];
+
+/** CoreOS includes docker, etcd and fleet. */
+export const neededArchives = ({ image }: ClusterSpec): readonly SourceFile[] =>
+  baseOf(image).name === 'debian' ? [DOCKER, ETCD, FLEET] : [];
+
+/** deisctl needs the unit files even when the platform is installed later. */
+export const neededUnitFiles = (): readonly SourceFile[] => UNIT_FILES;
 
 const NOT_CHECKED: Finding = { state: 'unknown', reason: 'not checked' };
 

@@ -1,13 +1,12 @@
-import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { onEachNode } from '../../../core/nodes/nodes';
-import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
+import { activeState, systemctl } from '../../../core/nodes/systemctl';
 import { waitFor } from '../../../core/plan/poll';
-import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Part } from '../../../core/ports/repairs';
-import { verifyStep } from '../../../core/ports/step';
-import { systemctl, activeState } from '../../../core/nodes/systemctl';
+import { verifyStep, type Run } from '../../../core/ports/step';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { SWAP_UNIT } from '../model/platformUnits';
+import { hasSwap, isSwapLaunched, swapStep } from '../setup/swapStep';
 
 /** Without fallocate, creating the swap file takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;

@@ -1,5 +1,13 @@
+import { conditionOf } from '../../../core/model/unitHealth';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { Part, Repairs } from '../../../core/ports/repairs';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
+import { putUnit } from '../clients/anyNode';
+import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
+import { wantedRouters } from '../model/routerCount';
 import { installUnits } from '../setup/installStep';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { DeadStarts, refuseDead } from '../units/deadStarts';
 import {
   isUnavailable,
   nodeOfMachine,
@@ -10,19 +18,10 @@ import {
   routersWithoutNode,
   type PlatformState,
 } from '../units/platformState';
-import { DeadStarts, refuseDead } from '../units/deadStarts';
 import { describeStuck, StartWatchdog } from '../units/startWatchdog';
 import { readRouterCount, storeRouterCount } from '../units/storedRouterCount';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';
-import { wantedRouters } from '../model/routerCount';
-import { conditionOf } from '../../../core/model/unitHealth';
-import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
-import { unverified, type Run, type Step } from '../../../core/ports/step';
-import { startStopped, type StoppedUnit } from '../units/startStopped';
+import { startStopped, type StoppedUnit } from '../units/unitSteps';
 import { isStatelessPlatform } from '../watch/describePlatform';
-import type { Part, Repairs } from '../../../core/ports/repairs';
-import { clientsOf } from '../clients/clients';
 import { swapPart } from './swapPart';
 
 /** A unit may first have to pull its image. */
@@ -56,9 +55,7 @@ export const unitsPart: Part = {
       await installUnits(run, state.expected);
     }
     for (const name of lost) {
-      await onAnyNode(run, (node) =>
-        clientsOf(run).fleet.putUnit(node, { name, desiredState: 'launched' }, run.signal),
-      );
+      await putUnit(run, { name, desiredState: 'launched' });
     }
     const stopped = findStopped(run, state);
     await startStopped(run, stopped);
@@ -147,10 +144,7 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
     const stuck = watchdog.check(state);
     if (stuck !== undefined) throw await describeStuck(run, state, stuck);
     refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
-    const rows = notRunning(
-      state,
-      state.machines.map(({ id }) => id),
-    );
+    const rows = notRunning(state);
     waiting = [...new Set(rows.map(({ unit }) => unit))];
     run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${waiting.join(', ')}`);
     return waiting.length === 0 && watchdog.isSteady(state.rows);

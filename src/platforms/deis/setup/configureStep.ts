@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
+import { readPrivateKey } from '../../../core/keys/privateKey';
 import { ClusterError } from '../../../core/model/errors';
-import type { Run, Step } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand } from '../../../core/nodes/command';
+import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { record, type Run, type Step } from '../../../core/ports/step';
 import { DEISCTL } from '../bases/deisctl/installDeisctl';
+import { readPlatformConfig, type PlatformConfig } from '../clients/storedConfig';
 import { onNodeWithDeisctl } from './deisctlStep';
 import { areImagesSet, setImages } from './imageSettings';
-import { readPrivateKey } from '../../../core/keys/privateKey';
-import { readPlatformConfig, type PlatformConfig } from '../clients/storedConfig';
-import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
 
 /**
  * Sets the domain and the SSH key with `deisctl config platform set` when they are missing. Existing values are kept.
@@ -37,21 +37,18 @@ export function createConfigureStep(changes: PlatformConfig): Step {
         if (domain !== undefined) {
           await runCommand(node, [DEISCTL, 'config', 'platform', 'set', `domain=${domain}`], { signal: run.signal });
           // At once: after an interruption, an unknown domain would look like the owner's.
-          await run.journal.change((journal) => void (journal.domain = domain));
+          await record(run, { domain });
         }
         if (key !== undefined) await setPrivateKey(run, node, key);
       });
       await setImages(run);
     },
 
-    async verify(run) {
-      if (!(await this.observe(run))) {
-        throw new ClusterError(
-          'deisctl accepted the platform configuration but did not store it in etcd. Run Configure Platform to try again.',
-          { code: 'commandFailed', remedy: 'configurePlatform' },
-        );
-      }
-    },
+    noEffect: () =>
+      new ClusterError(
+        'deisctl accepted the platform configuration but did not store it in etcd. Run Configure Platform to try again.',
+        { code: 'commandFailed', remedy: 'configurePlatform' },
+      ),
   };
 }
 

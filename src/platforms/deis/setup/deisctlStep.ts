@@ -1,16 +1,16 @@
-import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../model/sources';
-import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/deisctl/installDeisctl';
-import { waitFor } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
-import { Stopwatch } from '../../../core/plan/stopwatch';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { runCommand, succeeds } from '../../../core/nodes/command';
-import { nodesToAsk, onEachNode, withNode } from '../../../core/nodes/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { systemctl, activeState } from '../../../core/nodes/systemctl';
+import { runCommand, succeeds } from '../../../core/nodes/command';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
+import { nodesToAsk, onEachNode, withNode } from '../../../core/nodes/nodes';
+import { activeState, systemctl } from '../../../core/nodes/systemctl';
+import { waitFor } from '../../../core/plan/poll';
+import { Stopwatch } from '../../../core/plan/stopwatch';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run, Step } from '../../../core/ports/step';
+import { DEISCTL, INSTALL_DEISCTL_UNIT, UNITS_FOLDER } from '../bases/deisctl/installDeisctl';
 import { renderDeisctl } from '../bases/deisctl/renderDeisctl';
+import { ORIGINAL_INSTALLER_URL, UNIT_FILES } from '../model/sources';
 
 /** The service on the nodes starts at boot and gets this long before the first retry. */
 const FIRST_RETRY_MS = 5_000;

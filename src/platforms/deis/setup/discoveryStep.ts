@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { Step } from '../../../core/ports/step';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import type { Step } from '../../../core/ports/step';
 
 /**
  * The guide's `/new?size=5`. A URL works for one cluster only. It is created before the droplets, because it is part of
@@ -28,12 +28,9 @@ export const discoveryStep: Step = {
     await run.secrets.store(discoveryUrlSecret(run.clusterId), url);
   },
 
-  async verify(run) {
-    if (!(await this.observe(run))) {
-      throw new ClusterError(
-        "The discovery URL could not be saved in this computer's secret storage. Run Resume Setup to try again.",
-        { code: 'secretMissing', remedy: 'resumeSetup' },
-      );
-    }
-  },
+  noEffect: () =>
+    new ClusterError(
+      "The discovery URL could not be saved in this computer's secret storage. Run Resume Setup to try again.",
+      { code: 'secretMissing', remedy: 'resumeSetup' },
+    ),
 };

@@ -1,17 +1,21 @@
-import { ClusterError, type Remedy } from '../../../core/model/errors';
-import { quorumSize } from '../../../core/model/quorum';
-import type { Run, Step } from '../../../core/ports/step';
-import type { EtcdMember } from '../clients/etcdApi';
-import { discoveryUrlSecret } from '../../../core/model/secretKeys';
 import { outdatedRecords } from '../../../core/machines/explain';
-import { describeFullDisk } from '../../../core/nodes/freeDisk';
-import { onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
-import { startStaticMembers } from './staticMembersStart';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { clientsOf } from '../clients/clients';
+import { ClusterError, type Remedy } from '../../../core/model/errors';
 import { memberOf } from '../../../core/model/members';
+import { quorumSize } from '../../../core/model/quorum';
+import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { runCommand } from '../../../core/nodes/command';
+import { isFolder, readLine } from '../../../core/nodes/files';
+import { describeFullDisk } from '../../../core/nodes/freeDisk';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
-import { waitForNone } from '../../../core/plan/waitForNone';
+import { nodeNamed, onAllNodes, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
+import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
+import { waitForNone } from '../../../core/plan/poll';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { record, type Run, type Step } from '../../../core/ports/step';
+import { MEMBER_DATA, renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';
+import { clientsOf } from '../clients/clients';
+import type { EtcdMember } from '../clients/etcdApi';
 import { toMember } from '../clients/etcdMembers';
 
 /**
@@ -60,9 +64,7 @@ async function unhealthyNodes(run: Run): Promise<string[]> {
   await report(run, wanted - missing.length, wanted);
   // A majority is enough: from then on, a new droplet joins only as the replacement of a member.
   if (wanted - missing.length >= quorumSize(wanted) && run.journal.data.isFormed !== true) {
-    await run.journal.change((journal) => {
-      journal.isFormed = true;
-    });
+    await record(run, { isFormed: true });
   }
   return missing;
 }
@@ -137,4 +139,32 @@ async function describe(run: Run, missing: readonly string[]): Promise<{ message
       'Run Resume Setup to keep waiting, or Destroy Cluster.',
     remedy: 'resumeSetup',
   };
+}
+
+/** Writes the list of members to each node, then starts etcd and fleet. Has no effect on a node where they run. */
+async function startStaticMembers(run: Run): Promise<void> {
+  const { signal } = run;
+  const ids = await onAllNodes(run, (node) => readLine(node, '/etc/machine-id', signal));
+  const members = [...ids].map(([name, machineId]) => {
+    const { privateAddress } = nodeNamed(run, name);
+    if (privateAddress === undefined || !/^[0-9a-f]{32}$/.test(machineId)) {
+      throw new ClusterError(`${name} has no private address or no valid machine ID. Run Resume Setup to try again.`, {
+        code: 'badReply',
+        remedy: 'resumeSetup',
+      });
+    }
+    return { machineId, privateAddress };
+  });
+  const text = renderStaticMembers(run.clusterId, members);
+  await onAllNodes(run, async (node) => {
+    if (!(await isFolder(node, MEMBER_DATA, signal))) {
+      await writeDropIn(node, STATIC_MEMBERS_FILE, text, signal);
+    }
+    await startEtcd(node, signal);
+  });
+}
+
+/** Starts etcd and fleet without waiting: systemd considers etcd started only when it has found the other members. */
+export async function startEtcd(node: NodeConnection, signal: AbortSignal): Promise<void> {
+  await runCommand(node, systemctl.start('etcd2', 'fleet'), { signal });
 }

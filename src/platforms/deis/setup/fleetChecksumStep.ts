@@ -1,5 +1,5 @@
+import { record, type Step } from '../../../core/ports/step';
 import { FLEET } from '../model/sources';
-import type { Step } from '../../../core/ports/step';
 
 /**
  * fleet's archive has no published checksum. It is computed once, before the first droplet, so that all nodes verify
@@ -14,8 +14,6 @@ export const fleetChecksumStep: Step = {
   async apply(run) {
     run.report('Downloading the archive');
     const sha256 = await run.provider.outside.sha256(FLEET.url, run.signal);
-    await run.journal.change((journal) => {
-      journal.fleetSha256 = sha256;
-    });
+    await record(run, { fleetSha256: sha256 });
   },
 };

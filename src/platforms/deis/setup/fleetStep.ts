@@ -1,9 +1,9 @@
-import type { Run, Step } from '../../../core/ports/step';
 import { describeFullDisk } from '../../../core/nodes/freeDisk';
-import { nodesInScope, onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { nodesInScope, withNode } from '../../../core/nodes/nodes';
+import { waitForNone } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import { clientsOf } from '../clients/clients';
-import { waitForNone } from '../../../core/plan/waitForNone';
+import type { Run, Step } from '../../../core/ports/step';
+import { listMachines } from '../clients/anyNode';
 
 /** fleet may need another minute after etcd is back, because it doubles the pauses between its attempts. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -32,7 +32,7 @@ async function describeFullDisks(run: Run, names: readonly string[]): Promise<st
 }
 
 async function missingMachines(run: Run): Promise<string[]> {
-  const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
+  const machines = await listMachines(run);
   const addresses = new Set(machines.map(({ primaryIp }) => primaryIp));
   const nodes = nodesInScope(run);
   const missing = nodes.filter(({ privateAddress }) => !addresses.has(privateAddress ?? '')).map(({ name }) => name);

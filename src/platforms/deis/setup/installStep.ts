@@ -1,9 +1,11 @@
+import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
-import { isTransient } from '../../../core/plan/retry';
-import type { Run, Step } from '../../../core/ports/step';
-import { Stopwatch } from '../../../core/plan/stopwatch';
-import { JobFollower } from './jobFollower';
+import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
 import { withNode } from '../../../core/nodes/nodes';
+import { isTransient } from '../../../core/plan/retry';
+import { Stopwatch } from '../../../core/plan/stopwatch';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { Run, Step } from '../../../core/ports/step';
 import {
   countRouters,
   INSTALL_JOB,
@@ -12,11 +14,8 @@ import {
   readPlatform,
   type PlatformState,
 } from '../units/platformState';
-import { jobState, startJob } from './remoteJob';
 import { storeRouterCount } from '../units/storedRouterCount';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
+import { JobFollower, jobState, startJob } from './remoteJob';
 
 /** An installation usually takes 20 seconds. */
 const TIMEOUT_MS = 10 * 60_000;

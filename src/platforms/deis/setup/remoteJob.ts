@@ -1,11 +1,14 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { FleetMachine } from '../model/units';
-import type { Run } from '../../../core/ports/step';
 import { commandFailed } from '../../../core/nodes/command';
-import { DEISCTL } from '../bases/deisctl/installDeisctl';
-import { onNodeWithDeisctl } from './deisctlStep';
+import { followJournal } from '../../../core/nodes/journalctl';
 import { withNode } from '../../../core/nodes/nodes';
-import { systemctl, isRunning } from '../../../core/nodes/systemctl';
+import { isRunning, systemctl } from '../../../core/nodes/systemctl';
+import type { Disposable } from '../../../core/ports/disposable';
+import type { Run } from '../../../core/ports/step';
+import { DEISCTL } from '../bases/deisctl/installDeisctl';
+import { createDeisctlReader, type DeisctlEvent } from '../clients/deisctl';
+import type { FleetMachine } from '../model/units';
+import { onNodeWithDeisctl } from './deisctlStep';
 
 /**
  * Long work runs as a transient systemd unit on a node, so that it continues when the window closes and any window can
@@ -51,3 +54,74 @@ export const startJob = (
       throw commandFailed(node, command, result);
     }
   });
+
+/**
+ * Follows the log of a job on its node, from any window. Losing the log is not an error: whether the work is done is
+ * read from fleet. The job's "Done." only ends a pause early.
+ */
+export class JobFollower implements Disposable {
+  #following: AbortController | undefined;
+  #pause: AbortController | undefined;
+
+  constructor(
+    private readonly run: Run,
+    private readonly unit: string,
+  ) {}
+
+  /** Follows the job on the node that the journal names. `isRestarted`: the job was started again. */
+  follow(isRestarted = false): void {
+    if (this.#following === undefined || isRestarted) {
+      this.#following?.abort();
+      this.#following = new AbortController();
+      void this.#read(this.#following.signal);
+    }
+  }
+
+  async #read(following: AbortSignal): Promise<void> {
+    const { job } = this.run.journal.data;
+    if (job?.unit !== this.unit) {
+      return;
+    }
+    const reader = createDeisctlReader();
+    // Only new lines: an earlier job of that name may have printed "Done.".
+    const command = followJournal(`${this.unit}.service`, 0, 'cat');
+    const onStdout = (text: string): void => reader.push(text).forEach((event) => this.#handle(event));
+    const signal = AbortSignal.any([this.run.signal, following]);
+    try {
+      await withNode(this.run, job.node, (node) => node.exec(command, { signal, timeoutMs: Infinity, onStdout }));
+    } catch (error) {
+      this.run.log.debug(`Stopped following ${this.unit}: ${String(error)}`);
+    }
+  }
+
+  #handle(event: DeisctlEvent): void {
+    if (event.kind === 'problem') {
+      this.run.log.warn(`deisctl: ${event.text}`);
+    } else if (event.kind === 'done') {
+      this.#pause?.abort();
+    }
+  }
+
+  /** Waits in provider time; ends early when the job is done. */
+  async pause(ms: number): Promise<void> {
+    const { provider, signal } = this.run;
+    const pause = new AbortController();
+    const stop = (): void => pause.abort();
+    signal.addEventListener('abort', stop, { once: true });
+    this.#pause = pause;
+    try {
+      await provider.clock.sleep(ms, pause.signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!pause.signal.aborted) {
+        throw error;
+      }
+    } finally {
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  dispose(): void {
+    this.#following?.abort();
+  }
+}

@@ -1,12 +1,17 @@
+import { readBootstrapSecret, readFirstLogin } from '../../../core/keys/firstLogin';
 import { HTTP_PORT } from '../../../core/model/portNumbers';
-import { nodeNamed, onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { discoveryUrlSecret } from '../../../core/model/secretKeys';
+import { nodeNamed, withNode } from '../../../core/nodes/nodes';
 import type { BootCondition, PlatformSetup } from '../../../core/ports/platformSetup';
 import type { Run } from '../../../core/ports/step';
 import { adminSteps } from '../admin/adminSteps';
 import { baseOf } from '../bases/base';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
+import { getUnit, listMachines } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';
+import { SWAP_UNIT } from '../model/platformUnits';
 import { BUILDER_PORT } from '../model/ports';
+import { DOCKER, ETCD, FLEET, ORIGINAL_INSTALLER_URL, UNIT_FILES, type SourceFile } from '../model/sources';
 import { countRouters, readPlatform } from '../units/platformState';
 import { baseStep } from './baseStep';
 import { configureStep } from './configureStep';
@@ -19,8 +24,6 @@ import { installStep } from './installStep';
 import { preseedStep } from './preseedStep';
 import { startStep } from './startStep';
 import { hasSwap, swapStep, verifySwapStep } from './swapStep';
-import { userDataOf } from './userData';
-import { SWAP_UNIT } from '../model/platformUnits';
 
 const etcdMember: BootCondition = {
   id: 'etcdMember',
@@ -32,7 +35,7 @@ const fleetMachine: BootCondition = {
   id: 'fleetMachine',
   title: (name) => `Wait for ${name} in fleet`,
   async holds(run, name) {
-    const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
+    const machines = await listMachines(run);
     return machines.some(({ primaryIp }) => primaryIp === nodeNamed(run, name).privateAddress);
   },
 };
@@ -41,7 +44,7 @@ const swapAgain: BootCondition = {
   id: 'swapAgain',
   title: (name) => `Verify swap on ${name}`,
   async holds(run, name) {
-    const unit = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, SWAP_UNIT, run.signal));
+    const unit = await getUnit(run, SWAP_UNIT);
     return unit?.desiredState !== 'launched' || (await withNode(run, name, (node) => hasSwap(run, node)));
   },
 };
@@ -73,4 +76,28 @@ async function answeringPorts(run: Run): Promise<number[]> {
   const routers = platform === undefined ? spec.routerMeshSize : countRouters(platform.expected);
   // With fewer routers than nodes, some nodes have no web ports.
   return routers < nodes.length ? [] : [HTTP_PORT, ...(builderProblem === undefined ? [BUILDER_PORT] : [])];
+}
+
+/**
+ * The user data of every node. The discovery URL is left out once etcd has formed: later nodes wait for a list of
+ * members.
+ */
+async function userDataOf(run: Run): Promise<string> {
+  const { spec, fleetSha256, isFormed } = run.journal.data;
+  const { installerUrl } = run.settings;
+  const hasDiscovery = spec.bootstrap === 'discovery' && isFormed !== true;
+  const discovery = hasDiscovery ? { discoveryUrl: await readBootstrapSecret(run, discoveryUrlSecret) } : {};
+  const withNodeUrl = (source: SourceFile): SourceFile => ({
+    ...source,
+    url: run.provider.outside.urlForNodes(source.url),
+  });
+  const fleet = fleetSha256 === undefined ? FLEET : { ...FLEET, sha256: fleetSha256 };
+  return baseOf(spec.image).renderUserData({
+    ...discovery,
+    ...(await readFirstLogin(run)),
+    swapSizeMb: spec.swapSizeMb,
+    release: spec.release,
+    ...(installerUrl === ORIGINAL_INSTALLER_URL ? {} : { installerUrl }),
+    sources: { archives: [DOCKER, ETCD, fleet].map(withNodeUrl), units: UNIT_FILES.map(withNodeUrl) },
+  });
 }

@@ -1,29 +1,28 @@
-import { ClusterError } from '../../../core/model/errors';
 import { describeUnfinished } from '../../../core/model/describeChange';
-import { addressKey, BUILDER } from '../model/platformUnits';
-import { isRunning } from '../../../core/model/unitHealth';
+import { ClusterError } from '../../../core/model/errors';
 import type { JournalNode } from '../../../core/model/journal';
+import { isRunning } from '../../../core/model/unitHealth';
+import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { readUpTimes } from '../../../core/nodes/systemctl';
 import { SILENCE_MS } from '../../../core/plan/poll';
 import { isTransient } from '../../../core/plan/retry';
-import type { Run, Step } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
-import { JobFollower } from './jobFollower';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { record, type Run, type Step } from '../../../core/ports/step';
+import { clientsOf } from '../clients/clients';
+import { addressKey, BUILDER } from '../model/platformUnits';
 import { DeadStarts, refuseDead } from '../units/deadStarts';
-import { describeBuilder, describeStuck, StartWatchdog } from '../units/startWatchdog';
 import {
-  isUnavailable,
   expectedRows,
+  isUnavailable,
   nodeOfMachine,
   notLaunched,
   notRunning,
   readPlatform,
   type PlatformState,
 } from '../units/platformState';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
-import { jobState, startJob } from './remoteJob';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { clientsOf } from '../clients/clients';
-import { readUpTimes } from '../../../core/nodes/systemctl';
+import { describeBuilder, describeStuck, StartWatchdog } from '../units/startWatchdog';
+import { JobFollower, jobState, startJob } from './remoteJob';
 
 const UNIT = 'deis-start-platform';
 const ATTEMPTS = 3;
@@ -66,21 +65,19 @@ export const startStep: Step = {
     const state = await readPlatform(run);
     if (!isComplete(run, state)) {
       throw new ClusterError(
-        `Not every unit of the platform is running: ${notRunning(state, machineIds(state))[0]?.unit ?? 'machines are missing'}. ${tryAgain(run)}`,
+        `Not every unit of the platform is running: ${notRunning(state)[0]?.unit ?? 'machines are missing'}. ${tryAgain(run)}`,
         { code: 'unitFailed', remedy: 'resumeSetup' },
       );
     }
   },
 };
 
-const machineIds = (state: PlatformState): string[] => state.machines.map(({ id }) => id);
-
 /** How long a node may be missing while everything else runs. It may be rebooting. */
 const ABSENCE_MS = 3 * 60_000;
 
 /** Whether every unit runs on every machine. A builder that can't start is ignored. */
 function isComplete(run: Run, state: PlatformState): boolean {
-  const missing = notRunning(state, machineIds(state)).filter(({ unit }) => !isUnavailable(run, unit));
+  const missing = notRunning(state).filter(({ unit }) => !isUnavailable(run, unit));
   return state.machines.length >= run.journal.data.spec.instances && missing.length === 0;
 }
 
@@ -154,7 +151,7 @@ class PlatformStart {
       }
     }
     // While a node is missing, a router may have no machine, since each node runs at most one.
-    const isAnythingStarting = notRunning(state, machineIds(state)).some(({ row }) => row !== undefined);
+    const isAnythingStarting = notRunning(state).some(({ row }) => row !== undefined);
     if (isAnythingStarting || !isNodeMissing) {
       this.#absence.reset();
     } else if (this.#absence.elapsedMs > ABSENCE_MS) {
@@ -186,7 +183,7 @@ class PlatformStart {
     );
     const builder = deaths.findLast(({ unit }) => unit === BUILDER);
     if (builder !== undefined) this.#sinceBuilderDied ??= new Stopwatch(run.provider.clock);
-    const [first, ...others] = notRunning(state, machineIds(state));
+    const [first, ...others] = notRunning(state);
     if (first?.unit !== BUILDER || others.length > 0 || isUnavailable(run, BUILDER)) return;
     if (builder !== undefined && (builder.isFinal || (this.#sinceBuilderDied?.elapsedMs ?? 0) >= SECOND_TRY_MS)) {
       await ignoreBuilder(run, builder.problem);
@@ -246,9 +243,7 @@ class PlatformStart {
 /** The builder can't start when parts of its image no longer exist. The platform is useful without it. */
 async function ignoreBuilder(run: Run, problem: string): Promise<void> {
   run.log.warn(`${run.clusterId}: ${problem}`);
-  await run.journal.change((journal) => {
-    journal.builderProblem = problem;
-  });
+  await record(run, { builderProblem: problem });
 }
 
 function report(run: Run, state: PlatformState): void {
@@ -257,7 +252,7 @@ function report(run: Run, state: PlatformState): void {
     return;
   }
   const total = expectedRows(state, run.journal.data.spec.instances);
-  const running = expectedRows(state, state.machines.length) - notRunning(state, machineIds(state)).length;
+  const running = expectedRows(state, state.machines.length) - notRunning(state).length;
   run.report(`${running} of ${total} units are running`);
 }
 

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import { hasStopped } from '../../../core/model/unitHealth';
-import { SILENCE_MS } from '../../../core/plan/poll';
-import { waitForNone } from '../../../core/plan/waitForNone';
+import { SILENCE_MS, waitForNone } from '../../../core/plan/poll';
 import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';
 import { jobState, startJob } from './remoteJob';

@@ -1,19 +1,20 @@
+import { hasWholeSwap } from '../../../core/model/cluster';
 import { ClusterError } from '../../../core/model/errors';
 import { isRunning } from '../../../core/model/unitHealth';
-import { parseSwaps } from '../../../core/parse/proc';
-import type { Run, Step } from '../../../core/ports/step';
-import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { runCommand } from '../../../core/nodes/command';
 import { freeDiskMb } from '../../../core/nodes/freeDisk';
-import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
-import { MIN_DISK_GB } from './diskSize';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { swapUnitOptions } from '../bases/shared/swapUnit';
-import { clientsOf } from '../clients/clients';
 import { lastJournalLines } from '../../../core/nodes/journalctl';
-import { waitForNone } from '../../../core/plan/waitForNone';
-import { hasWholeSwap } from '../../../core/model/cluster';
+import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
+import { parseSwaps } from '../../../core/parse/proc';
+import { waitForNone } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import type { Run, Step } from '../../../core/ports/step';
+import { swapUnitOptions } from '../bases/shared/swapUnit';
+import { getUnit } from '../clients/anyNode';
+import { clientsOf } from '../clients/clients';
 import { SWAP_UNIT } from '../model/platformUnits';
+import { MIN_DISK_GB } from './diskSize';
 
 /** Creating the file with dd, where fallocate is not supported, takes a minute or two. */
 const TIMEOUT_MS = 5 * 60_000;
@@ -30,14 +31,11 @@ export const swapStep: Step = {
     await launch(run);
   },
 
-  async verify(run) {
-    if (!(await isSwapLaunched(run))) {
-      throw new ClusterError(`fleet accepted ${SWAP_UNIT} but did not start it. ${tryAgain(run)}`, {
-        code: 'unitFailed',
-        remedy: 'resumeSetup',
-      });
-    }
-  },
+  noEffect: (run) =>
+    new ClusterError(`fleet accepted ${SWAP_UNIT} but did not start it. ${tryAgain(run)}`, {
+      code: 'unitFailed',
+      remedy: 'resumeSetup',
+    }),
 };
 
 /**
@@ -58,7 +56,7 @@ export const verifySwapStep: Step = {
 };
 
 export async function isSwapLaunched(run: Run): Promise<boolean> {
-  const unit = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, SWAP_UNIT, run.signal));
+  const unit = await getUnit(run, SWAP_UNIT);
   return unit?.desiredState === 'launched';
 }
 

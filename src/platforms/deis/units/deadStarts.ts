@@ -1,13 +1,13 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { Run } from '../../../core/ports/step';
+import type { UnitInstance } from '../../../core/model/snapshot';
+import { runCommand } from '../../../core/nodes/command';
+import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
+import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
+import { parseProperties, systemctl } from '../../../core/nodes/systemctl';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { runCommand } from '../../../core/nodes/command';
-import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
+import type { Run } from '../../../core/ports/step';
 import { nodeOfMachine, type PlatformState } from './platformState';
-import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
-import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
-import type { UnitInstance } from '../../../core/model/snapshot';
 
 /** Each check needs a login shell on a node that is busy. */
 const CHECK_MS = 5_000;
@@ -26,18 +26,15 @@ export interface DeadStart {
  * deis-builder, and fleet shows `activating/start-post` all the time. Such a unit is restarted once.
  */
 export class DeadStarts {
-  readonly #run: Run;
   readonly #deaths = new Map<string, DeadStart>();
   #sinceCheck: Stopwatch | undefined;
 
-  constructor(run: Run) {
-    this.#run = run;
-  }
+  constructor(private readonly run: Run) {}
 
   /** Checks the units of these rows. Resolves with all that have died so far. */
   async find(state: Pick<PlatformState, 'rows' | 'machines'>): Promise<DeadStart[]> {
     const starting = state.rows.flatMap((row) => {
-      const node = nodeOfMachine(this.#run, { ...state, units: [], expected: [] }, row.machineId);
+      const node = nodeOfMachine(this.run, state, row.machineId);
       return node === undefined ? [] : [{ ...row, node }];
     });
     return await this.findOnNodes(starting);
@@ -47,17 +44,17 @@ export class DeadStarts {
     const starting = rows.filter(({ sub }) => sub === 'start-post');
     if (starting.length > 0 && (this.#sinceCheck?.elapsedMs ?? CHECK_MS) >= CHECK_MS) {
       await Promise.all(starting.map(({ name, node }) => this.#check(name, node)));
-      this.#sinceCheck = new Stopwatch(this.#run.provider.clock);
+      this.#sinceCheck = new Stopwatch(this.run.provider.clock);
     }
     return [...this.#deaths.values()];
   }
 
   async #check(unit: string, name: string): Promise<void> {
-    const { signal, log, clusterId } = this.#run;
+    const { signal, log, clusterId } = this.run;
     const key = `${unit} ${name}`;
     if (this.#deaths.get(key)?.isFinal === true) return;
     try {
-      await withNode(this.#run, name, async (node) => {
+      await withNode(this.run, name, async (node) => {
         if (!(await hasDied(node, unit, signal))) return;
         const problem = `${unit} can't start on ${name}.${describeLog(await lastJournalLines(node, unit))}`;
         const isFinal = this.#deaths.has(key);

@@ -1,8 +1,7 @@
 import { ensureQuorum } from '../../../core/machines/explain';
-import { onAnyNode } from '../../../core/nodes/nodes';
 import type { Units } from '../../../core/ports/units';
-import { clientsOf } from '../clients/clients';
-import { onHealthyMember } from '../clients/onHealthyMember';
+import { getUnit } from '../clients/anyNode';
+import { onHealthyMember } from '../clients/etcdMembers';
 import type { UnitOption } from '../model/units';
 import { unitPlan, unknownUnit } from './unitSteps';
 
@@ -14,7 +13,7 @@ export const fleetUnits: Units = {
   },
   steps: unitPlan,
   async readFile(run, name) {
-    const unit = await onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
+    const unit = await getUnit(run, name);
     if (unit === undefined) throw unknownUnit(name);
     return renderUnitFile(unit.options);
   },

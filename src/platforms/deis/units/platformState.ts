@@ -1,3 +1,9 @@
+import type { Journal } from '../../../core/model/journal';
+import type { UnitInstance } from '../../../core/model/snapshot';
+import { isRunning } from '../../../core/model/unitHealth';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import type { Run } from '../../../core/ports/step';
+import { clientsOf } from '../clients/clients';
 import {
   BUILDER,
   isPlatformUnit,
@@ -6,13 +12,7 @@ import {
   platformUnits,
   type PlatformUnit,
 } from '../model/platformUnits';
-import { isRunning } from '../../../core/model/unitHealth';
 import type { FleetMachine, Unit } from '../model/units';
-import type { Journal } from '../../../core/model/journal';
-import type { Run } from '../../../core/ports/step';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import { clientsOf } from '../clients/clients';
-import type { UnitInstance } from '../../../core/model/snapshot';
 
 export interface Fleet {
   readonly units: readonly Unit[];
@@ -102,7 +102,7 @@ export const expectedRows = (state: PlatformState, machines: number): number =>
   state.expected.reduce((sum, unit) => sum + (unit.isGlobal ? machines : 1), 0);
 
 /** Every row that should be `active running` and is not, including missing rows of global units. */
-export function notRunning(state: PlatformState, machineIds: readonly string[]): MissingRow[] {
+export function notRunning(state: PlatformState, machineIds = state.machines.map(({ id }) => id)): MissingRow[] {
   return state.expected.flatMap((unit): MissingRow[] => {
     const rows = state.rows.filter(({ name }) => name === unit.name);
     if (!unit.isGlobal) {
@@ -119,7 +119,11 @@ export function notRunning(state: PlatformState, machineIds: readonly string[]):
 }
 
 /** The name of the node that is this fleet machine. */
-export function nodeOfMachine(run: Run, state: PlatformState, machineId: string | undefined): string | undefined {
+export function nodeOfMachine(
+  run: Run,
+  state: Pick<Fleet, 'machines'>,
+  machineId: string | undefined,
+): string | undefined {
   const address = state.machines.find(({ id }) => id === machineId)?.primaryIp;
   return run.journal.data.nodes.find(({ privateAddress }) => privateAddress === address && address !== undefined)?.name;
 }

@@ -1,15 +1,15 @@
 import { ClusterError } from '../../../core/model/errors';
-import type { Run } from '../../../core/ports/step';
-import { Stopwatch } from '../../../core/plan/stopwatch';
-import { BUILDER } from '../model/platformUnits';
-import { hasFailed, isRestarting, isRunning } from '../../../core/model/unitHealth';
-import type { Clock } from '../../../core/ports/clock';
-import { withNode } from '../../../core/nodes/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from './platformState';
-import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
-import { isDeisUnit } from '../../../core/model/units';
 import type { UnitInstance } from '../../../core/model/snapshot';
+import { hasFailed, isRestarting, isRunning } from '../../../core/model/unitHealth';
+import { isDeisUnit } from '../../../core/model/units';
+import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
+import { withNode } from '../../../core/nodes/nodes';
+import { Stopwatch } from '../../../core/plan/stopwatch';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import type { Clock } from '../../../core/ports/clock';
+import type { Run } from '../../../core/ports/step';
+import { BUILDER } from '../model/platformUnits';
+import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from './platformState';
 
 /** The longest TimeoutStartSec of the units, that of builder and registry: no unit stays longer in one state. */
 const STALL_MS = 30 * 60_000;
@@ -65,8 +65,7 @@ export class StartWatchdog {
 
   /** Whether everything runs except the builder, which is stuck or has crashed. */
   isOnlyBuilderLeft(state: PlatformState, stuck: MissingRow | undefined): boolean {
-    const ids = state.machines.map(({ id }) => id);
-    if (notRunning(state, ids).some(({ unit }) => unit !== BUILDER)) {
+    if (notRunning(state).some(({ unit }) => unit !== BUILDER)) {
       this.#sinceAllElseRuns.reset();
       return false;
     }
@@ -130,15 +129,13 @@ export class StartWatchdog {
     if (crashing.length > 0 && crashing.length === waiting.length && elapsedMs > CRASH_STALL_MS) {
       return crashing[0];
     }
-    const ids = state.machines.map(({ id }) => id);
-    return elapsedMs > STALL_MS ? (crashing[0] ?? waiting[0] ?? notRunning(state, ids)[0]) : undefined;
+    return elapsedMs > STALL_MS ? (crashing[0] ?? waiting[0] ?? notRunning(state)[0]) : undefined;
   }
 
   /** Launched units that don't run. Units that deisctl has not launched yet are left out. */
   #waitingFor(state: PlatformState): MissingRow[] {
     const later = new Set(notLaunched(state).map(({ name }) => name));
-    const ids = state.machines.map(({ id }) => id);
-    return notRunning(state, ids).filter(({ unit }) => !later.has(unit));
+    return notRunning(state).filter(({ unit }) => !later.has(unit));
   }
 
   #isStuck({ row }: MissingRow): boolean {

@@ -1,22 +1,22 @@
-import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
-import { nodeOfMachine } from './platformState';
-import { DeadStarts, refuseDead } from './deadStarts';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { StartWatchdog } from './startWatchdog';
+import { ClusterError } from '../../../core/model/errors';
+import type { UnitInstance } from '../../../core/model/snapshot';
 import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import type { DesiredState, Unit } from '../model/units';
-import { SILENCE_MS, waitFor, waitUntil } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { runCommand } from '../../../core/nodes/command';
+import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
+import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { parseProperties, systemctl } from '../../../core/nodes/systemctl';
+import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import type { Clock } from '../../../core/ports/clock';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { startStopped, type StoppedUnit } from './startStopped';
-import { clientsOf } from '../clients/clients';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import type { UnitVerb } from '../../../core/ports/units';
-import { systemctl, parseProperties } from '../../../core/nodes/systemctl';
-import { lastJournalLines, describeLog } from '../../../core/nodes/journalctl';
-import type { UnitInstance } from '../../../core/model/snapshot';
+import { getUnit, listMachines, putUnit } from '../clients/anyNode';
+import { clientsOf } from '../clients/clients';
+import type { DesiredState } from '../model/units';
+import { DeadStarts, refuseDead } from './deadStarts';
+import { nodeOfMachine } from './platformState';
+import { StartWatchdog } from './startWatchdog';
 
 /** A platform unit may first have to pull its image. */
 const START_MS = 20 * 60_000;
@@ -84,9 +84,6 @@ function stayUp(name: string, clock: Clock): Check {
   };
 }
 
-const readUnit = (run: Run, name: string): Promise<Unit | undefined> =>
-  onAnyNode(run, (node) => clientsOf(run).fleet.getUnit(node, name, run.signal));
-
 const readRows = async (run: Run, name: string): Promise<UnitInstance[]> =>
   (await onAnyNode(run, (node) => clientsOf(run).fleet.listInstances(node, run.signal))).filter(
     (row) => row.name === name,
@@ -94,11 +91,10 @@ const readRows = async (run: Run, name: string): Promise<UnitInstance[]> =>
 
 /** The nodes on which the unit has stopped although fleet has launched it. */
 async function findStopped(run: Run, name: string): Promise<StoppedUnit[]> {
-  const { fleet } = clientsOf(run);
-  const machines = await onAnyNode(run, (node) => fleet.listMachines(node, run.signal));
+  const machines = await listMachines(run);
   const rows = (await readRows(run, name)).filter(hasStopped);
   return rows.flatMap(({ machineId }) => {
-    const node = nodeOfMachine(run, { machines, rows, units: [], expected: [] }, machineId);
+    const node = nodeOfMachine(run, { machines }, machineId);
     return node === undefined ? [] : [{ unit: name, node }];
   });
 }
@@ -108,39 +104,36 @@ const changeStep = ({ unit: name, verb, desired, createCheck, limitMs }: Change)
   id: `unit.${verb.toLowerCase()}`,
   title: `${verb} ${name}`,
   async observe(run) {
-    const unit = await readUnit(run, name);
+    const unit = await getUnit(run, name);
     if (unit === undefined) throw unknownUnit(name);
     return false;
   },
   async apply(run) {
-    const before = (await readUnit(run, name))?.desiredState;
-    await onAnyNode(run, (node) => clientsOf(run).fleet.putUnit(node, { name, desiredState: desired }, run.signal));
+    const before = (await getUnit(run, name))?.desiredState;
+    await putUnit(run, { name, desiredState: desired });
     if (desired === 'launched' && before === 'launched') await startStopped(run, await findStopped(run, name));
     const isDone = createCheck(name, run.provider.clock);
     const deadStarts = new DeadStarts(run);
     let rows: readonly UnitInstance[] = [];
-    await waitFor(
-      run,
-      async () => {
-        rows = await readRows(run, name);
-        run.report(rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'waiting for a node');
-        if (desired === 'launched' && rows.some(({ sub }) => sub === 'start-post')) {
-          const machines = await onAnyNode(run, (node) => clientsOf(run).fleet.listMachines(node, run.signal));
-          refuseDead(await deadStarts.find({ rows, machines }), ADVICE, 'refresh');
-        }
-        return isDone(rows);
-      },
-      {
-        timeoutMs: limitMs,
-        maxSilenceMs: SILENCE_MS,
-        frequentForMs: limitMs, // A crash is visible for five seconds.
-        message: () =>
-          `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. ${ADVICE}`,
-        remedy: 'refresh',
-      },
-    );
+    const hasChanged = async (): Promise<boolean> => {
+      rows = await readRows(run, name);
+      run.report(rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'waiting for a node');
+      if (desired === 'launched' && rows.some(({ sub }) => sub === 'start-post')) {
+        const machines = await listMachines(run);
+        refuseDead(await deadStarts.find({ rows, machines }), ADVICE, 'refresh');
+      }
+      return isDone(rows);
+    };
+    await waitFor(run, hasChanged, {
+      timeoutMs: limitMs,
+      maxSilenceMs: SILENCE_MS,
+      frequentForMs: limitMs, // A crash is visible for five seconds.
+      message: () =>
+        `${name} is still ${rows.map(({ active, sub }) => `${active} ${sub}`).join(', ') || 'not scheduled on a node'}. ${ADVICE}`,
+      remedy: 'refresh',
+    });
   },
-  verify: () => Promise.resolve(),
+  verify: unverified, // `apply` ends when the unit has the state.
 });
 
 const PROPERTIES = ['LoadState', 'ActiveState', 'SubState', 'ActiveEnterTimestampMonotonic'];
@@ -169,30 +162,26 @@ function restartStep(unit: string, nodeName: string): Step {
       });
       const isUp = stayUp(unit, run.provider.clock);
       const deadStarts = new DeadStarts(run);
-      await waitUntil(
-        noticeLostQuorum(run, () =>
-          withNode(run, nodeName, async (node) => {
-            const { since, row } = await read(node, run);
-            run.report(`${row.active} ${row.sub}`);
-            refuseDead(await deadStarts.findOnNodes([{ ...row, node: nodeName }]), ADVICE, 'refresh');
-            const isOld = since === before && row.active === 'active';
-            return !isOld && isUp([row]) ? true : undefined;
-          }),
-        ),
-        {
-          clock: run.provider.clock,
-          signal: run.signal,
-          timeoutMs: START_MS,
-          maxSilenceMs: SILENCE_MS,
-          frequentForMs: START_MS,
-          onTimeout: async () => {
-            const lines = await withNode(run, nodeName, (node) => lastJournalLines(node, unit)).catch(() => []);
-            return { message: `${unit} did not restart on ${nodeName}.${describeLog(lines)}`, remedy: 'refresh' };
-          },
+      const hasRestarted = (): Promise<boolean> =>
+        withNode(run, nodeName, async (node) => {
+          const { since, row } = await read(node, run);
+          run.report(`${row.active} ${row.sub}`);
+          refuseDead(await deadStarts.findOnNodes([{ ...row, node: nodeName }]), ADVICE, 'refresh');
+          const isOld = since === before && row.active === 'active';
+          return !isOld && isUp([row]);
+        });
+      await waitFor(run, noticeLostQuorum(run, hasRestarted), {
+        timeoutMs: START_MS,
+        maxSilenceMs: SILENCE_MS,
+        frequentForMs: START_MS,
+        async message() {
+          const lines = await withNode(run, nodeName, (node) => lastJournalLines(node, unit)).catch(() => []);
+          return `${unit} did not restart on ${nodeName}.${describeLog(lines)}`;
         },
-      );
+        remedy: 'refresh',
+      });
     },
-    verify: () => Promise.resolve(),
+    verify: unverified, // `apply` ends when the unit stays up.
   };
 }
 
@@ -201,3 +190,16 @@ export const unknownUnit = (name: string): ClusterError =>
     code: 'notFound',
     remedy: 'refresh',
   });
+
+/** A unit that does not run on a node although fleet has launched it. */
+export interface StoppedUnit {
+  readonly unit: string;
+  readonly node: string;
+}
+
+/** fleet does not start a unit again that was stopped on its node with systemctl. So systemctl starts it. */
+export async function startStopped(run: Run, stopped: readonly StoppedUnit[]): Promise<void> {
+  for (const { unit, node } of stopped) {
+    await withNode(run, node, (connection) => connection.exec(systemctl.start(unit), { signal: run.signal }));
+  }
+}

@@ -1,16 +1,17 @@
 import { isAppUnit } from '../../../core/model/apps';
-import { BUILDER } from '../model/platformUnits';
-import type { NodeSnapshot, ObservedUnit } from '../../../core/model/snapshot';
-import { isRunning } from '../../../core/model/unitHealth';
+import { hasWholeSwap } from '../../../core/model/cluster';
+import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
+import { conditionOf, healthOf, isRunning } from '../../../core/model/unitHealth';
+import { isDeisUnit } from '../../../core/model/units';
+import type { Units, UnitView } from '../../../core/ports/unitWatch';
+import { hasSwapUnit } from '../bases/shared/swapUnit';
+import { BUILDER, isPlatformUnit, SWAP_UNIT } from '../model/platformUnits';
 import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
-import { describePlatform } from './describePlatform';
-import { fits } from './unitSeen';
-import type { FleetSeen } from './fleetSeen';
-import type { Units, UnitView } from '../../../core/ports/unitWatch';
+import { describePlatform, describePlatformTrouble } from './describePlatform';
 import { describeTrouble } from './describeTrouble';
-import { describeLosses } from './describeLosses';
-import { isDeisUnit } from '../../../core/model/units';
+import type { FleetSeen } from './fleetSeen';
+import { fits } from './unitSeen';
 
 const NOTHING: FleetSeen = { machines: [], units: [], instances: [] };
 
@@ -81,4 +82,43 @@ function findMissing(
         }),
     );
   return { missingUnits: launched.map(({ name }) => name).filter((name) => !names.has(name)), missingRows };
+}
+
+/** What Repair Cluster would restore. `wanted`: the current instances of launched units. */
+function describeLosses(
+  view: UnitView,
+  fleet: FleetSeen,
+  platform: PlatformSnapshot | undefined,
+  wanted: readonly ObservedUnit[],
+): Pick<Units, 'losses' | 'lostUnits'> {
+  if (!view.isCurrent) return { losses: [], lostUnits: [] };
+  const swap = fleet.units.find(({ name }) => name === SWAP_UNIT);
+  const isSwapLost = hasSwapUnit(view.spec) && swap === undefined;
+  const isSwapStopped = hasSwapUnit(view.spec) && swap !== undefined && swap.desiredState !== 'launched';
+  const resting = wanted.filter(
+    (row) => isPlatformUnit(row.name) && row.node !== undefined && healthOf(row) === 'stopped',
+  );
+  const losses = [
+    isSwapLost ? `${SWAP_UNIT} is missing from fleet` : isSwapStopped ? `${SWAP_UNIT} is stopped` : undefined,
+    ...(hasSwapUnit(view.spec) ? findSwapLosses(view, wanted) : []),
+    // A platform that is completely stopped was stopped on purpose.
+    platform?.state === 'incomplete' ? describePlatformTrouble(platform) : undefined,
+    ...resting.map(({ name, node = '' }) => `${name} is not running on ${node}`),
+  ];
+  return { losses: losses.filter((loss) => loss !== undefined), lostUnits: isSwapLost ? [SWAP_UNIT] : [] };
+}
+
+function findSwapLosses({ spec, nodes }: UnitView, wanted: readonly ObservedUnit[]): string[] {
+  const [without, idle]: [string[], string[]] = [[], []];
+  for (const row of wanted.filter(({ name }) => name === SWAP_UNIT)) {
+    const condition = conditionOf(row);
+    const node = nodes.find(({ name }) => name === row.node);
+    if (node === undefined || condition === 'starting' || row.isMoving === true) continue;
+    if (node.vitals !== undefined && !hasWholeSwap(spec, node.vitals.swapTotalMb)) without.push(node.name);
+    else if (condition !== 'running') idle.push(node.name);
+  }
+  return [
+    ...(without.length === 0 ? [] : [`${without.join(', ')} ${without.length === 1 ? 'has' : 'have'} no swap`]),
+    ...(idle.length === 0 ? [] : [`${SWAP_UNIT} is not running on ${idle.join(', ')}`]),
+  ];
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import type { SecuritySeen } from '../../../../src/core/manage/securityFiles';
+import type { SecuritySeen } from '../../../../src/core/manage/securityWatch';
 import type { Operator } from '../../../../src/core/operator';
-import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
+import { context, Harness, OWN_KEY } from '../../fakes/harness';
 
 describe('What the Security section knows of a platform', () => {
   let harness: Harness;

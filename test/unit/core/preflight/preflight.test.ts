@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterError } from '../../../../src/core/model/errors';
-import { evaluateSurvey, runPreflight, type Known } from '../../../../src/core/preflight/preflight';
-import { neededArchives, neededImages, neededUnitFiles } from '../../../../src/platforms/deis/preflight/needs';
-import { takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
 import type { Account } from '../../../../src/core/model/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import { ClusterError } from '../../../../src/core/model/errors';
 import type { Obstacle } from '../../../../src/core/model/obstacles';
 import type { Finding } from '../../../../src/core/ports/outside';
-import { ACCOUNT, askable, context, IMAGE, REGIONS, SIZES, SPEC } from './accountSample';
+import { evaluateSurvey, runPreflight, type Known } from '../../../../src/core/preflight/preflight';
+import { takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
+import { neededArchives, neededImages, neededUnitFiles } from '../../../../src/platforms/deis/preflight/outsideRules';
+import { ACCOUNT, askable, context, IMAGE, REGIONS, SIZES, SPEC } from './accountSample';
 
 const platform = createDeisPlatform();
 

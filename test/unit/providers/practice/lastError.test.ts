@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'node:test';
-import { lastError } from '../../../../src/providers/practice/lastError';
+import { lastError } from '../../../../src/providers/practice/launch';
 
 /** The output of Node for an uncaught error. */
 const wordsOf = (...program: string[]): string =>

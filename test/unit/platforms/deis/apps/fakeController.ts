@@ -1,6 +1,6 @@
-import type { AppImage, Controller, ControllerApi } from '../../../../../src/platforms/deis/clients/controllerApi';
-import { ClusterError } from '../../../../../src/core/model/errors';
 import type { AppProcess, AppRelease } from '../../../../../src/core/model/apps';
+import { ClusterError } from '../../../../../src/core/model/errors';
+import type { AppImage, Controller, ControllerApi } from '../../../../../src/platforms/deis/clients/controllerApi';
 import { noController } from '../../../fakes/noController';
 
 export interface FakeApp {
@@ -135,7 +135,6 @@ export class FakeController {
       if (this.keys.some((key) => key.publicKey === publicKey)) throw refused('This field must be unique.');
       this.keys.push({ id, publicKey, owner: this.user });
     },
-    removeKey: () => Promise.resolve(),
     listApps: () =>
       this.#answer('listApps', () =>
         [...this.apps].map(([id, { structure }]) => ({ id, owner: 'ann', structure: { ...structure } })),
@@ -149,7 +148,6 @@ export class FakeController {
     destroyApp: (app) => this.#change('destroyApp', app, () => void this.apps.delete(app)),
     listProcesses: (app) => this.#change('listProcesses', app, ({ processes }) => processes),
     scale: (app, structure) => this.#change('scale', app, (found) => setProcesses(found, structure)),
-    restart: (app) => this.#change('restart', app, () => undefined),
     getConfig: (app) => this.#change('getConfig', app, ({ config }) => ({ ...config })),
     setConfig: (app, values) =>
       this.#change('setConfig', app, (found) => {

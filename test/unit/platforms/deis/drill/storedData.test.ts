@@ -3,20 +3,20 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
+import { ceph, storeOnFourNodes, type Store } from '../../../../../practice/test/unit/node/store';
 import { DrillRecords } from '../../../../../src/core/drill/drillRecord';
-import { recordDrillEnd, recordDrillStart } from '../../../../../src/core/drill/recordDrill';
 import { ensureAllowed, prepareDrill } from '../../../../../src/core/drill/prepareDrill';
-import { checkStoredData } from '../../../../../src/platforms/deis/drill/storedData';
+import { recordDrillEnd, recordDrillStart } from '../../../../../src/core/drill/recordDrill';
+import { waitForData } from '../../../../../src/core/drill/waitForData';
 import { isCancelled } from '../../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../../src/core/model/snapshot';
 import type { PlatformRun } from '../../../../../src/core/ports/platform';
-import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
-import { ceph, storeOnFourNodes, type Store } from '../../../../../practice/test/unit/node/store';
+import { checkStoredData } from '../../../../../src/platforms/deis/drill/drillSupport';
 import { installed, type NodesRun } from '../../../../nodesRun';
 import { unitSeen } from '../../../../samples';
-import { runOnHosts } from '../members/hostsRun';
-import { waitForData } from '../../../../../src/core/drill/waitForData';
 import { DEIS } from '../../../../software';
+import { runOnHosts } from '../members/hostsRun';
 
 const MINUTE = 60_000;
 const plan = {

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
-import { COMPONENTS, CONTROLLER, nextToMove } from '../../../../../src/platforms/deis/members/nextToMove';
-import { spreadStep } from '../../../../../src/platforms/deis/members/spreadStep';
-import type { DesiredState, Unit } from '../../../../../src/platforms/deis/model/units';
+import { cluster, disposeClusters } from '../../../../../practice/test/unit/node/fakes';
 import type { Run } from '../../../../../src/core/ports/step';
 import type { FleetApi } from '../../../../../src/platforms/deis/clients/fleetApi';
-import { cluster, disposeClusters } from '../../../../../practice/test/unit/node/fakes';
+import { COMPONENTS, CONTROLLER, nextToMove, spreadStep } from '../../../../../src/platforms/deis/members/spreadStep';
+import type { DesiredState, Unit } from '../../../../../src/platforms/deis/model/units';
 import { runOnHosts } from './hostsRun';
 
 const unitOn = (name: string, machineId?: string, desiredState: DesiredState = 'launched'): Unit => ({

@@ -4,10 +4,11 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { AppOperations } from '../../../src/core/apps/appOperations';
 import { ClusterError } from '../../../src/core/model/errors';
+import { registryLoginsSecret } from '../../../src/core/model/secretKeys';
 import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { eventually } from '../rig/eventually';
 import { PRIVATE_IMAGE } from '../rig/stage';
-import { context, openOperator, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
+import { context, openOperator, secretsOf, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
 import { deploy, destroyApps, folderOf, siteOf, visit } from './apps';
 
 const NODE_APP = {
@@ -186,6 +187,7 @@ describe('Apps on Docker Swarm', () => {
   });
 
   it('The login for a private image is asked for until it is right, and then remembered', async () => {
+    await secretsOf('shared').delete(registryLoginsSecret(id)); // A lab keeps its cluster between runs.
     const source = { kind: 'image', image: PRIVATE_IMAGE.name } as const;
     await assert.rejects(deploy(cluster, 'site', source), /The registry refused/);
     const passwords = ['wrong', PRIVATE_IMAGE.password];

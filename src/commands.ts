@@ -77,7 +77,10 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.practice.break': breakSomething,
   'deis.practice.repair': repair,
   'deis.refresh': refresh,
-  'deis.log.show': ({ channel }) => Promise.resolve(channel.show()),
+  'deis.log.show': ({ channel }) => {
+    channel.show();
+    return Promise.resolve();
+  },
   'deis.admin.logIn': logIn,
   'deis.admin.copyPassword': copyPassword,
   'deis.admin.addUser': addUser,

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../core/model/errors';
-import { askRouter } from '../../core/nodes/readStatus';
+import { requestStatus } from '../../core/nodes/readStatus';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
 import type { NameApi } from '../../core/ports/names';
@@ -32,6 +32,6 @@ export function createNameApi({ clock, dialer, resolve }: Parts): NameApi {
         deadline.dispose();
       }
     },
-    ask: (page, signal) => askRouter({ clock, dialer }, page, ASK_MS, signal),
+    ask: (page, signal) => requestStatus({ clock, dialer }, page, ASK_MS, signal),
   };
 }

@@ -6,7 +6,6 @@ import { decodeText } from '../../core/parse/decodeText';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
 import { createArchive, type ArchiveEntry } from './archive';
 import { parseDockerignore, type Verdict } from './dockerignore';
-import { isMissing, unreadable } from './folderErrors';
 import { checkLimits } from './folderLimits';
 
 const MAX_BYTES = 1024 * 1024;
@@ -157,3 +156,11 @@ async function readTarget(folder: string, name: string): Promise<string> {
 }
 
 const isOutside = (relative: string): boolean => path.isAbsolute(relative) || relative.split(path.sep)[0] === '..';
+
+const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : '');
+const isMissing = (error: unknown): boolean => ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
+
+const unreadable = (file: string, error: unknown): ClusterError =>
+  invalidInput(
+    `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
+  );

@@ -1,9 +1,8 @@
-import { ClusterError, isCancelled } from '../model/errors';
 import { hasPlatform, isAppUnit, parseProcessUnit, type App, type AppDetails, type ClusterApps } from '../model/apps';
+import { ClusterError, isCancelled } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Run } from '../ports/step';
 import type { Log } from '../ports/log';
-import type { Platform } from '../ports/platform';
+import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
 
 /** One small request to each cluster. */
@@ -23,8 +22,6 @@ interface Known {
   /** Counts the refreshes, each of which outdates the details. */
   changes: number;
 }
-
-type PlatformRun = Run & { readonly platform: Platform };
 
 export interface AppWatchDeps extends Pick<Polling, 'clusters' | 'time'> {
   open(clusterId: string, signal: AbortSignal): Promise<PlatformRun>;

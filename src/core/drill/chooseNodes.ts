@@ -2,8 +2,7 @@ import { ClusterError, invalidInput } from '../model/errors';
 import { voteOf, type ClusterSnapshot, type NodeSnapshot } from '../model/snapshot';
 import { unitWords } from '../model/units';
 import type { DrillSupport } from '../ports/drillSupport';
-import type { DrillApp } from './apps';
-import type { DrillUnit } from './drillUnit';
+import type { DrillApp, DrillUnit } from './drillUnit';
 
 export const MAX_DRILL_NODES = 2;
 

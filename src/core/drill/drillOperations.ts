@@ -1,10 +1,10 @@
-import type { DnsOperations } from '../dns/dnsOperations';
 import type { OperatorParts } from '../cluster/operatorParts';
-import type { Disposable } from '../ports/disposable';
+import type { DnsOperations } from '../dns/dnsOperations';
 import type { OperationContext } from '../model/requests';
-import { DrillRecords } from './drillRecord';
-import { ensureAllowed, prepareDrill, type DrillPlan, type DrillRequest } from './prepareDrill';
+import type { Disposable } from '../ports/disposable';
 import type { DrillReport } from './drillReport';
+import { ensureAllowed, prepareDrill, type DrillPlan, type DrillRequest } from './prepareDrill';
+import { DrillRecords } from './recordDrill';
 import { createReport } from './report';
 import { createNodeRestorer } from './restoreNodes';
 import { runDrill } from './runDrill';

@@ -1,6 +1,6 @@
-import { joinNames } from '../model/joinNames';
 import { formatDuration } from '../model/formatDuration';
-import { findApps } from './apps';
+import { joinNames } from '../model/joinNames';
+import { findApps } from './drillUnit';
 import type { DrillMeasurement } from './measurement';
 import { lostUnits, type Placement } from './moves';
 import { describeAddresses, namesOf, type VisitedName } from './visitedName';

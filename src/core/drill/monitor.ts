@@ -1,19 +1,18 @@
 import { withNode } from '../nodes/nodes';
-import { isTransient } from '../plan/retry';
-import type { Run } from '../ports/step';
-import type { NodeConnection } from '../ports/nodeConnection';
 import { readExactTime } from '../plan/readExactTime';
+import { isTransient } from '../plan/retry';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { PlatformRun } from '../ports/platform';
+import type { Run } from '../ports/step';
+import { AdaptiveTimeout } from './adaptiveTimeout';
+import { toDrillUnit, type DrillUnit } from './drillUnit';
 import { findMoved } from './moves';
 import { OwnConnection } from './ownConnection';
 import { partsOf } from './parts';
-import { AdaptiveTimeout } from './adaptiveTimeout';
-import { areRoutersUp } from './routerProbe';
+import type { PreparedDrill } from './prepareDrill';
 import type { Sample } from './samples';
 import { Visitor, type NameChange } from './visitor';
-import { requestPage, type PageAnswer } from './webProbe';
-import { toDrillUnit, type DrillUnit } from './drillUnit';
-import type { PlatformRun } from '../ports/platform';
-import type { PreparedDrill } from './prepareDrill';
+import { areRoutersUp, requestPage, type PageAnswer } from './webProbe';
 
 /** Between two probes of a part, in the provider's time. */
 const INTERVAL_MS = 1_000;

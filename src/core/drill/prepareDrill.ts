@@ -10,14 +10,12 @@ import { domainOf, readDomain } from '../nodes/readDomain';
 import type { StoredDataState } from '../ports/drillSupport';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { chooseApp, findApps } from './apps';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
-import { toDrillUnit } from './drillUnit';
+import { chooseApp, findApps, toDrillUnit } from './drillUnit';
 import { findWaiting, lostUnits, placementOf, type Placement } from './moves';
-import { findRouterSites, type RouterSites } from './routerProbe';
 import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
-import type { WebTarget } from './webProbe';
+import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {

@@ -1,9 +1,8 @@
-import { ClusterError } from '../model/errors';
 import type { OperatorParts } from '../cluster/operatorParts';
+import { ClusterError } from '../model/errors';
 import type { Disposable } from '../ports/disposable';
 import { realTime } from '../watch/pollInterval';
-import type { DrillRecord, DrillRecords } from './drillRecord';
-import { recordDrillEnd } from './recordDrill';
+import { recordDrillEnd, type DrillRecord, type DrillRecords } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower } from './restorePower';
 
 /** Another window may be killed while this one is open. */

@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
 import { HEALTH_CHECK_PATH, isKnownToRouter, routerName } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { askRouter, type Page } from '../nodes/readStatus';
+import { requestStatus, type Page } from '../nodes/readStatus';
 import type { Provider } from '../ports/provider';
 
 const ANSWER_MS = 8_000;
@@ -54,7 +54,7 @@ export async function measure(
   signal: AbortSignal,
 ): Promise<Answers | undefined> {
   if (routers.length === 0) return (await isOnline(provider, signal)) ? { up: [], down: [] } : undefined;
-  const ask = (page: Page): Promise<number | undefined> => askRouter(provider, page, ANSWER_MS, signal);
+  const ask = (page: Page): Promise<number | undefined> => requestStatus(provider, page, ANSWER_MS, signal);
   const doesAnswer = async (isUp: () => Promise<boolean>): Promise<boolean> => {
     if (await isUp()) return true;
     await provider.clock.sleep(SECOND_TRY_MS, signal);

@@ -1,11 +1,11 @@
 import { OWN_HOST_KEYS_MARKER } from '../keys/hostKey';
 import { ClusterError, type Remedy } from '../model/errors';
-import { splitLines } from '../parse/lines';
-import { waitUntil, WHILE_BOOTING } from '../plan/poll';
-import type { Run, Step } from '../ports/step';
-import type { NodeConnection } from '../ports/nodeConnection';
 import { runCommand } from '../nodes/command';
 import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../nodes/nodes';
+import { splitLines } from '../parse/lines';
+import { waitUntil, WHILE_BOOTING } from '../plan/poll';
+import type { NodeConnection } from '../ports/nodeConnection';
+import type { Run, Step } from '../ports/step';
 import { noticeLostQuorum } from './noticeLostQuorum';
 
 /** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
@@ -30,16 +30,14 @@ export const hostKeyStep: Step = {
     // After a failure, the other nodes still finish.
     const results = await Promise.allSettled(
       names.map(async (name) => {
-        await waitUntil(
-          noticeLostQuorum(run, () => tryLogin(run, name)),
-          {
-            ...WHILE_BOOTING,
-            clock: run.provider.clock,
-            signal: run.signal,
-            timeoutMs: TIMEOUT_MS,
-            onTimeout: (error) => describeFailure(name, error),
-          },
-        );
+        const logIn = noticeLostQuorum(run, () => tryLogin(run, name));
+        await waitUntil(logIn, {
+          ...WHILE_BOOTING,
+          clock: run.provider.clock,
+          signal: run.signal,
+          timeoutMs: TIMEOUT_MS,
+          onTimeout: (error) => describeFailure(name, error),
+        });
         done += 1;
         run.report(`${done} of ${names.length} answer`);
       }),

@@ -43,7 +43,7 @@ export interface Page extends PageRequest {
 }
 
 /** Requests a page through a router's public port. Undefined: no HTTP answer within `ms`. */
-export async function askRouter(
+export async function requestStatus(
   { dialer, clock }: { readonly dialer: Dialer; readonly clock: Clock },
   page: Page,
   ms: number,

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
+import { runCommand, succeeds } from '../../../core/nodes/command';
 import { nodeNamed, onAllNodes, onEachNode, withNode } from '../../../core/nodes/nodes';
 import { isRunning, systemctl } from '../../../core/nodes/systemctl';
 import { SILENCE_MS, waitFor, waitForValue } from '../../../core/plan/poll';
@@ -130,9 +130,7 @@ async function runOnStopped(run: Run, node: NodeConnection, folder: string, args
 /** Saves the monitor's list of monitors. Undefined if the node never had a monitor. */
 async function saveMonmap(run: Run, node: NodeConnection, folder: string): Promise<Monmap | undefined> {
   const { signal } = run;
-  const exists = async (path: string): Promise<boolean> =>
-    (await node.exec(['sudo', 'test', '-e', path], { signal })).exitCode === 0;
-  if (!(await exists(`${folder}/monmap`))) {
+  if (!(await succeeds(node, ['sudo', 'test', '-e', `${folder}/monmap`], signal))) {
     try {
       await runOnStopped(run, node, folder, ['--extract-monmap', '/recovery/monmap.part']);
     } catch (error) {

@@ -1,6 +1,7 @@
 import { ensurePoweredOff } from '../../../core/machines/powerSteps';
 import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
 import { ClusterError, ignoring } from '../../../core/model/errors';
+import { succeeds } from '../../../core/nodes/command';
 import { withNode } from '../../../core/nodes/nodes';
 import { systemctl } from '../../../core/nodes/systemctl';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
@@ -50,11 +51,7 @@ const handOverStep = (name: string): Step => ({
 
 async function answers(run: Run, name: string): Promise<boolean> {
   try {
-    return await withNode(
-      run,
-      name,
-      async (node) => (await node.exec(['true'], { signal: run.signal })).exitCode === 0,
-    );
+    return await withNode(run, name, (node) => succeeds(node, ['true'], run.signal));
   } catch (error) {
     run.signal.throwIfAborted();
     run.log.info(`${run.clusterId}: ${name} does not answer, so nothing is moved off it: ${String(error)}`);

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chooseApp, findApps } from '../../../../src/core/drill/apps';
 import { checkChosenNodes, chooseWorstNodes } from '../../../../src/core/drill/chooseNodes';
+import { chooseApp, findApps, type DrillUnit } from '../../../../src/core/drill/drillUnit';
 import { findMissing, findMoved, findWaiting, placementOf, type Placement } from '../../../../src/core/drill/moves';
 import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
-import type { DrillUnit } from '../../../../src/core/drill/drillUnit';
 import { drillSupport } from '../../../../src/platforms/deis/drill/drillSupport';
-import { unit } from './units';
 import { DEIS } from '../../../software';
+import { unit } from './units';
 
 const node = (
   number: number,

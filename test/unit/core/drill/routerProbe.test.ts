@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AdaptiveTimeout } from '../../../../src/core/drill/adaptiveTimeout';
-import { areRoutersUp, findRouterSites } from '../../../../src/core/drill/routerProbe';
+import { areRoutersUp, findRouterSites } from '../../../../src/core/drill/webProbe';
 import type { NodeSnapshot } from '../../../../src/core/model/snapshot';
 import { unitSeen } from '../../../samples';
+import { DEIS } from '../../../software';
 import { FakeClock } from '../../fakes/fakeClock';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
-import { DEIS } from '../../../software';
 
 const nodes = [1, 2, 3, 4, 5].map((n): NodeSnapshot => ({
   name: `deis-${n}`,

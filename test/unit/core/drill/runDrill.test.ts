@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { DrillRecords } from '../../../../src/core/drill/drillRecord';
+import { DrillRecords } from '../../../../src/core/drill/recordDrill';
 import { isCancelledByDestroy } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
-import { unitSeen, SPEC } from '../../../samples';
+import { SPEC, unitSeen } from '../../../samples';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 
 /** A web server whose pages all have status 200. */

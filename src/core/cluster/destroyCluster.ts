@@ -3,7 +3,7 @@ import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError, DESTROYING } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import { Deletions } from '../machines/deletions';
-import { compareOwner, wrongOwner } from '../machines/owner';
+import { compareOwner, ensureSameEngine, wrongOwner } from '../machines/owner';
 import { destroyPlan } from '../machines/destroySteps';
 import { beginDestroy, endFailedDestroy } from '../machines/partlyDeleted';
 import type { OperationContext } from '../model/requests';
@@ -57,15 +57,9 @@ async function openOwnAccount(
   journal: Journal,
   signal: AbortSignal,
 ): Promise<Cloud> {
-  const { cloud, computer } = await deps.openProvider(journal.spec.provider);
-  // In another engine, the containers would look deleted.
-  if (computer !== undefined && (await computer.check(0, signal)).id !== journal.accountUuid) {
-    throw new ClusterError(
-      `Cluster ${journal.id} was created in another Docker engine. Nothing was changed. Switch to it with "docker context use", ` +
-        `then try again. If that engine was reset or removed, delete the file ${clusterStore.folder.fileOf(journal.id)}.`,
-      { code: 'wrongAccount', remedy: 'showLog' },
-    );
-  }
+  const provider = await deps.openProvider(journal.spec.provider);
+  const { cloud } = provider;
+  await ensureSameEngine(provider, { ...journal, file: clusterStore.folder.fileOf(journal.id) }, signal);
   const account = await cloud.getAccount?.(signal);
   if (account !== undefined && compareOwner(journal, account) === 'another') {
     throw wrongOwner(journal.id, account, {

@@ -3,7 +3,7 @@ import { clusterTag, isBilled } from '../model/cluster';
 import type { Account } from '../model/cloud';
 import type { Run } from '../ports/step';
 import { firewallName } from '../model/names';
-import { compareOwner, ownerOf, wrongOwner } from './owner';
+import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
 import { dropletIds, readDroplets } from './readDroplets';
 
@@ -12,6 +12,7 @@ import { dropletIds, readDroplets } from './readDroplets';
  * @throws ClusterError wrongAccount
  */
 export async function ensureSameAccount(run: Run): Promise<void> {
+  await ensureSameEngine(run.provider, run.journal.data, run.signal);
   const account = await run.provider.cloud.getAccount?.(run.signal);
   if (account === undefined) return;
   switch (compareOwner(run.journal.data, account)) {

@@ -1,6 +1,8 @@
 import { ClusterError } from '../model/errors';
 import type { Account } from '../model/cloud';
+import { clusterTag } from '../model/cluster';
 import type { Journal } from '../model/journal';
+import type { Provider } from '../ports/provider';
 
 /** The owner of a cluster according to its journal. */
 export type Owner = Pick<Journal, 'accountUuid' | 'teamUuid'>;
@@ -53,4 +55,23 @@ export function wrongOwner(
     code: 'wrongAccount',
     remedy: 'setToken',
   });
+}
+
+/**
+ * In another Docker engine, the containers of a cluster would look deleted, and new ones would be created there. `file` is the journal.
+ * @throws ClusterError wrongAccount
+ */
+export async function ensureSameEngine(
+  { computer }: Pick<Provider, 'computer'>,
+  { id, accountUuid, file }: Owner & { readonly id: string; readonly file?: string },
+  signal: AbortSignal,
+): Promise<void> {
+  if (computer === undefined || (await computer.has(clusterTag(id), signal))) return;
+  if ((await computer.check(0, signal)).id === accountUuid) return;
+  const ifGone = file === undefined ? 'run Destroy Cluster' : `delete the file ${file}`;
+  throw new ClusterError(
+    `Cluster ${id} was created in another Docker engine. Nothing was changed. Switch to it with "docker context use", ` +
+      `then try again. If that engine was reset or removed, ${ifGone}.`,
+    { code: 'wrongAccount', remedy: 'showLog' },
+  );
 }

@@ -1,8 +1,9 @@
 import type { DropletActionType } from '../model/cloud';
-import { canPowerOn } from '../model/cluster';
+import { canPowerOn, isOnComputer, machineWord } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
+import { ensureSameEngine } from './owner';
 import { runCommand } from '../nodes/command';
 import { nodeNamed, withNode } from '../nodes/nodes';
 import { waitFor, waitForValue } from '../plan/poll';
@@ -42,7 +43,7 @@ export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { aft
 function dropletIdOf(run: Run, nodeName: string): number {
   const { dropletId } = nodeNamed(run, nodeName);
   if (dropletId === undefined) {
-    throw new ClusterError(`${nodeName} has no droplet yet.`, { code: 'notFound', remedy: 'resumeSetup' });
+    throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, { code: 'notFound', remedy: 'resumeSetup' });
   }
   return dropletId;
 }
@@ -50,13 +51,14 @@ function dropletIdOf(run: Run, nodeName: string): number {
 async function statusOf(run: Run, nodeName: string): Promise<string> {
   const droplet = await run.provider.cloud.getDroplet(dropletIdOf(run, nodeName), run.signal);
   if (droplet === undefined) {
-    throw deleted(nodeName);
+    await ensureSameEngine(run.provider, run.journal.data, run.signal);
+    throw deleted(run, nodeName);
   }
   return droplet.status;
 }
 
-const deleted = (nodeName: string, cause?: unknown): ClusterError =>
-  new ClusterError(`The droplet of ${nodeName} no longer exists. Run Replace Node.`, {
+const deleted = (run: Run, nodeName: string, cause?: unknown): ClusterError =>
+  new ClusterError(`The ${machineWord(run.journal.data.spec)} of ${nodeName} no longer exists. Run Replace Node.`, {
     code: 'notFound',
     remedy: 'replaceNode',
     cause,
@@ -73,7 +75,7 @@ async function performAction(run: Run, nodeName: string, type: DropletActionType
     throw invalidInput(`${nodeName} can't be powered on from here. Start it yourself.`);
   }
   const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
-    throw ClusterError.is(error, 'notFound') ? deleted(nodeName, error) : error;
+    throw ClusterError.is(error, 'notFound') ? deleted(run, nodeName, error) : error;
   });
   const isCompleted = async (): Promise<boolean> => {
     const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
@@ -153,7 +155,8 @@ function rebootStep(nodeName: string, guard: Guard): Step {
         run.log.debug(`Can't read the boot ID of ${nodeName}: ${String(error)}`);
         return undefined;
       });
-      before ??= now;
+      // A container has the boot ID of the computer. Its restart is over when the request ends.
+      if (!isOnComputer(run.journal.data.spec)) before ??= now;
       return isRequested && now !== undefined && now !== before;
     },
     async apply(run) {

@@ -1,4 +1,4 @@
-import { compareOwner, wrongOwner } from '../machines/owner';
+import { compareOwner, ensureSameEngine, wrongOwner } from '../machines/owner';
 import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled } from '../model/cluster';
 import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';
@@ -69,6 +69,7 @@ async function checkOwner(
   if (cluster.owner === undefined) {
     return undefined;
   }
+  await ensureSameEngine(provider, { id: cluster.id, accountUuid: cluster.owner.accountUuid }, signal);
   const account = await provider.cloud.getAccount?.(signal);
   if (account === undefined) return undefined;
   const outcome = compareOwner(cluster.owner, account);

@@ -74,6 +74,34 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.equal(await look(), HEALTHY);
   });
 
+  await story.test('reboots a container, whose boot ID never changes', async () => {
+    await operator.nodes.power(id, 'tiny-3', 'reboot', context);
+    assert.equal(await look(), HEALTHY);
+  });
+
+  await story.test('takes no node for deleted while Docker is set to another engine', async () => {
+    const own = [...world.machines];
+    world.machines.clear();
+    world.engine = 'another';
+
+    await look();
+    assert.deepEqual(
+      operator.snapshots().flatMap(({ nodes }) => nodes.filter(({ state }) => state === 'gone')),
+      [],
+    );
+    for (const change of [
+      () => operator.nodes.power(id, 'tiny-1', 'power_on', context),
+      () => operator.members.replace(id, 'tiny-1', context),
+      () => operator.clusters.destroy(id, context),
+    ])
+      await assert.rejects(change, /was created in another Docker engine/);
+    assert.equal(world.machines.size, 0);
+
+    for (const [key, machine] of own) world.machines.set(key, machine);
+    world.engine = 'engine';
+    assert.equal(await look(), HEALTHY);
+  });
+
   await story.test('replaces a dead node, but no living one that the quorum needs', async () => {
     await operator.nodes.power(id, 'tiny-1', 'power_off', context);
     await operator.nodes.power(id, 'tiny-2', 'power_off', context);

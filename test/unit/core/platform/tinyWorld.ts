@@ -31,6 +31,7 @@ export class TinyWorld {
   readonly machines = new Map<number, Droplet>();
   /** By address. A machine has only one. */
   readonly club = new Set<string>();
+  engine = 'engine';
   #count = 0;
   #processAt = '';
 
@@ -93,9 +94,9 @@ export class TinyWorld {
     clock: new FakeClock(),
     cloud: this.#cloud,
     computer: {
-      check: () => Promise.resolve({ id: 'engine', title: 'Tiny', problem: undefined }),
+      check: () => Promise.resolve({ id: this.engine, title: 'Tiny', problem: undefined }),
       describe: none,
-      has: () => Promise.resolve(true),
+      has: () => Promise.resolve(this.machines.size > 0),
       removeAll: () => Promise.resolve(),
       appPort: () => APP_PORT,
       image: {

@@ -71,6 +71,9 @@ export class Builder {
       if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
       const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
       await writeFile(`${folder}/Dockerfile`, withoutSyntaxDownload(dockerfile));
+      // BuildKit looks for it beside the Dockerfile, and prefers it to .dockerignore.
+      const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
+      if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(job, 'build', 'Building the image', (signal) => runBuild(job, folder, id, signal));
       return { procfile, exposedPort: lastExposedPort(dockerfile) };
     } finally {

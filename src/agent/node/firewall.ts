@@ -19,7 +19,7 @@ export function firewallRules(members: readonly string[]): string {
   ];
   const rules = [
     '-m conntrack --ctdir REPLY -j RETURN',
-    // Some providers have their resolver at the metadata address.
+    // Some providers have their resolver at the metadata address, and a node may relay names itself.
     ...['udp', 'tcp'].map((protocol) => `-p ${protocol} --dport 53 -j RETURN`),
     ...METADATA.map((network) => `-d ${network} -j DROP`),
     ...nodes.flatMap((node) => [`${node} -p tcp --dport ${PORTS.router} -j RETURN`, `${node} -j DROP`]),

@@ -7,6 +7,7 @@ import { readIfPresent, replaceFile, RUN_FOLDER } from '../system/files';
 import { open, readJson } from '../system/http';
 import { mustRun } from '../system/program';
 import { every, MINUTE } from '../system/timing';
+import { needsNameRelay } from './nameRelay';
 import { DAEMON_JSON, nodeFiles } from './nodeFiles';
 
 /** The units that an install has yet to restart. One that is cut off leaves the file for the next; a reboot settles it too. */
@@ -35,7 +36,7 @@ export async function install(program: string, address: string, user: string): P
   const docker = v.parse(v.record(v.string(), v.unknown()), JSON.parse((await readIfPresent(DAEMON_JSON)) ?? '{}'));
   const files = [
     { path: AGENT_PATH, text: await readFile(program, 'utf8'), unit: UNITS.agent },
-    ...nodeFiles({ address, user, docker }),
+    ...nodeFiles({ address, user, docker, relaysNames: await needsNameRelay() }),
   ];
   const present = await Promise.all(files.map(({ path }) => readIfPresent(path)));
   const changed = files.filter(({ text }, index) => text !== present[index]);

@@ -21,6 +21,8 @@ export interface NodeSettings {
   readonly user: string;
   /** What daemon.json has now. */
   readonly docker: Readonly<Record<string, unknown>>;
+  /** Containers must ask the node for names. */
+  readonly relaysNames: boolean;
 }
 
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
@@ -121,8 +123,8 @@ CPUWeight=20
 TasksMax=2048
 `;
 
-export const nodeFiles = ({ address, user, docker }: NodeSettings): NodeFile[] => [
-  { path: DAEMON_JSON, text: json({ ...docker, ...daemonSettings(address) }), unit: UNITS.docker },
+export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings): NodeFile[] => [
+  { path: DAEMON_JSON, text: json({ ...(relaysNames && { dns: [address] }), ...docker, ...daemonSettings(address) }), unit: UNITS.docker },
   { path: dropIn(UNITS.docker), text: DOCKER_DROP_IN, unit: UNITS.docker },
   // JSON is YAML.
   { path: REGISTRY_CONFIG, text: json(REGISTRY_SETTINGS), unit: UNITS.registry },

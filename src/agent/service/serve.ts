@@ -7,16 +7,18 @@ import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
 import { Peers } from '../cluster/peers';
 import { createPeerServer } from './peerServer';
 import { Upkeep } from './upkeep';
+import { messageOf } from '../errors';
 import { Builder } from '../images/builder';
 import { ImageStore } from '../images/imageStore';
 import { applyFirewall } from '../node/firewall';
+import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
 import { OwnContainers } from '../routing/ownContainers';
 import { Router } from '../routing/router';
 import { planRoutes } from '../routing/routes';
 import { createSocketServer } from './socketServer';
 import { mustRun } from '../system/program';
-import { Changes, repeat, SECOND } from '../system/timing';
+import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
@@ -51,6 +53,8 @@ export async function serve(address: string, user: string): Promise<void> {
   const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
   const agent: Agent = { address, sha256, view, peers, containers, router, images, builder, changes, news };
 
+  if (await needsNameRelay())
+    await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
   // Before other nodes can ask: an empty report would take this node's processes out of their routers.
   await containers.refresh().catch(() => undefined);
   await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');

@@ -1,0 +1,59 @@
+/**
+ * A node that is a container asks Docker's resolver on its loopback, which its own containers can't reach. Docker would give them
+ * 8.8.8.8 instead, which many networks block and which knows no private name. So they ask the node, and it passes the questions on.
+ */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { readIfPresent } from '../system/files';
+import { SECOND } from '../system/timing';
+
+const DNS_PORT = 53;
+const DOCKER_RESOLVER = { host: '127.0.0.11', port: DNS_PORT };
+const ANSWER_MS = 5 * SECOND;
+/** Open questions. A client repeats one that is dropped. */
+const MOST_OPEN = 256;
+
+interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+export const namesDockerResolver = (resolvConf: string): boolean =>
+  /^\s*nameserver\s+(\S+)/m.exec(resolvConf)?.[1] === DOCKER_RESOLVER.host;
+
+export const needsNameRelay = async (): Promise<boolean> =>
+  namesDockerResolver((await readIfPresent('/etc/resolv.conf')) ?? '');
+
+/** Passes on what arrives at `own` by UDP or TCP, until `signal` aborts. */
+export async function relayNames(
+  { host, port = DNS_PORT }: { readonly host: string; readonly port?: number },
+  resolver: Endpoint = DOCKER_RESOLVER,
+  signal?: AbortSignal,
+): Promise<void> {
+  let open = 0;
+  const datagrams = createSocket({ type: 'udp4', signal }, (question, client) => {
+    if (open >= MOST_OPEN) return;
+    open += 1;
+    // A socket for each question, since clients choose the same ids.
+    const asker = createSocket('udp4');
+    asker.send(question, resolver.port, resolver.host);
+    once(asker, 'message', { signal: AbortSignal.timeout(ANSWER_MS) })
+      .then(([answer]) => datagrams.send(answer as Buffer, client.port, client.address))
+      .catch(() => undefined)
+      .finally(() => asker.close(() => (open -= 1)));
+  });
+  const streams = createServer((client) => {
+    const asker = connect(resolver);
+    client.setTimeout(2 * ANSWER_MS, () => client.destroy());
+    client.on('error', () => undefined).on('close', () => asker.destroy());
+    asker.on('error', () => client.destroy());
+    client.pipe(asker).pipe(client);
+  });
+  streams.maxConnections = MOST_OPEN;
+  await Promise.all([
+    once(datagrams.bind(port, host), 'listening'),
+    once(streams.listen({ host, port, signal }), 'listening'),
+  ]);
+  for (const server of [datagrams, streams]) server.on('error', () => undefined);
+}

@@ -124,7 +124,11 @@ TasksMax=2048
 `;
 
 export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings): NodeFile[] => [
-  { path: DAEMON_JSON, text: json({ ...(relaysNames && { dns: [address] }), ...docker, ...daemonSettings(address) }), unit: UNITS.docker },
+  {
+    path: DAEMON_JSON,
+    text: json({ ...(relaysNames && { dns: [address] }), ...docker, ...daemonSettings(address) }),
+    unit: UNITS.docker,
+  },
   { path: dropIn(UNITS.docker), text: DOCKER_DROP_IN, unit: UNITS.docker },
   // JSON is YAML.
   { path: REGISTRY_CONFIG, text: json(REGISTRY_SETTINGS), unit: UNITS.registry },

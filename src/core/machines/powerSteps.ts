@@ -43,7 +43,10 @@ export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { aft
 function dropletIdOf(run: Run, nodeName: string): number {
   const { dropletId } = nodeNamed(run, nodeName);
   if (dropletId === undefined) {
-    throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, { code: 'notFound', remedy: 'resumeSetup' });
+    throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, {
+      code: 'notFound',
+      remedy: 'resumeSetup',
+    });
   }
   return dropletId;
 }

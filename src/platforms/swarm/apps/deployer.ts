@@ -12,6 +12,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
+import { findNodeDownload } from './nodeDownloads';
 import { withLogin } from './registryLogins';
 
 /** Where each step begins on the progress bar. */
@@ -52,7 +53,8 @@ async function prepareFolder(
     const reason = dockerfile === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
   }
-  const problem = findProblem(parseDockerfile(dockerfile));
+  const instructions = parseDockerfile(dockerfile);
+  const problem = findProblem(instructions) ?? findNodeDownload(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   context.report('Reading the folder', 0.05);
   const packed = await folders.pack(folder, run.signal);

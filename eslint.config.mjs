@@ -3,13 +3,19 @@ import prettier from 'eslint-config-prettier';
 import security from 'eslint-plugin-security';
 import tseslint from 'typescript-eslint';
 
-/** Who may import whom: ui -> core <- adapters; the practice cloud stands apart (docs/architecture.md). */
+/** Who may import whom: ui -> core <- platforms, providers, adapters; the practice cloud stands apart (docs/architecture.md). */
 const forbid = (paths, patterns) => ({ 'no-restricted-imports': ['error', { paths, patterns }] });
 
 /** Of the practice cloud the extension may import `practice/src/protocol.ts` only. */
 const PRACTICE_INSIDE = ['**/practice/src/**', '!**/practice/src/protocol'];
 /** What runs in the window and imports `vscode`, or in its webviews. */
-const WINDOW = ['**/ui/**', '**/pages/**', '**/services', '**/extension'];
+const WINDOW = ['**/ui/**', '**/pages/**', '**/extension'];
+const PLATFORMS = ['**/platforms/**'];
+const PROVIDERS = ['**/providers/**'];
+const AGENT = ['**/agent/**'];
+/** What implements the ports of core. Only `engine.ts` names them all. */
+const BEHIND_PORTS = [...PLATFORMS, ...PROVIDERS, '**/adapters/**', ...AGENT];
+const NOT_IN_ENGINE = [...WINDOW, '../**/services', ...PRACTICE_INSIDE];
 const CLIENTS = ['ssh2', 'digitalocean-js', 'axios'];
 
 export default tseslint.config(
@@ -43,18 +49,24 @@ export default tseslint.config(
     files: ['src/core/**/*.ts'],
     rules: forbid(
       ['vscode', 'ssh2', 'digitalocean-js', 'axios', 'node:http', 'node:https', 'node:net'],
-      ['**/adapters/**', ...WINDOW, ...PRACTICE_INSIDE],
+      [...BEHIND_PORTS, ...NOT_IN_ENGINE],
     ),
   },
-  { files: ['src/adapters/**/*.ts', 'src/engine.ts'], rules: forbid(['vscode'], [...WINDOW, ...PRACTICE_INSIDE]) },
+  { files: ['src/engine.ts'], rules: forbid(['vscode'], NOT_IN_ENGINE) },
+  { files: ['src/adapters/**/*.ts'], rules: forbid(['vscode'], [...PLATFORMS, ...PROVIDERS, ...AGENT, ...NOT_IN_ENGINE]) },
+  { files: ['src/providers/**/*.ts'], rules: forbid(['vscode'], [...PLATFORMS, ...AGENT, ...NOT_IN_ENGINE]) },
+  { files: ['src/platforms/deis/**/*.ts'], rules: forbid(['vscode'], ['**/swarm/**', ...AGENT, ...PROVIDERS, ...NOT_IN_ENGINE]) },
+  { files: ['src/platforms/swarm/**/*.ts'], rules: forbid(['vscode'], ['**/deis/**', ...PROVIDERS, ...NOT_IN_ENGINE]) },
+  // It runs on the nodes.
+  { files: ['src/agent/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], [...PLATFORMS, ...PROVIDERS, ...NOT_IN_ENGINE]) },
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],
-    rules: forbid(CLIENTS, ['**/adapters/**', ...PRACTICE_INSIDE]),
+    rules: forbid(CLIENTS, [...BEHIND_PORTS, ...PRACTICE_INSIDE]),
   },
-  { files: ['src/pages/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], ['**/adapters/**', ...PRACTICE_INSIDE]) },
+  { files: ['src/pages/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], [...BEHIND_PORTS, ...PRACTICE_INSIDE]) },
   {
     files: ['practice/src/**/*.ts'],
-    rules: forbid(['vscode', 'digitalocean-js', 'axios'], ['**/ui/**', '**/adapters/**', '**/core/**']),
+    rules: forbid(['vscode', 'digitalocean-js', 'axios'], ['**/ui/**', '**/core/**', ...BEHIND_PORTS]),
   },
   {
     files: ['scripts/**/*.mjs', '*.mjs', 'test/**/*.mjs'],

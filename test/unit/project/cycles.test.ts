@@ -8,7 +8,7 @@ import ts from 'typescript';
 function readImports(folders: readonly string[]): Map<string, string[]> {
   const files = folders.flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.ts'))
+      .filter((name) => /\.(ts|mjs)$/.test(name))
       .map((name) => path.join(folder, name)),
   );
   const known = new Set(files);
@@ -19,7 +19,7 @@ function readImports(folders: readonly string[]): Map<string, string[]> {
         .preProcessFile(readFileSync(file, 'utf8'))
         .importedFiles.flatMap(({ fileName }) => {
           const imported = path.join(path.dirname(file), fileName);
-          return [`${imported}.ts`, path.join(imported, 'index.ts')];
+          return [imported, `${imported}.ts`, path.join(imported, 'index.ts')];
         })
         .filter((imported) => known.has(imported)),
     ]),
@@ -41,8 +41,19 @@ function findCycles(imports: ReadonlyMap<string, readonly string[]>): string[] {
   return cycles;
 }
 
+/** Pairs of folders that import each other. */
+function findMutual(imports: ReadonlyMap<string, readonly string[]>): string[] {
+  const arrows = [...imports].flatMap(([file, all]) => all.map((each) => [path.dirname(file), path.dirname(each)]));
+  const known = new Set(arrows.map((arrow) => arrow.join(' ↔ ')));
+  const mutual = arrows.filter(([from = '', to = '']) => from < to && known.has(`${to} ↔ ${from}`));
+  return [...new Set(mutual.map((arrow) => arrow.join(' ↔ ')))];
+}
+
 describe('import cycles', () => {
-  for (const folder of ['src', 'practice/src']) {
+  for (const folder of ['src', 'scripts']) {
+    it(`No two folders in ${folder} import each other`, () => assert.deepEqual(findMutual(readImports([folder])), []));
+  }
+  for (const folder of ['src', 'scripts', 'practice/src']) {
     it(`No files in ${folder} import each other in a circle`, () => {
       assert.deepEqual(findCycles(readImports([folder])), []);
     });

@@ -13,19 +13,29 @@ async function mayImport(file: string, module: string): Promise<boolean> {
 
 describe('The imports that lint allows', () => {
   for (const [file, module] of [
-    ['src/core/createOperator.ts', '../adapters/providers'],
+    ['src/core/createOperator.ts', '../providers/providers'],
     ['src/core/createOperator.ts', '../ui/words'],
     ['src/core/createOperator.ts', '../services'],
     ['src/core/createOperator.ts', 'node:http'],
-    ['src/adapters/providers.ts', 'vscode'],
-    ['src/ui/reportError.ts', '../adapters/providers'],
-    ['src/pages/quorum/votes.ts', '../../adapters/providers'],
+    ['src/providers/providers.ts', 'vscode'],
+    ['src/ui/reportError.ts', '../providers/providers'],
+    ['src/pages/quorum/votes.ts', '../../providers/providers'],
     ['src/pages/quorum/votes.ts', '../../../practice/src/model'],
     ['src/extension.ts', '../practice/src/model'],
     ['src/services.ts', '../practice/src/model'],
     ['src/commands.ts', '../practice/src/model'],
     ['src/engine.ts', '../practice/src/model'],
     ['src/engine.ts', 'vscode'],
+    ['src/core/createOperator.ts', '../adapters/ssh/quote'],
+    ['src/core/watch/verdict.ts', '../../platforms/deis/platform'],
+    ['src/core/watch/verdict.ts', '../../agent/protocol'],
+    ['src/ui/reportError.ts', '../platforms/deis/platform'],
+    ['src/adapters/ssh/quote.ts', '../../providers/providers'],
+    ['src/providers/providers.ts', '../platforms/swarm/platform'],
+    ['src/platforms/deis/platform.ts', '../swarm/platform'],
+    ['src/platforms/swarm/platform.ts', '../deis/platform'],
+    ['src/platforms/swarm/platform.ts', '../../providers/providers'],
+    ['src/agent/protocol.ts', '../platforms/swarm/platform'],
   ] as const) {
     it(`Lint refuses ${module} in ${file}`, async () => assert.equal(await mayImport(file, module), false));
   }
@@ -33,7 +43,8 @@ describe('The imports that lint allows', () => {
   for (const [file, module] of [
     ['src/ui/reportError.ts', '../../practice/src/protocol'],
     ['src/extension.ts', 'vscode'],
-    ['src/engine.ts', './adapters/providers'],
+    ['src/platforms/swarm/platform.ts', '../../agent/protocol'],
+    ['src/engine.ts', './providers/providers'],
     ['src/pages/quorum/votes.ts', '../../core/model/quorum'],
   ] as const) {
     it(`Lint allows ${module} in ${file}`, async () => assert.equal(await mayImport(file, module), true));

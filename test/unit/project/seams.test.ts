@@ -31,3 +31,11 @@ describe('the seam to the practice cloud', () => {
     assert.deepEqual(asking, []);
   });
 });
+
+describe('the seam to the platforms', () => {
+  it('In core, only the public snapshot and the stored journal name the programs of a platform', () => {
+    const naming = sources('src/core').filter((file) => /fleet|etcd|ceph|deisctl|swarm/i.test(readFileSync(file, 'utf8')));
+
+    assert.deepEqual(naming.map((file) => path.basename(file)).sort(), ['journal.ts', 'snapshot.ts']);
+  });
+});

@@ -53,12 +53,21 @@ export default tseslint.config(
     ),
   },
   { files: ['src/engine.ts'], rules: forbid(['vscode'], NOT_IN_ENGINE) },
-  { files: ['src/adapters/**/*.ts'], rules: forbid(['vscode'], [...PLATFORMS, ...PROVIDERS, ...AGENT, ...NOT_IN_ENGINE]) },
+  {
+    files: ['src/adapters/**/*.ts'],
+    rules: forbid(['vscode'], [...PLATFORMS, ...PROVIDERS, ...AGENT, ...NOT_IN_ENGINE]),
+  },
   { files: ['src/providers/**/*.ts'], rules: forbid(['vscode'], [...PLATFORMS, ...AGENT, ...NOT_IN_ENGINE]) },
-  { files: ['src/platforms/deis/**/*.ts'], rules: forbid(['vscode'], ['**/swarm/**', ...AGENT, ...PROVIDERS, ...NOT_IN_ENGINE]) },
+  {
+    files: ['src/platforms/deis/**/*.ts'],
+    rules: forbid(['vscode'], ['**/swarm/**', ...AGENT, ...PROVIDERS, ...NOT_IN_ENGINE]),
+  },
   { files: ['src/platforms/swarm/**/*.ts'], rules: forbid(['vscode'], ['**/deis/**', ...PROVIDERS, ...NOT_IN_ENGINE]) },
   // It runs on the nodes.
-  { files: ['src/agent/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], [...PLATFORMS, ...PROVIDERS, ...NOT_IN_ENGINE]) },
+  {
+    files: ['src/agent/**/*.ts'],
+    rules: forbid(['vscode', ...CLIENTS], [...PLATFORMS, ...PROVIDERS, ...NOT_IN_ENGINE]),
+  },
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],
     rules: forbid(CLIENTS, [...BEHIND_PORTS, ...PRACTICE_INSIDE]),

@@ -39,7 +39,7 @@ describe('LazyOperator', () => {
     for (const hasToken of [true, false]) {
       let asked = 0;
       const { operator } = fake();
-      operator.account.findUnknownClusters = () => Promise.resolve(void (asked += 1));
+      Object.assign(operator, { account: { findUnknownClusters: () => Promise.resolve(void (asked += 1)) } });
       const lazy = new LazyOperator(
         () => Promise.resolve(operator),
         () => Promise.resolve(false),

@@ -8,6 +8,7 @@ import { replaceNode } from '../../src/ui/commands/replaceNode';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { withProgress } from '../../src/ui/progress';
+import { DEIS } from '../software';
 
 describe('Progress notifications', () => {
   const original = vscode.window.withProgress;
@@ -67,7 +68,9 @@ describe('Progress notifications', () => {
     it(`the check before ${name} shows progress and can be cancelled`, async () => {
       const nodes = [{ name: 'deis-1', dropletId: 1, state: 'gone', etcd: 'down' }];
       const operator = {
-        snapshots: () => [{ id: 'deis-a', name: 'deis', state: 'degraded', nodes }],
+        snapshots: () => [
+          { id: 'deis-a', name: 'deis', provider: 'practice', software: DEIS, state: 'degraded', nodes },
+        ],
         onDidChange: () => ({ dispose: () => undefined }),
         members: {
           forecast: (_id: string, _verb: string, _node: string | undefined, signal: AbortSignal) =>

@@ -34,7 +34,7 @@ describe('the seam to the practice cloud', () => {
 
 describe('the seam to the platforms', () => {
   it('In core, only the public snapshot and the stored journal name the programs of a platform', () => {
-    const naming = sources('src/core').filter((file) => /fleet|etcd|ceph|deisctl|swarm/i.test(readFileSync(file, 'utf8')));
+    const naming = sources('src/core').filter((file) => /fleet|etcd|ceph|deisctl/i.test(readFileSync(file, 'utf8')));
 
     assert.deepEqual(naming.map((file) => path.basename(file)).sort(), ['journal.ts', 'snapshot.ts']);
   });

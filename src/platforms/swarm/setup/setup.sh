@@ -14,15 +14,18 @@ services=(docker.service containerd.service haproxy.service docker-registry.serv
 policy=/usr/sbin/policy-rc.d
 [ -e "$policy" ] || printf '#!/bin/sh\n# deis-setup\nexit 101\n' | install -m 755 /dev/stdin "$policy"
 trap 'if grep -qs deis-setup "$policy"; then rm "$policy"; fi' EXIT
+# Without confold, dpkg asks about a file that the provider has changed, and fails.
+options=(-o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold --no-install-recommends)
 # apt waits for dpkg's lock, but not for that of the package lists, which the image's own first update may hold.
 for pause in 2 4 8 16 32 0; do
   # Finishes an install that a reboot has cut off.
   dpkg --configure -a || true
-  if apt-get -q update && apt-get -qy -o DPkg::Lock::Timeout=300 --no-install-recommends install "$@"; then break; fi
+  if apt-get -q update && apt-get -qy "${options[@]}" install "$@"; then break; fi
   [ "$pause" != 0 ] || give_up "the packages cannot be installed from Debian's mirrors"
   sleep "$pause"
 done
-apt-get clean
+# Another apt may have taken the lock since.
+apt-get clean || true
 
 systemctl disable "${services[@]}"
 # Docker starts when it is first asked.

@@ -39,9 +39,9 @@ export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
         lastError = error;
       }
     }
-    throw (
-      lastError ??
-      new ClusterError('No router is running. Run Start Platform.', { code: 'unitFailed', remedy: 'startPlatform' })
-    );
+    if (lastError !== undefined) throw lastError;
+    throw cluster.software.lacks.includes('installation')
+      ? new ClusterError('No router is running. Power on a node.', { code: 'unitFailed', remedy: 'powerOnNode' })
+      : new ClusterError('No router is running. Run Start Platform.', { code: 'unitFailed', remedy: 'startPlatform' });
   },
 });

@@ -6,7 +6,7 @@ import { refuseOpenDroplet } from '../machines/firewall';
 import { nodeNamed } from '../nodes/nodes';
 import { checkAccount, evaluateLimit } from '../preflight/accountRules';
 import { checkRegion, checkSize } from '../preflight/placeRules';
-import type { ClusterSpec } from '../model/cluster';
+import { machineWord, type ClusterSpec } from '../model/cluster';
 import type { Journal, JournalNode, LeavingNode } from '../model/journal';
 import { inScope, unverified, type Run, type Step } from '../ports/step';
 import { describeUnfinished } from '../model/describeChange';
@@ -100,7 +100,7 @@ async function adoptNewDroplet(run: Run, name: string): Promise<void> {
     return;
   }
   while ((await findDroplets(run)).get(name) === undefined && mayStillAppear(run)) {
-    run.report('Checking whether an earlier request created a droplet');
+    run.report(`Checking whether an earlier request created a ${machineWord(run.journal.data.spec)}`);
     await run.provider.clock.sleep(POLL_MS, run.signal);
   }
 }

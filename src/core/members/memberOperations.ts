@@ -3,7 +3,7 @@ import { dnsChoiceOf } from '../dns/dnsChoice';
 import { findNamesakes } from '../machines/droplets';
 import { explained } from '../machines/explain';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
-import { isOnComputer, MAX_NODES, MIN_NODES } from '../model/cluster';
+import { isOnComputer, machineWord, MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, invalidInput } from '../model/errors';
@@ -149,7 +149,7 @@ function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeNam
   const { id, nodes, nodeChange, isFormed } = journal;
   if (isFormed !== true) {
     throw new ClusterError(
-      `The setup of cluster ${id} is not finished. Run Resume Setup, which creates missing droplets.`,
+      `The setup of cluster ${id} is not finished. Run Resume Setup, which creates missing ${machineWord(journal.spec)}s.`,
       { code: 'invalidInput', remedy: 'resumeSetup' },
     );
   }

@@ -1,3 +1,4 @@
+import { machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
@@ -24,7 +25,7 @@ export async function endpointOf(run: NodeContext, name: string): Promise<NodeEn
   if (privateKey === undefined) {
     throw new ClusterError(
       `The SSH key of cluster ${run.clusterId} is not in this computer's secret storage, so its nodes can't be reached. ` +
-        'You can still power the droplets on and off, and destroy the cluster.',
+        `You can still power the ${machineWord(run.journal.data.spec)}s on and off, and destroy the cluster.`,
       { code: 'secretMissing', remedy: 'destroyCluster' },
     );
   }

@@ -187,7 +187,7 @@ async function askForInstances(
   const outcome = await pick<number>({
     ...info,
     placeholder: 'How many nodes do you want?',
-    items: instanceItems(state.choices, suggestion?.chosen.sizeSlug),
+    items: instanceItems(state.choices, suggestion?.chosen.sizeSlug, state.place),
     active: (instances) => instances === state.instances,
   });
   return withAnswer(state, outcome, (instances) => ({ instances }));

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { EngineSettings } from '../../core/ports/engine';
 import { formatMoney } from '../../core/model/cost';
 import type { Size } from '../../core/model/cloud';
-import type { ClusterSpec, ProviderName } from '../../core/model/cluster';
+import { platformNameOf, type ClusterSpec, type ProviderName } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
 import { count, PROVIDER_NAMES } from '../words';
@@ -45,6 +45,7 @@ export function placeItems(
   dockerProblem?: string,
 ): (Choice<Place> | vscode.QuickPickItem)[] {
   return [
+    { label: 'Deis V1', kind: vscode.QuickPickItemKind.Separator },
     ...providerItems(practiceCatalogue).map((item) => ({ ...item, value: { provider: item.value } })),
     { label: 'Docker Swarm', kind: vscode.QuickPickItemKind.Separator },
     {
@@ -106,21 +107,29 @@ function describeSize({ memoryMb, vcpus, diskGb }: Size, isCheapest: boolean): s
 }
 
 /** Each item says how many nodes may fail. */
-export function instanceItems(choices: Choices | undefined, sizeSlug: string | undefined): Choice<number>[] {
+export function instanceItems(
+  choices: Choices | undefined,
+  sizeSlug: string | undefined,
+  place: Pick<Place, 'platform'> = {},
+): Choice<number>[] {
   const size = choices?.sizes.find(({ slug }) => slug === sizeSlug);
   return [5, 3, 4, 6, 7, 8, 9].map((n) => {
     const money = size === undefined ? undefined : `${formatMoney(size.priceMonthly * n)} a month`;
     return {
       label: count(n, 'node'),
       ...(money === undefined ? {} : { description: money }),
-      detail: describeQuorum(n),
+      detail: describeQuorum(n, platformNameOf(place) === 'deis'),
       value: n,
     };
   });
 }
 
-function describeQuorum(n: number): string {
+function describeQuorum(n: number, isOfGuide: boolean): string {
   const quorum = `${quorumSize(n)} of ${n} must be up, so ${failureTolerance(n)} may fail`;
+  if (!isOfGuide) {
+    const advice = n % 2 === 0 ? ` Not recommended: the same as with ${n - 1}.` : '';
+    return `${quorum}.${n === 5 ? ' Recommended.' : advice}`;
+  }
   if (n === 5) {
     return `${quorum}. Recommended in the guide.`;
   }

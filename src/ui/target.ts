@@ -275,3 +275,6 @@ async function pickNode(
     })
   )?.node;
 }
+
+export const appTarget = (cluster: ClusterSnapshot, app: AppTarget): Target =>
+  new Target(cluster.id, undefined, undefined, app);

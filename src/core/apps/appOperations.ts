@@ -11,7 +11,7 @@ import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
 
 /** The platform has answered, so that no other cause needs to be looked for. */
-const ANSWERS: readonly ErrorCode[] = ['controllerRefused', 'notFound', 'loginRejected', 'invalidInput', 'locked'];
+const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
 
 /** The apps of all clusters. `PlatformApps` says what each call does. */
 export interface AppOperations extends Disposable {
@@ -107,7 +107,8 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
         result = { value: await work(run, { title, signal }) };
       } catch (error) {
         // A cancelled plan would hide the error.
-        if (!(signal.aborted && !isCancelled(error)) && !ClusterError.is(error, ...ANSWERS)) throw error;
+        if (!(signal.aborted && !isCancelled(error)) && !ClusterError.is(error, ...ANSWERS, ...appsOn(id).refusals))
+          throw error;
         refusal = error;
       }
     };

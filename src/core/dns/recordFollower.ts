@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { ClusterError, isCancelled } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -6,6 +7,7 @@ import type { Journal } from '../model/journal';
 import { runPlan } from '../plan/runPlan';
 import type { Run } from '../ports/step';
 import type { Disposable } from '../ports/disposable';
+import { WatchedLoop } from '../watch/watchedLoop';
 import { dnsRecordsStep } from './records/dnsSteps';
 import { isRouter, isStarted } from '../model/routers';
 import { managedDomain } from './records/syncRecords';
@@ -19,24 +21,17 @@ export class RecordFollower {
   readonly #following = new Set<string>();
   /** By cluster: the operation under whose lock the records may change, and the latest such change. */
   readonly #hosts = new Map<string, { readonly run: Run; update?: Promise<void> }>();
-  #stop = new AbortController();
-  #watchers = 0;
+  readonly #loop = new WatchedLoop(async (signal) => {
+    const subscription = this.parts.deps.observer.onDidChange(() => this.#check(signal));
+    this.#check(signal);
+    await once(signal, 'abort');
+    subscription.dispose();
+  });
 
   constructor(private readonly parts: OperatorParts) {}
 
   watch(): Disposable {
-    if (this.#watchers++ === 0) this.#stop = new AbortController();
-    const subscription = this.parts.deps.observer.onDidChange(() => this.#check());
-    this.#check();
-    let isOpen = true;
-    return {
-      dispose: () => {
-        if (!isOpen) return;
-        isOpen = false;
-        subscription.dispose();
-        if (--this.#watchers === 0) this.#stop.abort();
-      },
-    };
+    return this.#loop.watch();
   }
 
   async during<T>(run: Run, work: () => Promise<T>): Promise<T> {
@@ -51,14 +46,14 @@ export class RecordFollower {
   }
 
   dispose(): void {
-    this.#stop.abort();
+    this.#loop.dispose();
   }
 
-  #check(): void {
+  #check(signal: AbortSignal): void {
     for (const { id, provider } of this.parts.deps.observer.snapshots()) {
       if (this.#following.has(id) || !this.#isOutdated(id)) continue;
       this.#following.add(id);
-      this.#follow(id, provider, this.#stop.signal)
+      this.#follow(id, provider, signal)
         .catch((error: unknown) =>
           this.parts.deps.log.debug(`${id}: the DNS records no longer follow the routers: ${String(error)}`),
         )

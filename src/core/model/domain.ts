@@ -25,10 +25,6 @@ export function domainProblem(given: string): string | undefined {
   return 'problem' in parsed ? parsed.problem : undefined;
 }
 
-/**
- * The Deis controller's rule for `deis domains:add` is stricter: it refuses labels of digits only and two dashes in a
- * row, which a platform's domain may have.
- */
 function findProblem(domain: string): string | undefined {
   if (domain === '') return 'The platform needs a domain, such as example.com.';
   const shown = `"${domain.length > 60 ? `${domain.slice(0, 60)}…` : domain}"`;

@@ -1,5 +1,6 @@
 import type { AppRules } from '../model/appRules';
 import type { App, AppDetails, ConfigChanges } from '../model/apps';
+import type { ErrorCode } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { ShellChannel } from './nodeConnection';
 import type { Run } from './step';
@@ -8,6 +9,8 @@ import type { Run } from './step';
 export interface PlatformApps {
   /** What users may type. */
   readonly rules: AppRules;
+  /** The codes with which the platform itself turns a change down. */
+  readonly refusals: readonly ErrorCode[];
 
   list(run: Run): Promise<App[]>;
   readDetails(run: Run, app: string): Promise<AppDetails>;

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
 import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
-import { Target } from '../target';
+import { appTarget } from '../target';
 import { askForAppName } from './askForAppName';
 import { findPlatform, offerDeploy } from './findApp';
 
@@ -19,10 +19,7 @@ export const createApp: Command = async (services, call) => {
   const title = name === undefined ? 'Creating an app' : `Creating ${name}`;
   const { id } = await withProgress(title, (context) => core.apps.create(cluster.id, name, context));
   if (call.by === 'program') return id;
-  void offerDeploy(
-    `${id} is created. It has no address until you deploy it.`,
-    new Target(cluster.id, undefined, undefined, { name: id }),
-  );
+  void offerDeploy(`${id} is created. It has no address until you deploy it.`, appTarget(cluster, { name: id }));
   return undefined;
 };
 

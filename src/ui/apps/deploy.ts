@@ -7,7 +7,7 @@ import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
-import { resolveTarget, Target } from '../target';
+import { appTarget, resolveTarget, type Target } from '../target';
 import { readDeployArguments } from './deployArguments';
 import { deployOutput } from './deployOutput';
 import { settlePort } from './deployPort';
@@ -28,7 +28,7 @@ export const deployApp: Command = async (services, call) => {
   const app = call.by === 'user' ? call.target?.app?.name : undefined;
   const answer = await askForDeploy(services, cluster, app);
   if (answer === undefined) return undefined;
-  const target = new Target(cluster.id, undefined, undefined, { name: answer.app });
+  const target = appTarget(cluster, { name: answer.app });
   if (call.by === 'user') call.target = target;
   try {
     // Not awaited: a notification may stay open for hours.
@@ -164,7 +164,9 @@ async function deployAgain(
       if (port === undefined) return;
       source = { kind: 'docker', folder: before.folder, ...port };
     }
-    const deployed = await deploy(services, await clusterOf(services, target), target.app?.name ?? '', source, {
+    const cluster = services.operator.find(target.clusterId);
+    if (cluster === undefined) throw new ClusterError('The cluster no longer exists.', { code: 'notFound' });
+    const deployed = await deploy(services, cluster, target.app?.name ?? '', source, {
       askForLogin,
     });
     void reportResult(services, deployed, source, target);
@@ -172,11 +174,4 @@ async function deployAgain(
     if (ClusterError.is(error, 'buildFailed')) void reportFailedBuild(services, error, source, target);
     else void reportError(error, services.log, target);
   }
-}
-
-async function clusterOf({ operator }: Services, { clusterId }: Target): Promise<ClusterSnapshot> {
-  await operator.get();
-  const cluster = operator.find(clusterId);
-  if (cluster === undefined) throw new ClusterError('The cluster no longer exists.', { code: 'notFound' });
-  return cluster;
 }

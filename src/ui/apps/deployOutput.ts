@@ -16,10 +16,7 @@ export interface DeployOutput {
 let output: DeployOutput | undefined;
 
 /** Created with the first deploy. */
-export function deployOutput({ context }: Services): DeployOutput {
-  output ??= createOutput(context);
-  return output;
-}
+export const deployOutput = ({ context }: Services): DeployOutput => (output ??= createOutput(context));
 
 function createOutput({ subscriptions }: vscode.ExtensionContext): DeployOutput {
   const channel = vscode.window.createOutputChannel('Deis: Deploy');

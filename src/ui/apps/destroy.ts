@@ -6,12 +6,11 @@ import { findApp } from './findApp';
 
 export const destroyApp: Command = async (services, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'app', 'confirmed').confirmed('Destroying an app');
-  const found = await findApp(services, call, 'destroy');
+  const found = await findApp(services, call, 'destroy', 'confirmed');
   if (found === undefined) return;
-  const { cluster, app } = found;
+  const { core, cluster, app } = found;
   const prompt = `This stops ${app} and permanently deletes its releases, configuration, domains and logs. Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
-  const core = await services.operator.get();
   await withProgress(`Destroying ${app}`, (context) => core.apps.destroy(cluster.id, app, context));
   tell(call, `${app} is destroyed.`);
 };

@@ -6,11 +6,9 @@ import { withProgress } from '../progress';
 import { findApp } from './findApp';
 
 export const addDomain: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'domain');
-  const found = await findApp(services, call, 'add a domain to');
+  const found = await findApp(services, call, 'add a domain to', 'domain');
   if (found === undefined) return;
-  const { cluster, app } = found;
-  const core = await services.operator.get();
+  const { core, cluster, app } = found;
   const domain =
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
   if (domain === undefined) return;
@@ -28,11 +26,9 @@ const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined
   });
 
 export const removeDomain: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'domain');
-  const found = await findApp(services, call, 'remove a domain from');
+  const found = await findApp(services, call, 'remove a domain from', 'domain');
   if (found === undefined) return;
-  const { cluster, app } = found;
-  const core = await services.operator.get();
+  const { core, cluster, app } = found;
   let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
   if (domain === undefined) {
     const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>

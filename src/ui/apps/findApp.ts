@@ -1,13 +1,15 @@
 import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget, Target, type Call } from '../target';
+import { appTarget, resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';
 
 export interface FoundApp {
+  readonly core: Operator;
   readonly cluster: ClusterSnapshot;
   readonly app: string;
 }
@@ -27,14 +29,23 @@ export async function findPlatform(
   return (await resolveTarget(operator, call, options))?.cluster;
 }
 
-/** Finds the app that a command applies to. Undefined: the user cancelled. `verb` is for "Which app do you want to scale?". */
-export async function findApp(services: Services, call: Call, verb: string): Promise<FoundApp | undefined> {
+/**
+ * Finds the app that a command applies to. Undefined: the user cancelled. `verb` is for "Which app do you want to scale?". `allowed`:
+ * the further arguments of a program.
+ */
+export async function findApp(
+  services: Services,
+  call: Call,
+  verb: string,
+  ...allowed: string[]
+): Promise<FoundApp | undefined> {
+  if (call.by === 'program') call.args.allow('cluster', 'app', ...allowed);
   const cluster = await findPlatform(services, call, `Which cluster's app do you want to ${verb}?`);
   if (cluster === undefined) return undefined;
-  if (call.by === 'program') return { cluster, app: call.args.string('app') };
-  const given = call.target?.app?.name;
-  if (given !== undefined) return { cluster, app: given };
   const core = await services.operator.get();
+  if (call.by === 'program') return { core, cluster, app: call.args.string('app') };
+  const given = call.target?.app?.name;
+  if (given !== undefined) return { core, cluster, app: given };
   const apps = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
     core.apps.list(cluster.id, signal),
   );
@@ -49,8 +60,8 @@ export async function findApp(services: Services, call: Call, verb: string): Pro
       : (await choose(items, { title: `Which app do you want to ${verb}?`, placeHolder: `App on ${cluster.name}` }))
           ?.label;
   if (app === undefined) return undefined;
-  call.target = new Target(cluster.id, undefined, undefined, { name: app });
-  return { cluster, app };
+  call.target = appTarget(cluster, { name: app });
+  return { core, cluster, app };
 }
 
 /** `2 web, 1 worker`. */

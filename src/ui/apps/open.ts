@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { isPublic } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
@@ -11,20 +12,17 @@ import type { Log } from '../../core/ports/log';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
 import { Target } from '../target';
-import { findApp } from './findApp';
+import { findApp, type FoundApp } from './findApp';
 
 const LOOKUP_MS = 3_000;
 const CONNECT_MS = 5_000;
 
 /** Opens the app's page. Resolves with its address for a program, which can prevent the opening with `openBrowser: false`. */
 export const openApp: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'openBrowser');
-  const found = await findApp(services, call, 'open');
+  const found = await findApp(services, call, 'open', 'openBrowser');
   if (found === undefined) return undefined;
   const { cluster, app } = found;
-  const url = await withProgress(`Looking for the address of ${app}`, ({ signal }) =>
-    findUrl(services, cluster, app, signal),
-  );
+  const url = await withProgress(`Looking for the address of ${app}`, ({ signal }) => findUrl(services, found, signal));
   if (url === undefined) {
     const message = `Port 80 of ${cluster.name} is closed, so browsers can't reach ${app}.`;
     if (call.by === 'program') {
@@ -52,12 +50,10 @@ async function offerOpenPorts(message: string, clusterId: string): Promise<void>
  * to a stranger's computer. Undefined: the firewall is closed.
  */
 async function findUrl(
-  { operator, log, context }: Services,
-  cluster: ClusterSnapshot,
-  app: string,
+  { log, context }: Services,
+  { core, cluster, app }: FoundApp,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const core = await operator.get();
   const local = await core.apps.addresses.findLocal(cluster.id, app, signal);
   if (local !== undefined) return `${local}/`;
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
@@ -81,15 +77,8 @@ async function isReachable({ apps }: Operator, clusterId: string, signal: AbortS
   }
 }
 
-async function hasAddress(host: string): Promise<boolean> {
-  const found = lookup(host).then(
-    () => true,
-    () => false,
-  );
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => (timer = setTimeout(() => resolve(false), LOOKUP_MS)));
-  return await Promise.race([found, late]).finally(() => clearTimeout(timer));
-}
+const hasAddress = (host: string): Promise<boolean> =>
+  Promise.race([lookup(host).then(Boolean, () => false), sleep(LOOKUP_MS, false, { ref: false })]);
 
 /** The forwarding ports of this window, by cluster. */
 const servers = new Map<string, Promise<Server>>();

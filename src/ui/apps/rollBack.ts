@@ -8,11 +8,9 @@ import { findApp } from './findApp';
 
 /** Releases an earlier version of the app again, with its configuration. */
 export const rollBack: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'release');
-  const found = await findApp(services, call, 'roll back');
+  const found = await findApp(services, call, 'roll back', 'release');
   if (found === undefined) return;
-  const { cluster, app } = found;
-  const core = await services.operator.get();
+  const { core, cluster, app } = found;
   let version =
     call.by === 'program'
       ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })

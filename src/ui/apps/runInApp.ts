@@ -8,11 +8,9 @@ import { findApp } from './findApp';
 
 /** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for a program. */
 export const runInApp: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'command');
-  const found = await findApp(services, call, 'run a command in');
+  const found = await findApp(services, call, 'run a command in', 'command');
   if (found === undefined) return undefined;
-  const { cluster, app } = found;
-  const core = await services.operator.get();
+  const { core, cluster, app } = found;
   const command =
     call.by === 'program' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
   if (command === undefined) return undefined;

@@ -2,23 +2,22 @@ import * as vscode from 'vscode';
 import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import type { Command, Services } from '../calls/services';
+import type { Command } from '../calls/services';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { Target } from '../target';
+import { appTarget, type Target } from '../target';
 import { list } from '../words';
 import { describeProcesses, describeStructure, findApp, offerDeploy, type FoundApp } from './findApp';
 
 /** Changes the number of processes of one type, or of several for a program. */
 export const scaleApp: Command = async (services, call) => {
   const given = call.by === 'program' ? readProcesses(call.args) : undefined;
-  const found = await findApp(services, call, 'scale');
+  const found = await findApp(services, call, 'scale', 'processes');
   if (found === undefined) return;
-  const processes = given ?? (await askForProcesses(services, found, call.by === 'user' ? call.target : undefined));
+  const processes = given ?? (await askForProcesses(found, call.by === 'user' ? call.target : undefined));
   if (processes === undefined) return;
-  const core = await services.operator.get();
   await withProgress(`Scaling ${found.app}`, (context) =>
-    core.apps.scale(found.cluster.id, found.app, processes, context),
+    found.core.apps.scale(found.cluster.id, found.app, processes, context),
   );
   const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   tell(call, `Scaled ${found.app} to ${list(numbers)}.`);
@@ -35,11 +34,9 @@ function readProcesses(args: Arguments): Record<string, number> {
 }
 
 async function askForProcesses(
-  { operator }: Services,
-  { cluster, app }: FoundApp,
+  { core, cluster, app }: FoundApp,
   target: Target | undefined,
 ): Promise<Record<string, number> | undefined> {
-  const core = await operator.get();
   const [apps, known] = await withProgress(`Reading ${app}`, ({ signal }) =>
     Promise.all([core.apps.list(cluster.id, signal), core.apps.readProcessTypes(cluster.id, app, signal)]),
   );
@@ -47,10 +44,7 @@ async function askForProcesses(
   const types = known.toSorted();
   // A failed first deploy leaves types, but no structure.
   if (types.length === 0 || Object.keys(structure).length === 0) {
-    void offerDeploy(
-      `${app} has no processes to scale. Deploy it first.`,
-      new Target(cluster.id, undefined, undefined, { name: app }),
-    );
+    void offerDeploy(`${app} has no processes to scale. Deploy it first.`, appTarget(cluster, { name: app }));
     return undefined;
   }
   const items = types.map((type) => ({

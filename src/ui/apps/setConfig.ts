@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import type { Command, Services } from '../calls/services';
+import type { Command } from '../calls/services';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { list } from '../words';
@@ -14,16 +14,15 @@ type Values = Readonly<Record<string, string | null>>;
 /** Sets or removes values of the app's configuration, its environment variables. */
 export const setConfig: Command = async (services, call) => {
   const given = call.by === 'program' ? readValues(call.args) : undefined;
-  const found = await findApp(services, call, 'configure');
+  const found = await findApp(services, call, 'configure', 'values');
   if (found === undefined) return;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
-  const values = given ?? (await askForValues(services, found, name));
+  const values = given ?? (await askForValues(found, name));
   if (values === undefined) return;
-  const core = await services.operator.get();
   // The names only: the values may be secrets.
   const names = list(Object.keys(values).slice(0, 5));
   const problem = await withProgress(`Setting ${names} in ${found.app}`, (context) =>
-    core.apps.setConfig(found.cluster.id, found.app, values, context),
+    found.core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
   if (call.by === 'program') return;
   const changed = `Changed ${names} in ${found.app}.`;
@@ -43,9 +42,7 @@ function readValues(args: Arguments): Values {
   return Object.fromEntries(texts);
 }
 
-async function askForValues({ operator }: Services, found: FoundApp, given?: string): Promise<Values | undefined> {
-  const { cluster, app } = found;
-  const core = await operator.get();
+async function askForValues({ core, cluster, app }: FoundApp, given?: string): Promise<Values | undefined> {
   const rules = core.apps.rulesOf(cluster.id);
   const name = given ?? (await chooseName(await readNames(), app));
   if (name === undefined) return undefined;

@@ -6,11 +6,9 @@ import { LOG_LINES, LogTerminal } from './logTerminal';
 
 /** Follows the log in a terminal. A program gets the last lines. */
 export const showLogs: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'lines');
-  const found = await findApp(services, call, 'show the logs of');
+  const found = await findApp(services, call, 'show the logs of', 'lines');
   if (found === undefined) return undefined;
-  const { cluster, app } = found;
-  const operator = await services.operator.get();
+  const { core: operator, cluster, app } = found;
   if (call.by === 'program') {
     const lines = call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES });
     return await operator.apps.readLogs(cluster.id, app, lines, new AbortController().signal);

@@ -3,7 +3,7 @@ import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterAp
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { UnitHealth } from '../../core/model/unitHealth';
 import type { Operator } from '../../core/operator';
-import { Target, type AppTarget } from '../target';
+import { appTarget, Target } from '../target';
 import { age, count, lastSeen } from '../words';
 import { appsToShow, processesOf, type ShownProcess } from './appProcesses';
 import { groupIcon, UNIT_ICONS } from './icons';
@@ -104,9 +104,6 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     },
   });
 }
-
-const appTarget = (cluster: ClusterSnapshot, app: AppTarget): Target =>
-  new Target(cluster.id, undefined, undefined, app);
 
 /** One for each process that there should be. */
 function healthsOf({ structure }: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {

@@ -19,6 +19,7 @@ import { withController } from './withController';
 /** Apps through the controller, as its administrator. */
 export const deisApps: PlatformApps = {
   rules: { ...rules, maxNameLength: rules.MAX_NAME_LENGTH, imageProblem },
+  refusals: ['controllerRefused'],
 
   list: (run) => withController(run, (controller) => controller.listApps()),
   readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import type { Controller } from '../clients/controllerApi';
-import { CONFIRM_MS, movedController, readControllerAddress } from './movedController';
+import { getKey } from '../clients/anyNode';
 
 /** The controller itself waits this long for new processes. */
 const REPLACE_MS = 20 * 60_000;
@@ -10,6 +10,18 @@ const PUBLISH_MS = 3 * 60_000;
 /** To end processes whose type the new image does not have. Then the controller makes the release. */
 const MAKE_MS = 60_000;
 const PAUSE_MS = 2_000;
+/** The next controller does not go on with a release, but may still confirm that it was complete. */
+export const CONFIRM_MS = 60_000;
+
+/** The controller registers it while it runs. */
+export const readControllerAddress = (run: Run): Promise<string | undefined> => getKey(run, '/deis/controller/host');
+
+/** The error for a release that will never be completed. */
+export const movedController = (): ClusterError =>
+  new ClusterError('The Deis controller stopped during the release, because its node failed or it moved. Try again.', {
+    code: 'controllerUnavailable',
+    remedy: 'refresh',
+  });
 
 /** 0: the controller lists none. */
 export const readNewestVersion = async (controller: Controller, app: string): Promise<number> =>

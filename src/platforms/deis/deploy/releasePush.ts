@@ -1,5 +1,4 @@
-import { readControllerAddress } from '../apps/movedController';
-import { readNewestVersion, waitForRelease, type Before } from '../apps/releaseOnce';
+import { readControllerAddress, readNewestVersion, waitForRelease, type Before } from '../apps/releaseOnce';
 import { readRunning, restore, restoreAfter, type Running } from '../apps/restore';
 import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';

@@ -1,4 +1,4 @@
-import { CONFIRM_MS, movedController, readControllerAddress } from '../apps/movedController';
+import { CONFIRM_MS, movedController, readControllerAddress } from '../apps/releaseOnce';
 import { ClusterError } from '../../../core/model/errors';
 import { ensureQuorum } from '../../../core/machines/explain';
 import { readMemberStatus } from '../../../core/machines/memberStatus';

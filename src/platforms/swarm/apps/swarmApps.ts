@@ -23,6 +23,7 @@ export const swarmApps: PlatformApps = {
     readsPortVariable: true,
     imageProblem: (image) => rules.imageNameProblem(image.trim()),
   },
+  refusals: ['unitFailed'],
 
   list: async (run) => (await readApps(run)).map(({ name, scale }) => appOf(name, scale)),
   readDetails: async (run, app) => detailsOf(await readApp(run, app)),

@@ -1,4 +1,4 @@
-import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { type ClusterError, invalidInput } from '../../../core/model/errors';
 
 /** Quoted text, an escaped character, or one that means nothing to a shell. */
 const PART = /'([^']*)'|"((?:[^"\\$`]|\\[^])*)"|\\([^])|([^\s'"\\$`|&;<>()*?])/gy;

@@ -28,7 +28,8 @@ const STORE = {
 };
 
 const START = `mkdir -p /etc/docker && echo "$1" > /etc/docker/daemon.json && echo "$2" > /etc/haproxy/haproxy.cfg &&
-echo "$3" > /etc/docker/registry/config.yml && systemctl start docker haproxy docker-registry`;
+echo "$3" > /etc/docker/registry/config.yml && systemctl start docker haproxy docker-registry &&
+systemctl enable docker haproxy docker-registry`;
 
 async function start(node: BenchNode): Promise<void> {
   await run(

@@ -15,7 +15,7 @@ const PROVIDERS = ['**/providers/**'];
 const AGENT = ['**/agent/**'];
 /** What implements the ports of core. Only `engine.ts` names them all. */
 const BEHIND_PORTS = [...PLATFORMS, ...PROVIDERS, '**/adapters/**', ...AGENT];
-const NOT_IN_ENGINE = [...WINDOW, '../**/services', ...PRACTICE_INSIDE];
+const NOT_IN_ENGINE = [...WINDOW, '../services', '../../services', '../../../services', ...PRACTICE_INSIDE];
 const CLIENTS = ['ssh2', 'digitalocean-js', 'axios'];
 
 export default tseslint.config(

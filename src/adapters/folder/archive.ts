@@ -1,7 +1,7 @@
 import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pack, type Headers, type Pack } from 'tar-stream';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { type ClusterError, invalidInput } from '../../core/model/errors';
 
 export interface ArchiveEntry {
   /** With slashes. */

@@ -1,6 +1,6 @@
 import { lstat } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { type ClusterError, invalidInput } from '../../core/model/errors';
 
 /** A folder that is larger is not deployed: it probably has files that the app does not need. */
 const MAX_FILES = 20_000;

@@ -1,4 +1,4 @@
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { type ClusterError, invalidInput } from '../../core/model/errors';
 import { runGit, type GitResult, type GitRun } from './runGit';
 
 /** The first version that reads GIT_SSH_COMMAND. */

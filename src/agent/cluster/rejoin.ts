@@ -34,7 +34,8 @@ export async function rejoinAfterRecovery({ address, view, peers }: OwnNode): Pr
     // Once the node has left, it knows no peer to ask again.
     for (let tries = 1; ; tries++) {
       try {
-        return await joinSwarm(address, invitation);
+        await joinSwarm(address, invitation);
+        return;
       } catch (error) {
         if (tries === JOIN_TRIES) throw error;
         await sleep(5 * SECOND);

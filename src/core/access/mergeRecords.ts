@@ -1,6 +1,6 @@
 import { hasFinished } from '../cluster/finishedSetup';
 import { isSameRecord } from '../model/dnsRecords';
-import { ClusterError, invalidInput } from '../model/errors';
+import { type ClusterError, invalidInput } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 
 /** What the account and the nodes show. */

@@ -16,7 +16,7 @@ export const nodeImageStep: Step = {
       onLine(line) {
         run.log.debug(`${run.clusterId}: ${line}`);
         // BuildKit begins a line with its step and time: "#6 12.3 Unpacking haproxy".
-        const text = line.replace(/^#\d+ (?:[\d.]+ )?/, '').trim();
+        const text = line.replace(/^#\d+ [\d.]+ |^#\d+ /, '').trim();
         if (text !== '') run.report(text.slice(0, MAX_LINE));
       },
     });

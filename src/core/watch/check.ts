@@ -19,8 +19,9 @@ export interface Check {
 
 export const isHung = ({ provider }: Check): boolean => provider.clock.isHung?.() === true;
 
-export const logFailure = ({ log, cluster }: Check, what: string, error: unknown): undefined =>
-  void log.debug(`${cluster.name}: can't read ${what}: ${messageOf(error)}`);
+export function logFailure({ log, cluster }: Check, what: string, error: unknown): undefined {
+  log.debug(`${cluster.name}: can't read ${what}: ${messageOf(error)}`);
+}
 
 /** On failure the last result stays. */
 export const tryToRead = <T>(check: Check, what: string, read: () => Promise<T>): Promise<T | undefined> =>

@@ -57,7 +57,9 @@ const leaveStep = (name: string): Step => ({
     const other = status.inQuorum.find((each) => each !== name);
     if (refusal !== undefined || other === undefined) {
       // Another node has failed since the change began. That one can be replaced only when no change is under way.
-      await run.journal.change((journal) => void delete journal.nodeChange);
+      await run.journal.change((journal) => {
+        delete journal.nodeChange;
+      });
       throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
     }
     for (const { id } of old)

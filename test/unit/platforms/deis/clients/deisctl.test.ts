@@ -74,5 +74,3 @@ describe('Parsing the progress of deisctl', () => {
     ]);
   });
 });
-
-describe('Parsing a journal', () => {});

@@ -1,5 +1,5 @@
 import type { Droplet } from '../model/cloud';
-import { clusterTag, isBilled } from '../model/cluster';
+import { clusterTag, isBilled, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { clusterSecrets } from '../model/secretKeys';
 import { waitFor } from '../plan/poll';
@@ -58,7 +58,7 @@ const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => (
       timeoutMs: TIMEOUT_MS,
       firstWaitMs: 500,
       message: (error) =>
-        `The droplets could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
+        `The ${machineWord(run.journal.data.spec)}s could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
       remedy: 'destroyCluster',
     }).catch(async (error: unknown) => {
       run.signal.throwIfAborted();

@@ -1,5 +1,5 @@
 import type { Droplet } from '../model/cloud';
-import { clusterTag, isPublic } from '../model/cluster';
+import { clusterTag, isOnComputer, isPublic, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { nodesInScope } from '../nodes/nodes';
 import { offers } from '../ports/cloud';
@@ -22,7 +22,7 @@ export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
     let names = missing(run, await findDroplets(run));
     // After a create call without a reply, its droplets may still appear.
     while (names.length > 0 && mayStillAppear(run)) {
-      run.report('Checking whether an earlier request created the droplets');
+      run.report(`Checking whether an earlier request created the ${machineWord(run.journal.data.spec)}s`);
       await run.provider.clock.sleep(POLL_MS, run.signal);
       names = missing(run, await findDroplets(run));
     }
@@ -35,10 +35,14 @@ export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
   async verify(run) {
     const names = missing(run, await findDroplets(run));
     if (names.length > 0) {
-      throw new ClusterError(`DigitalOcean accepted the droplets, but ${names.join(', ')} did not appear.`, {
-        code: 'cloudUnavailable',
-        remedy: 'resumeSetup',
-      });
+      const { spec } = run.journal.data;
+      throw new ClusterError(
+        `${isOnComputer(spec) ? 'Docker' : 'DigitalOcean'} accepted the ${machineWord(spec)}s, but ${names.join(', ')} did not appear.`,
+        {
+          code: 'cloudUnavailable',
+          remedy: 'resumeSetup',
+        },
+      );
     }
     // Only once all droplets are visible: until then, a missing one must not be created again.
     await forgetRequest(run);

@@ -206,16 +206,14 @@ async function askForPrefix(prefix: string, taken: readonly string[], info: Step
     step: info.step,
     totalSteps: info.totalSteps,
     value: prefix,
-    prompt: 'Droplets are named after the cluster: deis-1 to deis-5, for example.',
+    prompt: 'Nodes are named after the cluster: deis-1 to deis-5, for example.',
     placeholder: 'deis',
     read: (text) => {
       const value = text.trim();
       const [invalid] = checkPrefix({ prefix: value });
       if (invalid !== undefined) return { problem: invalid.message };
       const free = freePrefix(value, taken);
-      return free === value
-        ? { value }
-        : { problem: `Droplets named ${value}-… already exist. "${free}" is available.` };
+      return free === value ? { value } : { problem: `Nodes named ${value}-… already exist. "${free}" is available.` };
     },
   });
 }

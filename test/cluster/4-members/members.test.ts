@@ -87,8 +87,8 @@ describe('The nodes of a Swarm cluster', () => {
     const lost = ['shared-1', 'shared-3', 'shared-5'];
     await setPower(lost, 'power_off');
     const { mayReturn, canReturn } = await eventually(() => operator.recovery.forecast(id, context.signal));
-    assert.deepEqual([mayReturn, canReturn], [lost, true]);
-    await assert.rejects(operator.recovery.recover(id, context), /Power on or reboot shared-1, shared-3, shared-5/);
+    assert.deepEqual([mayReturn.toSorted(), canReturn], [lost, true]);
+    await assert.rejects(operator.recovery.recover(id, context), /may still have the newest data/);
 
     const { quorum } = await operator.recovery.recover(id, context, { force: true });
 

@@ -63,12 +63,12 @@ function toRow({ node, report, isCurrent }: Reported, name: string, state: keyof
 }
 
 const listDown = (reported: readonly Reported[]): string[] =>
-  reported.flatMap(({ node, report }) => report.down.map((unit) => `${unit} is not running on ${node.name}`));
+  reported.flatMap(({ node, report }) => report.down.map((unit) => `${unit} does not answer on ${node.name}`));
 
 /** The state of an app says nothing about the cluster. A node without its images can't take over its processes. */
 function describeTrouble(current: readonly Reported[]): string | undefined {
   const down = listDown(current);
-  if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform are not running`;
+  if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform do not answer`;
   const late = current.find(({ node }) => voteOf(node) === 'member' && node.lacksQuorum !== true);
   if (late !== undefined) return `${late.node.name} has not found the leader yet`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);

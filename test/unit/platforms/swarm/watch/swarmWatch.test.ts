@@ -160,7 +160,7 @@ describe('Watching a Swarm cluster', () => {
     await bench.observer.refresh();
     assert.deepEqual(
       [bench.cluster.trouble, bench.cluster.isRepairable],
-      ['haproxy.service is not running on deis-3', undefined],
+      ['haproxy.service does not answer on deis-3', undefined],
     );
     assert.equal(nodesWithRouter(bench.cluster).length, 4);
 
@@ -171,7 +171,7 @@ describe('Watching a Swarm cluster', () => {
   it('nothing else on a node is confirmed while its agent is down', async () => {
     agents.withoutAgent = 2;
     await bench.nextLook();
-    assert.equal(bench.cluster.trouble, 'deis-agent.service is not running on deis-2');
+    assert.equal(bench.cluster.trouble, 'deis-agent.service does not answer on deis-2');
     assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2 stale']);
   });
 

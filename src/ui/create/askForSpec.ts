@@ -130,7 +130,10 @@ async function askForPlace(
   } catch (error) {
     if (!isOnComputer(place) || !ClusterError.is(error) || isCancelled(error)) throw error;
     // The list cuts off a long text. The user may start Docker and choose it again.
-    await vscode.window.showWarningMessage("Can't create a cluster on this computer", { modal: true, detail: error.message });
+    await vscode.window.showWarningMessage("Can't create a cluster on this computer", {
+      modal: true,
+      detail: error.message,
+    });
     return await askForPlace(operator, next, info, error.message);
   }
 }

@@ -15,7 +15,6 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../shared/root.mjs';
 
-
 /** Resolves with {passed, failed, skipped, failures}. */
 export async function runFaults({
   short = false,

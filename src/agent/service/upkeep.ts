@@ -10,7 +10,14 @@ import {
 import type { Agent } from '../apps/agent';
 import { isConflict } from '../docker/api';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import { readRelease, readState, releaseDomain, removeUnusedReleases, updateApp, type AppRecord } from '../cluster/records';
+import {
+  readRelease,
+  readState,
+  releaseDomain,
+  removeUnusedReleases,
+  updateApp,
+  type AppRecord,
+} from '../cluster/records';
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;

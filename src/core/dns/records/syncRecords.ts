@@ -3,7 +3,15 @@ import { effect } from '../../machines/account';
 import type { Journal, JournalRecord } from '../../model/journal';
 import type { Run } from '../../ports/step';
 import { checkDnsRecords } from '../../preflight/checkDnsRecords';
-import { findRecords, keepRecords, noteChanged, recordsOf, wasCreatedFor, type Existing, type FoundRecords } from '../../machines/ownRecords';
+import {
+  findRecords,
+  keepRecords,
+  noteChanged,
+  recordsOf,
+  wasCreatedFor,
+  type Existing,
+  type FoundRecords,
+} from '../../machines/ownRecords';
 import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/dnsRecords';
 import { routerAddresses } from './routerNodes';
 import { partOf } from '../../ports/cloud';

@@ -11,7 +11,11 @@ describe('Finished setup', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   afterEach(() => harness.dispose());
 

@@ -227,7 +227,10 @@ describe('Destroy Cluster', () => {
     await writeFile(harness.fileOf(id), 'no JSON');
     const { operator: window } = await harness.open();
 
-    await assert.rejects(window.clusters.destroy(id, context()), /deis-1.* may belong to .* still billed.* add the tag/);
+    await assert.rejects(
+      window.clusters.destroy(id, context()),
+      /deis-1.* may belong to .* still billed.* add the tag/,
+    );
     assert.deepEqual([cloud.droplets.length, existsSync(harness.fileOf(id))], [5, true]);
 
     await cloud.api.createTag(tag);

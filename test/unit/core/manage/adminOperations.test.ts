@@ -59,7 +59,9 @@ describe('Administrator commands', () => {
 
   it('Add User names a lost quorum as the reason why the controller does not answer', async () => {
     const { cloud, platform } = harness.world;
-    Object.assign(platform.clients, { controllers: { ...platform.clients.controllers, isUp: () => Promise.resolve(false) } });
+    Object.assign(platform.clients, {
+      controllers: { ...platform.clients.controllers, isUp: () => Promise.resolve(false) },
+    });
     const add = (): Promise<unknown> =>
       operator.admin.addUser(id, { username: 'ann', email: 'ann@example.com' }, context());
 

@@ -18,7 +18,11 @@ describe('Commands for apps', () => {
     harness = await Harness.create();
     const { operator } = await harness.open();
     ({ apps, deploys } = operator);
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   beforeEach(async () => {
     controller = new FakeController();

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import { parseEtcdError, parseHealth, parseKeyValue, parseMembers, parseSelf } from '../../../../../src/platforms/deis/clients/etcd';
+import {
+  parseEtcdError,
+  parseHealth,
+  parseKeyValue,
+  parseMembers,
+  parseSelf,
+} from '../../../../../src/platforms/deis/clients/etcd';
 import { trace } from '../../../core/parse/traces';
 
 describe('Parsing replies of etcd', () => {

@@ -47,11 +47,25 @@ describe('A build on a node', () => {
   before(async () => {
     harness = await Harness.create();
     const { operator } = await harness.open();
-    const { id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    );
     const { provider, secrets, log } = harness.world;
     const journal = { data: await harness.journal(id) } as unknown as Run['journal'];
     const { signal } = new AbortController();
-    run = { clusterId: id, provider, platform: harness.world.platform, journal, secrets, log, settings: SETTINGS, report: () => undefined, signal };
+    run = {
+      clusterId: id,
+      provider,
+      platform: harness.world.platform,
+      journal,
+      secrets,
+      log,
+      settings: SETTINGS,
+      report: () => undefined,
+      signal,
+    };
   });
   beforeEach(() => {
     docker = new FakeDocker();

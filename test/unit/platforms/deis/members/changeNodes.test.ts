@@ -39,7 +39,11 @@ describe('Changing the nodes of a cluster', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
   });
   afterEach(() => harness.dispose());
 
@@ -204,7 +208,17 @@ describe('Remove Node while a unit of the platform can run on no node', () => {
     const journal = new JournalFile(harness.fileOf(id), await harness.journal(id));
     const reports = new Set<string>();
     const report = (message: string): void => void reports.add(message);
-    const run = { ...context(), clusterId: id, provider, platform: harness.world.platform, journal, secrets, log, settings: SETTINGS, report };
+    const run = {
+      ...context(),
+      clusterId: id,
+      provider,
+      platform: harness.world.platform,
+      journal,
+      secrets,
+      log,
+      settings: SETTINGS,
+      report,
+    };
     const startedAt = clock.now();
 
     await movedUnitsStep('deis-1').apply(run);

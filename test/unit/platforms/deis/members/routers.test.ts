@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { addRouterStep, findMaxRouters, fitRoutersStep } from '../../../../../src/platforms/deis/members/fitRoutersStep';
+import {
+  addRouterStep,
+  findMaxRouters,
+  fitRoutersStep,
+} from '../../../../../src/platforms/deis/members/fitRoutersStep';
 import { ROUTER_COUNT_KEY } from '../../../../../src/platforms/deis/model/routerCount';
 import type { DesiredState, Unit } from '../../../../../src/platforms/deis/model/units';
 import type { NodeChange } from '../../../../../src/core/model/journal';

@@ -9,7 +9,11 @@ describe('Repair Cluster while fleet does not answer', () => {
   it('Repair Cluster restores the firewall, and says what it can’t check', async () => {
     const harness = await Harness.create();
     const { operator } = await harness.open();
-    const { id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    );
     const { cloud, cluster } = harness.world;
     cloud.firewalls = [];
     cluster.silentUntil = Infinity;
@@ -29,7 +33,11 @@ describe('Repair Cluster on a platform that its owner installed with "deisctl in
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
     for (const { name, isGlobal } of platformUnits(5).filter((unit) => !isStateful(unit.name))) {
       const options = isGlobal ? [{ section: 'X-Fleet', name: 'Global', value: 'true' }] : [];
       harness.world.cluster.units.set(name, { desiredState: 'launched', options });

@@ -61,7 +61,11 @@ describe('Create Cluster', () => {
     const created: [string, number][] = [];
     const onCreated = (id: string): void => void created.push([id, harness.world.cloud.droplets.length]);
 
-    const { id } = await operator.clusters.create({ ...SPEC, installPlatform: false }, { ...context(), onCreated }, OWN_KEY);
+    const { id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false },
+      { ...context(), onCreated },
+      OWN_KEY,
+    );
 
     assert.deepEqual(created, [[id, 0]]);
   });
@@ -310,7 +314,11 @@ describe('Create Cluster', () => {
   });
 
   it('A node that stops answering after the cluster has formed does not delay the setup', async () => {
-    const { id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY);
+    const { id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    );
     harness.world.mute.add('deis-1');
 
     await operator.installation.run(id, 'install', context());
@@ -319,7 +327,11 @@ describe('Create Cluster', () => {
   });
 
   it('Without a platform, the setup ends after the swap', async () => {
-    const cluster = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: true }, context(), OWN_KEY);
+    const cluster = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: true },
+      context(),
+      OWN_KEY,
+    );
 
     assert.deepEqual(harness.world.cluster.started, []); // No port is opened, since nothing would answer.
     assert.deepEqual(cluster.steps.map(({ id }) => id).slice(-2), ['swapProof', 'outside']);

@@ -14,7 +14,11 @@ describe('A unit whose main process dies during ExecStartPost', () => {
   beforeEach(async () => {
     harness = await Harness.create();
     ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, installPlatform: false, openPorts: false }, context(), OWN_KEY));
+    ({ id } = await operator.clusters.create(
+      { ...SPEC, installPlatform: false, openPorts: false },
+      context(),
+      OWN_KEY,
+    ));
     await operator.installation.run(id, 'configure', context());
     await operator.installation.run(id, 'install', context());
   });

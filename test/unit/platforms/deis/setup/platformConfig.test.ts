@@ -33,7 +33,9 @@ describe('Domain and SSH key of the platform', () => {
       etcdKeys.set(DOMAIN, 'apps.example.com');
       etcdKeys.set(KEY, inEtcd('a key of the owner'));
 
-      await (verb === 'resume' ? operator.clusters.resume(id, context()) : operator.installation.run(id, verb, context()));
+      await (verb === 'resume'
+        ? operator.clusters.resume(id, context())
+        : operator.installation.run(id, verb, context()));
 
       assert.equal(etcdKeys.get(DOMAIN), 'apps.example.com');
       assert.equal(etcdKeys.get(KEY), inEtcd('a key of the owner'));

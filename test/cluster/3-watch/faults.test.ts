@@ -117,6 +117,8 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     );
 
     await until(async (snapshot) => {
+      // The nodes may report the loss before the provider lists the third one as off.
+      assert.equal(inState('off').length, 3);
       assert.equal(
         snapshot.summary,
         "2 of 5 Swarm members are up; 3 are needed, so processes can't be changed or moved",

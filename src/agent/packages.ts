@@ -10,7 +10,9 @@ export const NODE_PACKAGES: readonly string[] = [
   'docker-cli',
   'docker-registry',
   'docker.io',
+  'git',
   'haproxy',
   'iptables',
   'nodejs',
+  'uacme',
 ];

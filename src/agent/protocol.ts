@@ -36,8 +36,17 @@ export const JOB_PATH = '/job';
 /** Every router answers paths that begin with it with 200, for any host that is not an app's. */
 export const HEALTH_PATH = '/health-check';
 
-/** Only `router` is public. `registry` is on the loopback, the others are on the private address. */
-export const PORTS = { router: 80, swarm: 2377, gossip: 7946, registry: 5000, images: 5002, peers: 5003 } as const;
+/** `router`, `https` and `git` are public. `registry` is on the loopback, the others are on the private address. */
+export const PORTS = {
+  router: 80,
+  https: 443,
+  git: 2222,
+  swarm: 2377,
+  gossip: 7946,
+  registry: 5000,
+  images: 5002,
+  peers: 5003,
+} as const;
 /** Where Docker publishes the processes of apps, on the private address. */
 export const TASK_PORTS = { first: 32_768, last: 60_999 } as const;
 

@@ -36,7 +36,9 @@ async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const closing = hasControlPanel(cluster)
     ? ' To close the ports again, delete their rules from the cloud firewall in the control panel.'
     : '';
-  const what = cluster.software.lacks.includes('users') ? 'Apps' : 'Apps, the Deis controller and git push';
+  const what = cluster.software.lacks.includes('users')
+    ? 'Apps and git push'
+    : 'Apps, the Deis controller and git push';
   const detail = `${what} are then reachable from ${where}.${closing}`;
   return await confirm(`Open ports ${portsOf(cluster)} of ${cluster.name} to ${where}?`, detail, BUTTON);
 }

@@ -36,9 +36,9 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     );
   });
 
-  await story.test('has only SSH and the routers open, and a domain that needs no DNS setup', async () => {
+  await story.test('has only SSH, the routers and git open, and a domain that needs no DNS setup', async () => {
     const { exposure, domain } = await cluster.look();
-    assert.deepEqual(exposure, { bare: [], opened: [], publicPorts: [22, 80] });
+    assert.deepEqual(exposure, { bare: [], opened: [], publicPorts: [22, 80, 443, 2222] });
     assert.equal(domain, `${nodes[0]?.publicAddress?.replaceAll('.', '-') ?? ''}.sslip.io`);
     for (const { publicAddress = '' } of nodes) assert.equal((await fetch(`http://${publicAddress}/`)).status, 404);
   });

@@ -59,7 +59,7 @@ function describe(spec: ClusterSpec): PlanTexts {
       'Swarm starts the processes of a dead node on other nodes, usually within a minute. Until then the others serve.',
     ],
     calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
-    portUse: { inPlan: 'apps', inQuestion: 'For apps.' },
+    portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only keys that you add can push.' },
     afterwards: ['Run **Deploy App** on a folder with a Dockerfile.'],
   };
 }

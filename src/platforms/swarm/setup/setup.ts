@@ -12,7 +12,7 @@ import { joinStep, swarmStep } from './swarmStep';
 import { renderSwarmUserData } from './userData';
 
 export const SWARM_PORTS: PlatformPorts = {
-  public: [PORTS.router],
+  public: [PORTS.router, PORTS.https, PORTS.git],
   private: [
     { program: 'Swarm', ports: [PORTS.swarm, PORTS.gossip], isPlatform: false },
     { program: 'registry', ports: [PORTS.images], isPlatform: false },
@@ -35,7 +35,8 @@ export const swarmSetup: PlatformSetup = {
     renderSwarmUserData({ ...(await readFirstLogin(run)), swapSizeMb: run.journal.data.spec.swapSizeMb }),
   form: () => [baseStep, agentStep, swarmStep],
   install: () => [domainStep()],
-  answeringPorts: () => Promise.resolve(SWARM_PORTS.public),
+  // A router without a certificate may refuse port 443.
+  answeringPorts: () => Promise.resolve([PORTS.router]),
   afterBoot: {
     votes: {
       id: 'manager',

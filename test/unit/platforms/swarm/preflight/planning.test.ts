@@ -44,7 +44,8 @@ describe('The plan of a Swarm cluster', () => {
     assert.equal(problems(preview), '');
     assert.equal(preview.monthly, 20);
     assert.doesNotMatch(calls.join(), /find/);
-    assert.doesNotMatch(preview.markdown, /etcd|fleet|deisctl|2222|git push|administrator/);
+    assert.doesNotMatch(preview.markdown, /etcd|fleet|deisctl|administrator/);
+    assert.match(preview.markdown, /80, 443 and 2222/);
   });
 
   it('refuses too much swap, another system and the practice cloud', async () => {

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { ServerLogin } from '../model/serverLogin';
 import type { Disposable } from './disposable';
 
 /** How to log in to a node. Keys are OpenSSH public key lines without comment: `ssh-ed25519 AAAA…`. */
@@ -8,9 +9,11 @@ export interface NodeEndpoint {
   readonly address: string;
   /** Must not be empty: the adapter refuses to connect to a node without a known host key. */
   readonly trustedHostKeys: readonly string[];
-  /** PEM. */
+  /** PEM. Not used with `login`. */
   readonly privateKey: string;
   readonly passphrase?: string;
+  /** A server of the user: it is reached with this login, instead of as `core` with the cluster's key. */
+  readonly login?: ServerLogin;
 }
 
 export interface ExecOptions {

@@ -6,6 +6,7 @@ import type { FaultApi } from './faults';
 import type { NameApi } from './names';
 import type { NodeGateway } from './nodeGateway';
 import type { OutsideApi } from './outside';
+import type { ServerLogins } from './serverLogins';
 import type { SpeedApi } from './speed';
 import type { Computer } from './computer';
 
@@ -21,6 +22,8 @@ export interface Provider {
   readonly names: NameApi;
   /** Only if the nodes are containers on this computer. */
   readonly computer?: Computer;
+  /** Only if the nodes are servers of the user. */
+  readonly logins?: ServerLogins;
   readonly faults?: FaultApi;
   readonly speed?: SpeedApi;
 }

@@ -6,7 +6,7 @@ interface Manifest {
   readonly contributes: {
     readonly commands: readonly { command: string; title: string; category: string }[];
     readonly configuration: { properties: Record<string, { markdownDescription?: string; scope?: string }> };
-    readonly menus: Record<string, readonly { command: string; when?: string }[]>;
+    readonly menus: Record<string, readonly { command?: string; when?: string }[]>;
   };
 }
 
@@ -69,7 +69,7 @@ describe('package.json', () => {
 
     // VS Code sorts the commands by these labels.
     const labels = commands
-      .filter(({ command }) => [undefined, 'deis.hasToken'].includes(needs(command)))
+      .filter(({ command }) => needs(command)?.endsWith('deis.hasToken') ?? true)
       .map(({ category, title }) => `${category}: ${title}`)
       .sort((a, b) => a.localeCompare(b));
 
@@ -88,7 +88,7 @@ describe('package.json', () => {
     );
     const items = Object.values(manifest.contributes.menus).flat();
     assert.deepEqual(
-      items.filter(({ command }) => !known.has(command)),
+      items.filter(({ command }) => command !== undefined && !known.has(command)),
       [],
     );
   });

@@ -1,13 +1,10 @@
 import { machineWord } from '../../core/model/cluster';
-import type { NodeSnapshot } from '../../core/model/snapshot';
+import { isLost } from '../calls/needs';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
-
-const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
-  isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';
 
 /** Replaces a lost node with a new droplet of the same name. The cluster keeps running. */
 export const replaceNode: Command = async ({ operator }, call) => {

@@ -1,11 +1,8 @@
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isResumable } from '../calls/needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { runSetup } from '../create/runSetup';
 import { resolveTarget } from '../target';
-
-/** Also true for a cluster whose state is a lost quorum. */
-const isUnfinished = ({ steps }: ClusterSnapshot): boolean => steps.some(({ state }) => state !== 'done');
 
 /** Continues a setup where it stopped. Existing resources are kept. */
 export const resumeSetup: Command = async (services, call) => {
@@ -14,7 +11,7 @@ export const resumeSetup: Command = async (services, call) => {
   }
   const found = await resolveTarget(services.operator, call, {
     question: 'Which setup do you want to resume?',
-    cluster: (cluster) => canBeChanged(cluster) && (isUnfinished(cluster) || cluster.problem !== undefined),
+    cluster: (cluster) => canBeChanged(cluster) && isResumable(cluster),
     none: 'No setup has stopped. To restore missing parts of a finished cluster, run Repair Cluster.',
   });
   if (found === undefined) {

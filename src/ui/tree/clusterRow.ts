@@ -10,7 +10,7 @@ import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { Row } from './row';
-import { menuSuffix } from './rowContext';
+import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { speedRow } from './speedRow';
@@ -24,8 +24,7 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
     label: cluster.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
     icon: CLUSTER_ICONS[cluster.state],
-    // With a problem, the menu offers Resume Setup, which may solve it.
-    context: `cluster.${cluster.state}${cluster.problem === undefined ? '' : '.problem'}${menuSuffix(cluster)}`,
+    context: clusterContext(cluster),
     target: new Target(cluster.id),
     tooltip: tooltip(
       `Cluster ${cluster.name}`,

@@ -1,9 +1,8 @@
 import * as vscode from 'vscode';
-import { isSimulated } from '../../core/model/cluster';
 import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
 import type { UnknownCluster } from '../../core/model/requests';
-import { ABILITIES, type ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
@@ -14,6 +13,7 @@ import { failuresOf } from './failures';
 import { faultsRow } from './faultRows';
 import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
 import { Row } from './row';
+import { setMenuKeys } from './setMenuKeys';
 import { tooltip } from './tooltip';
 
 /** Changes within this time are shown together. */
@@ -48,7 +48,10 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
         element.hideChildren();
         this.#treeChanged.fire([element]); // VS Code asks for the children again when the row is opened.
       }),
-      this.#view.onDidChangeVisibility(({ visible }) => this.#setVisible(visible)),
+      this.#view.onDidChangeVisibility(({ visible }) => {
+        this.#setVisible(visible);
+        setMenuKeys(operator, visible);
+      }),
       vscode.window.onDidChangeWindowState(({ focused }) => {
         if (focused) this.refreshIfVisible();
       }),
@@ -124,14 +127,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     const failures = clusters.flatMap(failuresOf);
     this.#view.badge =
       failures.length === 0 ? undefined : { value: failures.length, tooltip: failures.slice(0, 10).join('\n') };
-    void vscode.commands.executeCommand('setContext', 'deis.hasClusters', clusters.length > 0);
-    // API failures stay active without a cluster, and the user must be able to end them.
-    const hasPractice = this.operator.faults().length > 0 || clusters.some(isSimulated);
-    void vscode.commands.executeCommand('setContext', 'deis.hasPractice', hasPractice);
-    for (const ability of ABILITIES) {
-      const isLacking = clusters.length > 0 && clusters.every(({ software }) => software.lacks.includes(ability));
-      void vscode.commands.executeCommand('setContext', `deis.lacks.${ability}`, isLacking);
-    }
+    setMenuKeys(this.operator, this.#view.visible);
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
     const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;
     const isRootChanged = changed === undefined || changed.some((row) => row === this.#root);

@@ -8,7 +8,7 @@ import { nodeTarget, Target } from '../target';
 import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
 import { Row } from './row';
-import { menuSuffix } from './rowContext';
+import { nodeContext } from './rowContext';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
@@ -63,7 +63,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     label: node.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
     icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
-    context: `node.${node.state}${isNoMember ? '.noMember' : ''}${menuSuffix(cluster)}`,
+    context: nodeContext(cluster, node),
     target: nodeTarget(cluster, node),
     tooltip: nodeTooltip(cluster, node, units, stale),
     screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `${consensus} ${role}`]

@@ -8,7 +8,7 @@ import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } f
 import { tooltip } from './tooltip';
 import { worstHealth } from './unitSummary';
 import { unitRow } from './unitRows';
-import { platformSuffix } from './rowContext';
+import { platformContext } from './rowContext';
 
 const isOfPlatform = ({ software }: ClusterSnapshot, unit: string): boolean =>
   (software.nodeParts?.[unit] ?? subsystemOf(unit)) !== undefined;
@@ -24,7 +24,7 @@ export function platformRow(cluster: ClusterSnapshot): Row {
     label: 'Platform',
     description: describePlatform(cluster, groups),
     icon: groupIcon('layers', worstHealth(healths)),
-    context: `platform${hint === undefined ? '' : '.incomplete'}${platformSuffix(cluster)}`,
+    context: platformContext(cluster),
     target: new Target(cluster.id),
     tooltip: tooltip(
       `${title} platform`,

@@ -1,5 +1,6 @@
 import { canPowerOn, hasControlPanel, isPublic, isSimulated } from '../../core/model/cluster';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
+import { isPlatformInstalled } from '../../core/model/units';
 
 const PROVIDER_ABILITIES = { controlPanel: hasControlPanel, powerOn: canPowerOn, public: isPublic };
 
@@ -12,3 +13,33 @@ export function menuSuffix(cluster: ClusterSnapshot): string {
   const lacks = Object.entries(PROVIDER_ABILITIES).flatMap(([name, has]) => (has(cluster) ? [] : `.no-${name}`));
   return `${platformSuffix(cluster)}${isSimulated(cluster) ? '.practice' : lacks.join('')}`;
 }
+
+function platformState(cluster: ClusterSnapshot): PlatformSnapshot['state'] | 'unknown' {
+  const { platform, state, software } = cluster;
+  if (platform !== undefined) return platform.state;
+  const isRead = state === 'healthy' || state === 'degraded' || state === 'atRisk';
+  return isRead && !software.lacks.includes('installation') && !isPlatformInstalled(cluster)
+    ? 'notInstalled'
+    : 'unknown';
+}
+
+/** `.problem`: Resume Setup may solve it. `.damaged`: Repair Cluster may. `.idle`: the platform has to be started. */
+export function clusterContext(cluster: ClusterSnapshot): string {
+  const { state, problem, trouble, isRepairable } = cluster;
+  const flags = {
+    problem: problem !== undefined,
+    damaged: isRepairable === true || trouble !== undefined,
+    idle: ['notInstalled', 'stopped'].includes(platformState(cluster)),
+  };
+  const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? `.${name}` : []));
+  return `cluster.${state}${set.join('')}${menuSuffix(cluster)}`;
+}
+
+export const nodeContext = (cluster: ClusterSnapshot, { state, isNoMember }: NodeSnapshot): string =>
+  `node.${state}${isNoMember === true ? '.noMember' : ''}${menuSuffix(cluster)}`;
+
+/** Without a state, and so without a menu, while the cluster is being created or destroyed. */
+export const platformContext = (cluster: ClusterSnapshot): string =>
+  cluster.state === 'creating' || cluster.state === 'destroying'
+    ? 'platform'
+    : `platform.${platformState(cluster)}${platformSuffix(cluster)}`;

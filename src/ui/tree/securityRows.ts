@@ -76,7 +76,7 @@ function factRow({ id }: ClusterSnapshot, fact: Fact): Row {
     label: fact.label,
     description: fact.text,
     icon: icons[fact.state],
-    context: `security.${fact.id}`,
+    context: `security.${fact.id}${remedy === OPEN_PORTS ? '.closed' : ''}`,
     target,
     tooltip: [fact.explanation, ...(remedy === undefined ? [] : [`Click to run ${remedy.title}.`])].join('\n'),
     screenReaderText: fact.state === 'wrong' ? `Problem. ${fact.explanation}` : fact.explanation,

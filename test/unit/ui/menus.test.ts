@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { PROVIDER_NAMES } from '../../../src/core/model/cluster';
+import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../../../src/core/model/snapshot';
+import { describeSoftware } from '../../../src/core/watch/describe';
+import { swarmPlatform } from '../../../src/platforms/swarm/platform';
+import { findLacks } from '../../../src/ui/calls/needs';
+import { clusterContext, nodeContext, platformContext } from '../../../src/ui/tree/rowContext';
+import { CLUSTER_STATES, NODE_STATES } from '../../../src/ui/words';
+import { DEIS } from '../../software';
+import { menuOf, paletteOf, submenus } from './menus';
+
+type Changes = Partial<ClusterSnapshot>;
+
+const SWARM = describeSoftware(swarmPlatform);
+const LOCAL: Changes = { provider: 'local', software: SWARM };
+const PLATFORM_STATES = ['notInstalled', 'stopped', 'incomplete', 'complete'] as const;
+const MANAGE = 'deis.cluster.manage';
+
+const platform = (state: (typeof PLATFORM_STATES)[number]): Changes => ({
+  platform: { state, missing: [], stopped: [] },
+});
+const node = (state: NodeState): NodeSnapshot => ({ name: 'deis-1', dropletId: 1, state, etcd: 'leader' });
+const cluster = (changes: Changes = {}): ClusterSnapshot => ({
+  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'practice', software: DEIS, state: 'healthy', summary: '' },
+  ...{
+    nodes: [node('ready')],
+    units: [],
+    missingUnits: [],
+    steps: [],
+    cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
+  },
+  ...platform('complete'),
+  ...changes,
+});
+const clusterMenu = (changes?: Changes, menu?: string): string[] => menuOf(clusterContext(cluster(changes)), menu);
+
+/** Every combination of one change from each list. */
+const combine = (...lists: Changes[][]): Changes[] =>
+  lists.reduce((all, list) => all.flatMap((before) => list.map((change) => ({ ...before, ...change }))), [{}]);
+
+const CLUSTERS = combine(
+  PROVIDER_NAMES.map((provider) => ({ provider })),
+  [{ software: DEIS }, { software: SWARM }],
+  Object.keys(CLUSTER_STATES).map((state) => ({ state: state as ClusterState })),
+  PLATFORM_STATES.map(platform),
+  [{}, { problem: 'A problem' }],
+  [{}, { isRepairable: true }],
+).map((changes) => cluster(changes));
+const NODES = Object.keys(NODE_STATES).flatMap((state) =>
+  [false, true].map((isNoMember) => ({ ...node(state as NodeState), isNoMember })),
+);
+
+/** The other rows have fixed contexts. Taking every quoted word of the tree's code includes those of new rows. */
+const FIXED = readdirSync('src/ui/tree').flatMap((file) =>
+  [...readFileSync(`src/ui/tree/${file}`, 'utf8').matchAll(/['`]([a-z][\w.-]*)/g)].map(([, word = '']) => word),
+);
+const CONTEXTS = new Set([
+  ...CLUSTERS.flatMap((each) => [
+    clusterContext(each),
+    platformContext(each),
+    ...NODES.map((n) => nodeContext(each, n)),
+  ]),
+  ...FIXED.flatMap((word) => [word, `security.${word}`]),
+]);
+
+describe('Context menus', () => {
+  it('no row has more than ten entries or an entry twice, in any state', () => {
+    assert.ok(['app', 'apps', 'security', 'unit.up', 'security.dns'].every((context) => CONTEXTS.has(context)));
+    for (const context of CONTEXTS) {
+      const top = menuOf(context);
+      const below = submenus.filter(({ label }) => top.includes(label)).map(({ id }) => menuOf(context, id));
+      for (const menu of [top, ...below]) assert.ok(menu.length <= 10, `${context}: ${menu.join(', ')}`);
+      const all = [top, ...below].flat();
+      assert.deepEqual(all, [...new Set(all)], context);
+    }
+  });
+
+  it('a healthy cluster leads with Deploy, and offers nothing for a platform that does not run', () => {
+    assert.deepEqual(clusterMenu(), [
+      ...['Deploy App…', 'Show Dashboard', 'Show Quorum', 'Open SSH Terminal', 'Run Fault Drill…'],
+      ...['Break Something…', 'Manage', 'Destroy Cluster'],
+    ]);
+    assert.ok(clusterMenu({}, MANAGE).includes('Repair Cluster'));
+    assert.doesNotMatch(clusterMenu({}, MANAGE).join(), /Install Platform|Start Platform/);
+    assert.doesNotMatch(clusterMenu(LOCAL, MANAGE).join(), /swapon|Export Access|Speed|Start Over/);
+  });
+
+  it('a cluster in trouble leads with the remedy', () => {
+    assert.equal(clusterMenu({ state: 'setupStopped' })[0], 'Resume Setup');
+    assert.equal(clusterMenu({ state: 'noQuorum', problem: 'A problem' })[0], 'Recover Quorum');
+    assert.equal(clusterMenu({ state: 'degraded', isRepairable: true })[0], 'Repair Cluster');
+    assert.equal(clusterMenu(platform('stopped'))[0], 'Start Platform');
+    assert.ok(!clusterMenu({ state: 'noQuorum' }).includes('Deploy App…'));
+    assert.deepEqual(clusterMenu({ state: 'creating' }), ['Show Log', 'Destroy Cluster']);
+  });
+
+  it('the Platform row offers what its state allows', () => {
+    const menu = (changes: Changes): string =>
+      menuOf(platformContext(cluster(changes)))
+        .join()
+        .replaceAll(' Platform', '');
+
+    assert.equal(menu(platform('complete')), 'Configure,Stop,Uninstall');
+    assert.equal(menu(platform('stopped')), 'Start,Configure,Uninstall');
+    assert.equal(menu(platform('notInstalled')), 'Start,Install,Configure');
+    assert.equal(menu(LOCAL), 'Configure');
+    assert.equal(menu({ state: 'creating' }), '');
+  });
+
+  it('a node has Power off node at the top level while it is on, and Power on node while it is off', () => {
+    for (const each of [cluster(), cluster(LOCAL), cluster({ provider: 'digitalocean' })]) {
+      assert.deepEqual(menuOf(nodeContext(each, node('ready'))).slice(0, 2), ['Open SSH Terminal', 'Power off node']);
+      assert.equal(menuOf(nodeContext(each, node('off')))[0], 'Power on node');
+      assert.equal(menuOf(nodeContext(each, node('gone')))[0], 'Replace Node');
+    }
+  });
+});
+
+describe('The palette', () => {
+  const palette = (all: readonly Changes[], isCurrent = true): string[] =>
+    paletteOf({
+      'deis.hasClusters': all.length > 0,
+      ...findLacks(all.map((changes) => ({ cluster: cluster(changes), apps: { apps: [] }, isCurrent }))),
+    });
+  const FOR_TROUBLE = ['Resume Setup', 'Recover Quorum', 'Power on node', 'Replace Node'];
+
+  it("has the guide's commands whenever a Deis cluster exists", () => {
+    for (const each of CLUSTERS.filter(({ software, provider }) => software === DEIS && provider === 'practice')) {
+      const titles = palette([each, LOCAL]);
+      for (const title of ['Create Cheap Cluster', 'Register swapon.service', 'Install Platform', 'Start Platform']) {
+        assert.ok(titles.includes(title), title);
+      }
+    }
+  });
+
+  it('hides what platform and provider of every cluster lack', () => {
+    const lacking = /swapon|Install Platform|Unit|Journal|User|DNS|Droplet|Control Panel|Export Access|Router Ports/;
+
+    assert.doesNotMatch(palette([LOCAL]).join(), lacking);
+    assert.ok(palette([LOCAL, { provider: 'digitalocean' }]).includes("Open in DigitalOcean's Control Panel"));
+    assert.ok(!palette([]).includes('Destroy Cluster'));
+  });
+
+  it('has remedies only if a cluster needs them, or if the state is not current', () => {
+    const remedies = (titles: string[]): string[] => FOR_TROUBLE.filter((title) => titles.includes(title));
+
+    assert.deepEqual(remedies(palette([{}])), []);
+    assert.deepEqual(
+      remedies(palette([{}, { state: 'noQuorum', problem: 'Lost', nodes: [node('off')] }])),
+      FOR_TROUBLE,
+    );
+    assert.deepEqual(remedies(palette([{}], false)), FOR_TROUBLE);
+    assert.ok(!palette([{}]).includes('Scale App…'));
+  });
+});

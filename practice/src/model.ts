@@ -60,6 +60,7 @@ export function createModel(foundation: Foundation, options: PracticeOptions): M
   const host = (id: number): PoweredHost | undefined => cloud.lifecycle.host(id);
   const network = new PracticeNetwork({
     droplets: () => cloud.store.data.droplets,
+    reservedIps: () => cloud.reservedIps.all,
     droplet: (id) => cloud.store.droplet(id),
     host,
     covering: (droplet) => cloud.firewalls.covering(droplet),
@@ -83,7 +84,11 @@ export function createModel(foundation: Foundation, options: PracticeOptions): M
     isUnitBroken: (name) => isUnitBroken(faults, name),
   });
   const between = { faults, network, inner, nodes, host };
-  const gates = openGates(foundation, between);
+  const gates = openGates(
+    foundation,
+    between,
+    (id) => cloud.reservedIps.all.find((ip) => ip.id === id)?.dropletId ?? id,
+  );
   const cloud = openCloud(foundation, { ...between, gates, options });
   serveSites(internet, { cloud, faults, options });
   faults.world = {
@@ -107,8 +112,13 @@ export function createModel(foundation: Foundation, options: PracticeOptions): M
   };
 }
 
-function openGates({ timeline, touch }: Foundation, { network, faults, inner, nodes, host }: Between): Gates {
+function openGates(
+  { timeline, touch }: Foundation,
+  { network, faults, inner, nodes, host }: Between,
+  holderOf: (id: number) => number,
+): Gates {
   const gates = new Gates({
+    holderOf,
     settle: (turns) => timeline.settle(turns),
     touch,
     probe: (id, port) => network.probe('internet', id, port),
@@ -157,6 +167,11 @@ function openCloud(foundation: Foundation, rest: Between & { gates: Gates; optio
     disks: stateDisks(state, rest.host),
   });
   cloud.firewalls.onChange = () => network.changed();
+  cloud.reservedIps.onChange = ({ id }, isDeleted) => {
+    if (isDeleted) gates.close(id);
+    else gates.reset(id);
+    network.changed();
+  };
   return cloud;
 }
 

@@ -33,6 +33,7 @@ export async function startPracticeCloud(
   model.cloud.firewalls.resume();
   model.cloud.lifecycle.resume();
   model.cloud.imageActions.resume();
+  model.cloud.reservedIps.resume();
   const endBackups = model.cloud.backups.start();
   await state.saved();
   return {

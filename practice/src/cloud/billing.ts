@@ -1,5 +1,5 @@
 import { hourlyPrice } from './catalogue/catalogue';
-import type { ChargeRecord, DropletRecord, ImageRecord } from './records';
+import type { ChargeRecord, DropletRecord, ImageRecord, ReservedIpRecord } from './records';
 import type { CloudStore } from './store';
 
 export interface Charge {
@@ -22,6 +22,8 @@ const MIN_COST = 0.01;
 const MIN_MS = 60_000;
 /** A month of a snapshot or an imported image (DigitalOcean's pricing of images). */
 const IMAGE_PRICE_PER_GB = 0.06;
+/** A month of a reserved IP without a droplet. */
+const ADDRESS_PRICE = 5;
 
 /** By the second from create to destroy, powered off or not; at least a minute and a cent, at most the monthly price for each month. */
 function costOf(charge: ChargeRecord, now: number): number {
@@ -85,6 +87,16 @@ export class Billing {
       to: at,
     });
     this.store.changed();
+  }
+
+  openAddress({ account, address: name }: ReservedIpRecord, from: number): void {
+    const charge = { dropletId: 0, account, name, sizeSlug: 'reserved_ip', priceMonthly: ADDRESS_PRICE };
+    this.store.data.charges.push({ ...charge, from, to: null });
+    this.store.changed();
+  }
+
+  closeAddress({ address }: ReservedIpRecord, now: number): void {
+    this.#close(now, (one) => one.sizeSlug === 'reserved_ip' && one.name === address);
   }
 
   closeImage(image: ImageRecord, now: number): void {

@@ -13,6 +13,7 @@ import { Keys } from './keys/keys';
 import { Lifecycle } from './droplets/lifecycle';
 import type { PowerListener } from './droplets/machine';
 import { Projects } from './projects/projects';
+import { ReservedIps } from './reservedIps/reservedIps';
 import { CloudStore } from './store';
 import { Tags } from './tags/tags';
 import { Vpcs } from './vpcs/vpcs';
@@ -46,6 +47,7 @@ export interface Cloud {
   readonly projects: Projects;
   readonly firewalls: Firewalls;
   readonly domains: Domains;
+  readonly reservedIps: ReservedIps;
   readonly droplets: Droplets;
   readonly lifecycle: Lifecycle;
 }
@@ -64,7 +66,8 @@ export function createCloud(parts: CloudParts): Cloud {
   const projects = new Projects(store, random);
   const domains = new Domains(store);
   const firewalls = new Firewalls({ store, timeline, random, tags });
-  const lifecycle = new Lifecycle({ ...parts, store, vpcs, billing, firewalls, diskImages });
+  const reservedIps = new ReservedIps({ ...parts, store, billing });
+  const lifecycle = new Lifecycle({ ...parts, store, vpcs, billing, firewalls, reservedIps, diskImages });
   const backups = new Backups({ store, timeline, billing, images, diskImages, lifecycle });
   const shared = {
     store,
@@ -81,6 +84,7 @@ export function createCloud(parts: CloudParts): Cloud {
     vpcs,
     projects,
     domains,
+    reservedIps,
     firewalls,
     lifecycle,
   };

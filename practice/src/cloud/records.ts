@@ -24,6 +24,7 @@ export interface AccountRecord {
   status: 'active' | 'warning' | 'locked';
   statusMessage: string;
   dropletLimit: number;
+  reservedIpLimit?: number;
   /** Whether GET /v2/account names the team. Absent: as in the year of the catalogue. */
   hasTeam?: boolean;
   tokens: TokenRecord[];
@@ -44,9 +45,10 @@ export interface ActionRecord {
   status: 'in-progress' | 'completed' | 'errored';
   readonly startedAt: number;
   completedAt: number | null;
-  /** What it is about: a droplet or an image. */
+  /** What it is about: a droplet, an image or a reserved IP. */
   readonly dropletId?: number;
   readonly imageId?: number;
+  readonly reservedIpId?: number;
   readonly regionSlug: string;
   readonly wish?: Wish;
   /** When it is not as long as all of its kind. */
@@ -116,6 +118,17 @@ export interface DestructionRecord {
   readonly endsAt: number;
   /** What went along. */
   readonly snapshots?: readonly { readonly id: number; readonly name: string }[];
+}
+
+export interface ReservedIpRecord {
+  readonly id: number;
+  readonly account: string;
+  readonly address: string;
+  readonly regionSlug: string;
+  /** Where its traffic goes now. */
+  dropletId?: number;
+  /** The action that is under way, and the droplet that gets the address by it. */
+  pending?: { readonly actionId: number; readonly dropletId?: number };
 }
 
 export interface TagRecord {
@@ -207,7 +220,7 @@ export interface DomainRecord {
   records: DomainRecordEntry[];
 }
 
-/** What is billed: droplets, powered off too, and images of one's own. */
+/** What is billed: droplets, powered off too, images of one's own, and reserved IPs without a droplet. */
 export interface ChargeRecord {
   /** Of an image the droplet that it is a copy of; 0 when it was imported. */
   readonly dropletId: number;
@@ -237,6 +250,7 @@ export interface CloudState {
   vpcs: VpcRecord[];
   projects: ProjectRecord[];
   domains: DomainRecord[];
+  reservedIps: ReservedIpRecord[];
   charges: ChargeRecord[];
   destructions: DestructionRecord[];
   /** User data by its hash: five droplets of one cluster share one copy. */

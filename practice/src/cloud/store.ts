@@ -21,6 +21,7 @@ const empty = (): CloudState => ({
   vpcs: [],
   projects: [],
   domains: [],
+  reservedIps: [],
   charges: [],
   destructions: [],
   userData: {},

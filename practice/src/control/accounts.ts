@@ -12,6 +12,7 @@ const accountsSchema = v.array(
     name: v.pipe(v.string(), v.nonEmpty()),
     email: v.optional(v.string()),
     dropletLimit: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0))),
+    reservedIpLimit: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0))),
     status: v.optional(v.picklist(['active', 'warning', 'locked'])),
     statusMessage: v.optional(v.string()),
     isEmailVerified: v.optional(v.boolean()),

@@ -109,6 +109,9 @@ async function nodes({ cloud, portsOf }: ControlParts, url: URL): Promise<Practi
       (name === undefined || droplet.name === name),
   );
   const only = port === undefined ? undefined : [publicPort(port)];
+  // A reserved IP has ports of its own, which stay the same when it moves.
+  const reserved = cloud.reservedIps.all.find((ip) => ip.address === address);
+  if (reserved !== undefined) return [{ publicAddress: address, ports: await portsOf(reserved.id, only) }];
   return await Promise.all(
     wanted.map(async (droplet) => ({
       dropletId: droplet.id,

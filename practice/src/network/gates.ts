@@ -13,6 +13,8 @@ export const PUBLIC_PORTS = [
 ] as const;
 
 interface Parts {
+  /** The droplet to which a reserved IP leads now. Any other id stays as it is. */
+  holderOf(id: number): number;
   probe(dropletId: number, port: number): 'open' | 'mute' | 'refused';
   deliver(dropletId: number, port: number, stream: Duplex): void;
   isStalled(dropletId: number): boolean;
@@ -65,10 +67,10 @@ export class Gates {
     for (const connection of this.#droplets.get(dropletId)?.connections ?? []) connection.freeze();
   }
 
-  /** The connections to one port end with a reset. */
-  reset(dropletId: number, port: number): void {
+  /** The connections to one port, or to all, end with a reset. */
+  reset(dropletId: number, port?: number): void {
     for (const connection of [...(this.#droplets.get(dropletId)?.connections ?? [])]) {
-      if (connection.port === port) connection.reset();
+      if (connection.port === (port ?? connection.port)) connection.reset();
     }
   }
 
@@ -91,8 +93,10 @@ export class Gates {
     return made;
   }
 
-  #open(dropletId: number, port: number, { servers, connections }: DropletGates): Promise<number> {
+  #open(id: number, port: number, own: DropletGates): Promise<number> {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
+      const dropletId = this.parts.holderOf(id);
+      const lists = [own.connections, this.#gatesOf(dropletId).connections];
       const connection = new GateConnection(
         socket,
         {
@@ -105,11 +109,11 @@ export class Gates {
           touch: () => this.parts.touch(),
           settle: this.parts.settle,
         },
-        (closed) => connections.delete(closed),
+        (closed) => lists.forEach((list) => list.delete(closed)),
       );
-      connections.add(connection);
+      for (const list of lists) list.add(connection);
     });
-    servers.set(port, server);
+    own.servers.set(port, server);
     return listen(server, 0);
   }
 

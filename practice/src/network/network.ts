@@ -1,10 +1,11 @@
 import { isLetIn, isLetOut, type Peer } from '../cloud/firewalls/firewallRules';
-import type { DropletRecord, FirewallRules } from '../cloud/records';
+import type { DropletRecord, FirewallRules, ReservedIpRecord } from '../cloud/records';
 import type { Cancel, Host, Network, Origin, PacketFilter } from '../ports';
 
 /** What the network asks of the rest of the cloud. */
 export interface World {
   droplets(): readonly DropletRecord[];
+  reservedIps(): readonly ReservedIpRecord[];
   droplet(id: number): DropletRecord | undefined;
   host(id: number): Host | undefined;
   covering(droplet: DropletRecord): readonly FirewallRules[];
@@ -62,6 +63,9 @@ export class PracticeNetwork implements Network {
         if (goneAt !== undefined) continue;
         if (publicAddress !== undefined) this.#addresses.set(publicAddress, id);
         if (privateAddress !== undefined) this.#addresses.set(privateAddress, id);
+      }
+      for (const { address, dropletId } of this.world.reservedIps()) {
+        if (dropletId !== undefined) this.#addresses.set(address, dropletId);
       }
     }
     return this.#addresses.get(address);

@@ -214,7 +214,6 @@ describe('things in the practice cloud’s API', () => {
     const [id = 0] = await createActive(practice, ['alone']);
     for (const [path, what = path] of [
       ['volumes'],
-      ['reserved_ips'],
       ['load_balancers'],
       ['certificates'],
       ['cdn/endpoints', 'endpoints'],

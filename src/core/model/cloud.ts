@@ -101,6 +101,16 @@ export interface DropletAction {
   readonly dropletId?: number;
 }
 
+/** An address that can move between the droplets of a region. It has neither name nor tag. */
+export interface ReservedIp {
+  readonly address: string;
+  readonly regionSlug: string;
+  /** Absent: unassigned, and so billed, or its first assignment is still pending. */
+  readonly dropletId?: number;
+  /** An action is pending. Other actions and a delete are refused meanwhile. */
+  readonly isLocked: boolean;
+}
+
 /** The parts of a rule that the extension reads. A rule may have other kinds of sources, so it is never sent back. */
 export interface FirewallRule {
   /** `tcp`, `udp` or `icmp`; rules of the user may have other values. */

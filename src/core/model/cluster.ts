@@ -74,8 +74,10 @@ export interface ClusterSpec {
   readonly image: ImageRef;
   /** 3 to 9. */
   readonly instances: number;
-  /** Absent: the dashed sslip.io name of the first node's public address. */
+  /** Absent: the dashed sslip.io name of the reserved IP, or else of the first node's public address. */
   readonly domain?: string;
+  /** One address that moves to a living node, if the provider has such addresses. Absent: false. */
+  readonly reservedIp?: boolean;
   /** The domain in the DigitalOcean account in which the DNS records for `domain` are managed. Absent: none are. */
   readonly dnsZone?: string;
   readonly bootstrap: Bootstrap;

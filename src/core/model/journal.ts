@@ -18,6 +18,7 @@ const spec = v.pipe(
     instances: v.pipe(v.number(), v.integer(), v.minValue(1)),
     domain: v.optional(v.string()),
     dnsZone: v.optional(v.string()),
+    reservedIp: v.exactOptional(v.boolean()),
     bootstrap: v.picklist(['discovery', 'static']),
     routerMeshSize: v.number(),
     swapSizeMb: v.number(),
@@ -95,6 +96,12 @@ export const journalSchema = v.object({
   domain: v.optional(v.string()),
   /** The DNS records that were created for this cluster. Records of the user are never in the list. */
   dnsRecords: v.optional(v.array(dnsRecord)),
+  /** The reserved IP that was created for this cluster, never one of the user. Only the provider knows which node has it. */
+  reservedIp: v.optional(v.object({ address: v.string(), movesByItself: v.optional(v.boolean()) })),
+  /** A create call for this droplet has no reply yet. `others`: the account's reserved IPs before the call. */
+  reservedIpRequest: v.optional(v.object({ dropletId: v.number(), at: v.number(), others: v.array(v.string()) })),
+  /** Why the provider gave the cluster no reserved IP. The setup continues without one. */
+  reservedIpProblem: v.optional(v.string()),
   /** The public host key that the first login accepts. */
   bootstrapHostKey: v.optional(v.string()),
   sshKey: v.optional(v.object({ fingerprint: v.string(), isOurs: v.boolean(), id: v.optional(v.number()) })),

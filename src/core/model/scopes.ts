@@ -29,6 +29,14 @@ const DNS_SCOPES: typeof SCOPES = [
   ['DELETE', /^\/domains\//, 'domain:delete'],
 ];
 
+/** Without them, a cluster is created without a reserved IP. */
+const RESERVED_IP_SCOPES: typeof SCOPES = [
+  ['GET', /^\/reserved_ips(\/|$)/, 'reserved_ip:read'],
+  ['POST', /^\/reserved_ips$/, 'reserved_ip:create'],
+  ['POST', /^\/reserved_ips\/[^/]+\/actions$/, 'reserved_ip:update'],
+  ['DELETE', /^\/reserved_ips\//, 'reserved_ip:delete'],
+];
+
 /** No call of its own needs it, but without it the API does not say in which private network a droplet is. */
 const NETWORK_SCOPE = 'vpc:read';
 
@@ -47,7 +55,7 @@ export const UNCHECKED_SCOPE =
  * which one is missing.
  */
 export function scopeOf(method: string, path: string): string | undefined {
-  const [, , ...scopes] = [...SCOPES, ...DNS_SCOPES].find(
+  const [, , ...scopes] = [...SCOPES, ...DNS_SCOPES, ...RESERVED_IP_SCOPES].find(
     ([wanted, pattern]) => wanted === method && pattern.test(path),
   ) ?? ['', /^$/];
   return scopes.length === 0 ? undefined : scopes.join(' and ');

@@ -95,6 +95,17 @@ export interface CostSnapshot {
   readonly isUnknown?: boolean;
 }
 
+/** The one address of a cluster, which moves to a living node. */
+export interface ReservedIpSnapshot {
+  readonly address: string;
+  /** `elsewhere`: at a droplet outside the cluster. `unknown`: the provider has not answered. */
+  readonly state: 'assigned' | 'moving' | 'unassigned' | 'elsewhere' | 'deleted' | 'unknown';
+  /** The node that has it. */
+  readonly node?: string;
+  /** True if the cluster moves it when its node dies. Otherwise only the extension does. */
+  readonly movesByItself: boolean;
+}
+
 /** A unit on one machine, with systemd's three states: a part of the platform, or a process of an app. */
 export interface UnitInstance {
   readonly name: string;
@@ -160,6 +171,8 @@ export interface ClusterSnapshot {
   /** The worst problem apart from members that are down, such as "3 units failed". It is part of the summary. Absent: none. */
   readonly trouble?: string;
   readonly domain?: string;
+  /** Absent: the cluster has none. */
+  readonly reservedIp?: ReservedIpSnapshot;
   /** Absent while no member answers, unless too many nodes are known to be off. */
   readonly quorum?: QuorumSnapshot;
   readonly nodes: readonly NodeSnapshot[];

@@ -10,6 +10,7 @@ import type {
   Image,
   ImageRef,
   Region,
+  ReservedIp,
   Size,
   SshKey,
 } from '../model/cloud';
@@ -96,8 +97,18 @@ interface Domains {
   deleteDomainRecord(domain: string, id: number, signal?: AbortSignal): Promise<void>;
 }
 
+export interface ReservedIps {
+  listReservedIps(signal?: AbortSignal): Promise<ReservedIp[]>;
+  getReservedIp(address: string, signal?: AbortSignal): Promise<ReservedIp | undefined>;
+  /** Always for a droplet, by which it is found if the reply is lost. A droplet can have only one. */
+  createReservedIp(dropletId: number, signal?: AbortSignal): Promise<ReservedIp>;
+  /** Begins the move. The address is locked until it has ended. */
+  assignReservedIp(address: string, dropletId: number, signal?: AbortSignal): Promise<DropletAction>;
+  deleteReservedIp(address: string, signal?: AbortSignal): Promise<void>;
+}
+
 /** A cloud with every part, such as DigitalOcean. */
-export type CloudApi = Machines & Accounts & Catalogue & SshKeys & Tags & Firewalls & Actions & Domains;
+export type CloudApi = Machines & Accounts & Catalogue & SshKeys & Tags & Firewalls & Actions & Domains & ReservedIps;
 
 /** A provider has the machines, and each other part whole or not at all. */
 export type Cloud = Machines & Partial<CloudApi>;
@@ -110,6 +121,7 @@ interface Parts {
   readonly firewalls: Firewalls;
   readonly actions: Actions;
   readonly domains: Domains;
+  readonly reservedIps: ReservedIps;
 }
 export type CloudPart = keyof Parts;
 
@@ -121,6 +133,7 @@ const FIRST_CALL: { readonly [P in CloudPart]: keyof Parts[P] & keyof CloudApi }
   firewalls: 'listFirewalls',
   actions: 'getAction',
   domains: 'listDomains',
+  reservedIps: 'listReservedIps',
 };
 
 export const offers = <P extends CloudPart>(cloud: Cloud, part: P): cloud is Cloud & Parts[P] =>

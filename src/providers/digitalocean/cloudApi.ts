@@ -5,6 +5,7 @@ import { catalogue } from './catalogue';
 import { domains } from './domains';
 import { droplets } from './droplets';
 import { firewalls } from './firewalls';
+import { reservedIps } from './reservedIps';
 import { sshKeys } from './sshKeys';
 import { tags } from './tags';
 
@@ -18,5 +19,6 @@ export function createCloudApi(access: Access): CloudApi {
     ...firewalls(access),
     ...droplets(access),
     ...domains(access),
+    ...reservedIps(access),
   };
 }

@@ -67,7 +67,10 @@ export type Library = Pick<
   | 'sizes'
   | 'ssh'
   | 'tags'
->;
+> & {
+  /** For reserved IPs, which the library knows only under their deprecated name. */
+  readonly http: Pick<AxiosInstance, 'get' | 'post' | 'delete'>;
+};
 
 interface Call {
   readonly session: Session;
@@ -96,7 +99,7 @@ function construct(): Library {
   const made = new DigitalOcean('', '');
   delete instance.defaults.headers.common['Authorization'];
   prepare(instance);
-  return made;
+  return Object.assign(made, { http: instance });
 }
 
 function prepare(axios: AxiosInstance): void {

@@ -4,6 +4,7 @@ import type { StoredRecord } from '../../../src/core/model/dnsRecords';
 import type { Droplet, DropletAction, Firewall, SshKey } from '../../../src/core/model/cloud';
 import { fingerprintOf } from '../../../src/core/keys/sshFormat';
 import type { FakeClock } from './fakeClock';
+import { FakeReservedIps } from './fakeReservedIps';
 
 export interface FakeDroplet {
   readonly id: number;
@@ -124,7 +125,14 @@ export class FakeCloud {
     this.firewalls = this.firewalls.map((one) => (one.id === id ? change(one) : one));
   }
 
+  readonly reservedIps = new FakeReservedIps(
+    () => this.clock.now(),
+    (id) => this.droplets.some((droplet) => droplet.id === id),
+    (method, effect) => this.#call(method, effect),
+  );
+
   readonly api: CloudApi = {
+    ...this.reservedIps.api,
     getAccount: () =>
       this.#call('getAccount', () => ({
         uuid: this.accountUuid,

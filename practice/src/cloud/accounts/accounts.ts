@@ -7,6 +7,7 @@ export interface AccountSpec {
   readonly name: string;
   readonly email?: string | undefined;
   readonly dropletLimit?: number | undefined;
+  readonly reservedIpLimit?: number | undefined;
   readonly status?: AccountRecord['status'] | undefined;
   readonly statusMessage?: string | undefined;
   readonly isEmailVerified?: boolean | undefined;
@@ -100,6 +101,7 @@ export class Accounts {
     account.status = spec.status ?? account.status;
     account.statusMessage = spec.statusMessage ?? account.statusMessage;
     account.isEmailVerified = spec.isEmailVerified ?? account.isEmailVerified;
+    if (spec.reservedIpLimit !== undefined) account.reservedIpLimit = spec.reservedIpLimit;
     if (spec.hasTeam !== undefined) account.hasTeam = spec.hasTeam;
     account.tokens = spec.tokens.map(({ token, scopes, user, isMain }) => ({
       hash: hashToken(token),

@@ -1,6 +1,7 @@
 import { hasScope, teamOf } from './accounts';
 import type { Route } from '../api/router';
 import { timestamp } from '../api/render';
+import { reservedIpLimit } from '../reservedIps/reservedIps';
 
 export const accountRoutes: readonly Route[] = [
   {
@@ -13,8 +14,8 @@ export const accountRoutes: readonly Route[] = [
         account: {
           // With a custom scope that does not read droplets the limit is left out.
           ...(hasScope(scopes, 'droplet:read') && { droplet_limit: account.dropletLimit }),
-          floating_ip_limit: 3,
-          reserved_ip_limit: 3,
+          floating_ip_limit: reservedIpLimit(account),
+          reserved_ip_limit: reservedIpLimit(account),
           volume_limit: 100,
           name: user.name,
           email: user.email,

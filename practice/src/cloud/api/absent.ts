@@ -51,9 +51,8 @@ function neverThere({ path, scope, key = path, words = key.replaceAll('_', ' ') 
 
 const ABSENT: readonly Absent[] = [
   { path: 'volumes', scope: 'block_storage' },
-  { path: 'reserved_ips', scope: 'reserved_ip', words: 'reserved IPs' },
   { path: 'floating_ips', scope: 'reserved_ip', words: 'floating IPs' },
-  { path: 'reserved_ipv6', scope: 'reserved_ip', key: 'reserved_ipv6s', words: 'reserved IPs' },
+  { path: 'reserved_ipv6', scope: 'reserved_ip', key: 'reserved_ipv6s', words: 'reserved IPv6 addresses' },
   { path: 'load_balancers', scope: 'load_balancer' },
   { path: 'monitoring/alerts', scope: 'monitoring', key: 'policies', words: 'alert policies' },
   { path: 'vpc_peerings', scope: 'vpc_peering', words: 'VPC peerings' },

@@ -18,6 +18,7 @@ import { imageRoutes } from '../images/routes';
 import { keyRoutes } from '../keys/routes';
 import { offerRoutes } from '../catalogue/routes';
 import { projectRoutes } from '../projects/routes';
+import { reservedIpRoutes } from '../reservedIps/routes';
 import { snapshotRoutes } from '../images/snapshotRoutes';
 import { tagRoutes } from '../tags/routes';
 import { vpcRoutes } from '../vpcs/routes';
@@ -42,6 +43,7 @@ export function createV2Handler(cloud: Cloud, report: (error: unknown) => void):
     ...vpcRoutes,
     ...domainRoutes,
     ...projectRoutes,
+    ...reservedIpRoutes,
     ...absentRoutes,
   ]);
 

@@ -124,7 +124,7 @@ function renderNetworks(cloud: Cloud, droplet: DropletRecord): object {
 }
 
 /** Made in the other catalogue's time the region may be no more, but a client reads its slug all the same. */
-function renderRegionOf({ catalogue }: Cloud, slug: string): object {
+export function renderRegionOf({ catalogue }: Cloud, slug: string): object {
   const region = catalogue.regions.find((candidate) => candidate.slug === slug);
   if (region !== undefined) return renderRegion(catalogue, region);
   return { name: slug, slug, features: [], available: false, sizes: [] };
@@ -176,14 +176,15 @@ export function renderDroplet(cloud: Cloud, droplet: DropletRecord): object {
 }
 
 export function renderAction(cloud: Cloud, action: ActionRecord): object {
+  const other = action.reservedIpId === undefined ? 'droplet' : 'reserved_ip';
   return {
     id: action.id,
     status: action.status,
     type: action.type,
     started_at: timestamp(action.startedAt),
     completed_at: action.completedAt === null ? null : timestamp(action.completedAt),
-    resource_id: action.dropletId ?? action.imageId ?? 0,
-    resource_type: action.imageId === undefined ? 'droplet' : 'image',
+    resource_id: action.dropletId ?? action.imageId ?? action.reservedIpId ?? 0,
+    resource_type: action.imageId === undefined ? other : 'image',
     region: renderRegionOf(cloud, action.regionSlug),
     region_slug: action.regionSlug,
   };

@@ -15,6 +15,7 @@ function publicAddress(index: number): string {
 /** The next free address. Released addresses are reused last, because clients may still have their old host keys. */
 export function takePublicAddress(store: CloudStore): string {
   const used = new Set(store.data.droplets.map((droplet) => droplet.publicAddress));
+  for (const { address } of store.data.reservedIps) used.add(address);
   let address: string;
   do {
     address = publicAddress(store.data.nextAddress);

@@ -7,7 +7,7 @@ import { optional, parseBody } from '../api/body';
 import { timestamp } from '../api/render';
 
 const PATH = '/v2/droplets/:id/destroy_with_associated_resources';
-/** What else would survive a droplet and go on being billed: none of it is ever there. */
+/** What else would survive a droplet and go on being billed. Reserved IPs are not deleted along with it here. */
 const NOTHING = { reserved_ips: [], floating_ips: [], volumes: [], volume_snapshots: [] };
 const selection = v.object({ snapshots: optional(v.array(v.union([v.string(), v.number()]))) });
 

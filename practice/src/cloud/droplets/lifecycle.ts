@@ -10,6 +10,7 @@ import { isImported } from '../images/images';
 import { Machine, type PowerListener } from './machine';
 import type { ActionRecord, DropletRecord, ImageRecord } from '../records';
 import { unprocessable } from '../refusal';
+import type { ReservedIps } from '../reservedIps/reservedIps';
 import type { CloudStore } from '../store';
 import type { Vpcs } from '../vpcs/vpcs';
 
@@ -30,6 +31,7 @@ interface Parts {
   readonly vpcs: Vpcs;
   readonly billing: Billing;
   readonly firewalls: Firewalls;
+  readonly reservedIps: ReservedIps;
   readonly createHost: (spec: HostSpec) => PoweredHost;
   readonly listener: PowerListener;
   readonly diskImages: DiskImages;
@@ -242,13 +244,14 @@ export class Lifecycle {
   }
 
   #removeLater(droplet: DropletRecord): void {
-    const { timeline, store, firewalls, disks } = this.parts;
+    const { timeline, store, firewalls, reservedIps, disks } = this.parts;
     timeline.after((droplet.goneAt ?? 0) - timeline.now(), () => {
       this.#goneController(droplet.id).abort();
       this.#gone.delete(droplet.id);
       this.#machines.get(droplet.id)?.destroy();
       this.#machines.delete(droplet.id);
       firewalls.forgetDroplet(droplet.id);
+      reservedIps.forgetDroplet(droplet.id);
       store.removeDroplet(droplet.id);
       disks.remove(droplet.id);
     });

@@ -21,6 +21,7 @@ describe('a droplet’s public port on loopback', () => {
   let isClosed = false;
   const gates = new Gates({
     probe: () => verdict,
+    holderOf: (id) => id,
     touch: () => undefined,
     settle: () => undefined,
     isStalled: () => isHung,

@@ -59,6 +59,7 @@ export class SmallWorld {
     this.records = this.nodes.map((node) => recordOf(node));
     this.network = new PracticeNetwork({
       droplets: () => this.records,
+      reservedIps: () => [],
       droplet: (id) => this.records.find((record) => record.id === id),
       host: (id) => this.nodes.find((node) => node.dropletId === id)?.host,
       covering: (droplet) => this.firewalls.get(droplet.id) ?? [],

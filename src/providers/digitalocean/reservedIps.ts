@@ -1,0 +1,65 @@
+import { isIPv4 } from 'node:net';
+import * as v from 'valibot';
+import type { ReservedIp } from '../../core/model/cloud';
+import { invalidInput } from '../../core/model/errors';
+import type { ReservedIps } from '../../core/ports/cloud';
+import { call, callUnlessMissing, type Access, type CallSpec } from './call';
+import { checkId } from './identifiers';
+import { callAllPages } from './pages';
+import { ActionReply } from './replies';
+
+const PATH = '/reserved_ips';
+
+const reservedIp = v.pipe(
+  v.object({
+    ip: v.pipe(v.string(), v.ipv4()),
+    droplet: v.nullish(v.object({ id: v.number() })),
+    region: v.object({ slug: v.string() }),
+    locked: v.optional(v.boolean(), false),
+  }),
+  v.transform(({ ip, droplet, region, locked }): ReservedIp => ({
+    address: ip,
+    regionSlug: region.slug,
+    isLocked: locked,
+    ...(droplet != null && { dropletId: droplet.id }),
+  })),
+);
+const OneReply = v.object({ reserved_ip: reservedIp });
+const ListReply = v.object({ reserved_ips: v.array(reservedIp) });
+
+function pathOf(address: string): string {
+  if (!isIPv4(address)) throw invalidInput(`Invalid reserved IP: "${address}".`);
+  return `${PATH}/${address}`;
+}
+
+export function reservedIps(access: Access): ReservedIps {
+  return {
+    async listReservedIps(signal) {
+      const spec: CallSpec = { what: 'listing the reserved IPs', request: ({ http }) => http.get(PATH), signal };
+      return (await callAllPages(access, spec, ListReply)).flatMap((page) => page.reserved_ips);
+    },
+    async getReservedIp(address, signal) {
+      const path = pathOf(address);
+      const what = `reading the reserved IP ${address}`;
+      const reply = await callUnlessMissing(access, { what, request: ({ http }) => http.get(path), signal });
+      return reply?.parse(OneReply).reserved_ip;
+    },
+    async createReservedIp(dropletId, signal) {
+      const body = { droplet_id: checkId(dropletId) };
+      const what = 'creating the reserved IP';
+      const reply = await call(access, { what, isPost: true, request: ({ http }) => http.post(PATH, body), signal });
+      return reply.parse(OneReply).reserved_ip;
+    },
+    async assignReservedIp(address, dropletId, signal) {
+      const [path, body] = [`${pathOf(address)}/actions`, { type: 'assign', droplet_id: checkId(dropletId) }];
+      const what = `moving the reserved IP ${address}`;
+      const reply = await call(access, { what, isPost: true, request: ({ http }) => http.post(path, body), signal });
+      return reply.parse(ActionReply).action;
+    },
+    async deleteReservedIp(address, signal) {
+      const path = pathOf(address);
+      const what = `deleting the reserved IP ${address}`;
+      await callUnlessMissing(access, { what, request: ({ http }) => http.delete(path), signal });
+    },
+  };
+}

@@ -1,0 +1,82 @@
+import type { ReservedIp } from '../../../src/core/model/cloud';
+import { ClusterError } from '../../../src/core/model/errors';
+import type { ReservedIps } from '../../../src/core/ports/cloud';
+
+type Call = <T>(method: keyof ReservedIps, effect: () => T) => Promise<T>;
+
+interface Entry {
+  dropletId?: number | undefined;
+  pending?: { readonly dropletId: number; readonly until: number } | undefined;
+}
+
+const refuse = (message: string): never => {
+  throw new ClusterError(message, { code: 'cloudRefused' });
+};
+
+/** The reserved IPs of a fake account. An assignment takes time, and locks the address meanwhile. */
+export class FakeReservedIps {
+  readonly entries = new Map<string, Entry>();
+  limit = 3;
+  moveMs = 5_000;
+  #next = 1;
+
+  constructor(
+    private readonly now: () => number,
+    private readonly hasDroplet: (id: number) => boolean,
+    private readonly call: Call,
+  ) {}
+
+  list(): ReservedIp[] {
+    return [...this.entries].map(([address, entry]) => {
+      if (entry.pending !== undefined && entry.pending.until <= this.now()) {
+        [entry.dropletId, entry.pending] = [entry.pending.dropletId, undefined];
+      }
+      const { dropletId, pending } = entry;
+      const holder = dropletId !== undefined && this.hasDroplet(dropletId) ? { dropletId } : {};
+      return { address, regionSlug: 'nyc3', isLocked: pending !== undefined, ...holder };
+    });
+  }
+
+  /** As a user does in the control panel. */
+  add(dropletId?: number): string {
+    const address = `192.0.2.${this.#next++}`;
+    this.entries.set(address, { dropletId });
+    return address;
+  }
+
+  #find(address: string): ReservedIp | undefined {
+    return this.list().find((ip) => ip.address === address);
+  }
+
+  #begin(dropletId: number): Entry['pending'] {
+    if (!this.hasDroplet(dropletId)) throw new ClusterError('No such droplet', { code: 'notFound' });
+    if (this.list().some((ip) => ip.dropletId === dropletId)) refuse('Droplet is already assigned to a reserved IP.');
+    return { dropletId, until: this.now() + this.moveMs };
+  }
+
+  readonly api: ReservedIps = {
+    listReservedIps: () => this.call('listReservedIps', () => this.list()),
+    getReservedIp: (address) => this.call('getReservedIp', () => this.#find(address)),
+    createReservedIp: (dropletId) =>
+      this.call('createReservedIp', () => {
+        if (this.entries.size >= this.limit) refuse('You have reached the maximum number of reserved IPs.');
+        const pending = this.#begin(dropletId);
+        const address = this.add();
+        this.entries.set(address, { pending });
+        return { address, regionSlug: 'nyc3', isLocked: true };
+      }),
+    assignReservedIp: (address, dropletId) =>
+      this.call('assignReservedIp', () => {
+        const ip = this.#find(address);
+        if (ip === undefined) throw new ClusterError('No such reserved IP', { code: 'notFound' });
+        if (ip.isLocked) refuse('The reserved IP already has a pending event.');
+        this.entries.set(address, { dropletId: ip.dropletId, pending: this.#begin(dropletId) });
+        return { id: this.#next++, type: 'assign_ip', status: 'in-progress' as const };
+      }),
+    deleteReservedIp: (address) =>
+      this.call('deleteReservedIp', () => {
+        if (this.#find(address)?.isLocked === true) refuse('The reserved IP already has a pending event.');
+        this.entries.delete(address);
+      }),
+  };
+}

@@ -257,19 +257,23 @@ export const CALLS = {
 const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
 /** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
 const deploy = { ...change, source: v.optional(text(100)), port: v.optional(whole(1, 65_535)) };
+/** Used for one deploy, and not stored. */
+const login = { username: text(1_000), password: text(16_384) };
 /** The current release after the job. */
 const Released = v.object({ version: v.number() });
 
 /** Changes end when the living routers serve them. The app must exist. */
 export const JOBS = {
   /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
-  deployArchive: { input: v.object(deploy), result: Released },
+  deployArchive: {
+    input: v.object({ ...deploy, logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))) }),
+    result: Released,
+  },
   deployImage: {
     input: v.object({
       ...deploy,
       image: ruled(imageNameProblem),
-      /** Used for this one pull, and not stored. */
-      login: v.optional(v.object({ username: text(1_000), password: text(16_384) })),
+      login: v.optional(v.object(login)),
       procfile: v.optional(text(LIMITS.textFileBytes)),
     }),
     result: Released,

@@ -104,3 +104,7 @@ export function imageNameProblem(image: string): string | undefined {
     return `${shorten(image)} is not the name of an image. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
   return lengthProblem('The name', image, LIMITS.imageName);
 }
+
+/** Whether a registry's words mean that it wants a login, or another one. */
+export const asksForLogin = (reason: string): boolean =>
+  /unauthorized|access denied|denied:|no basic auth|authentication required|failed to authorize/i.test(reason);

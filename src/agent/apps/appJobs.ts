@@ -49,7 +49,7 @@ function deploy(
 }
 
 export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>): Released =>
-  deploy(agent, job, input, (id) => agent.builder.build(job, id));
+  deploy(agent, job, input, (id) => agent.builder.build(job, id, input));
 
 export const deployImage = (agent: Agent, job: Job, input: Input<'deployImage'>): Released =>
   deploy(agent, job, { ...input, source: input.source ?? input.image }, (id) => agent.builder.pull(job, id, input));

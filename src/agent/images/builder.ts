@@ -1,11 +1,12 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { LOGIN_FOLDER, withLoginFile } from './loginFile';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Job } from '../job';
 import type { Input } from '../protocol';
-import { LIMITS } from '../rules';
+import { asksForLogin, LIMITS } from '../rules';
 import { readDisk, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
@@ -60,7 +61,7 @@ export class Builder {
       await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
   }
 
-  async build(job: Job, id: string): Promise<Source> {
+  async build(job: Job, id: string, { logins = [] }: Input<'deployArchive'>): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
     const context = `${folder}/context`;
     try {
@@ -74,7 +75,9 @@ export class Builder {
       // BuildKit looks for it beside the Dockerfile, and prefers it to .dockerignore.
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
-      await this.#guarded(job, 'build', 'Building the image', (signal) => runBuild(job, folder, id, signal));
+      await this.#guarded(job, 'build', 'Building the image', (signal) =>
+        withLoginFile(logins, () => runBuild(job, folder, id, signal)),
+      );
       return { procfile, exposedPort: lastExposedPort(dockerfile) };
     } finally {
       await rm(folder, { recursive: true, force: true });
@@ -126,7 +129,8 @@ export class Builder {
 async function runBuild(job: Job, folder: string, id: string, signal: AbortSignal): Promise<void> {
   const { last, onLine } = outputTo(job);
   const command = [
-    ...['nice', '-n', '15', 'docker', 'buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_SLICE}`],
+    ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
+    ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_SLICE}`],
     ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
   ];
   if ((await runProgram(command, { signal, onLine })) === 0) return;
@@ -138,7 +142,7 @@ async function runBuild(job: Job, folder: string, id: string, signal: AbortSigna
 }
 
 function explainPull(image: string, reason: string): AgentError {
-  return /unauthorized|access denied|denied:|no basic auth|authentication required/i.test(reason)
+  return asksForLogin(reason)
     ? new AgentError(
         'loginRejected',
         `The registry refused ${image}. Check the name, and the login if the image is private.`,

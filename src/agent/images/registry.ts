@@ -8,7 +8,10 @@ import { MINUTE } from '../system/timing';
 /** The same name means "my own registry" on every node. With one repository, apps share their layers. */
 export const REPOSITORY = `127.0.0.1:${PORTS.registry}/apps`;
 export const REGISTRY_CONFIG = '/etc/deis/registry.yml';
-export const OWN_REGISTRY = { host: '127.0.0.1', port: PORTS.registry };
+/** Docker can't connect to it. It goes through HAProxy, which lets in its pulls and pushes, and no download of a build. */
+export const OWN_REGISTRY = { host: '127.0.0.2', port: PORTS.registry };
+/** Also the name of its group. */
+export const REGISTRY_USER = 'docker-registry';
 
 const BASE = '/v2/apps';
 const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
@@ -66,5 +69,5 @@ export async function removeStoredImages(tags: readonly string[]): Promise<void>
     const digest = String(headers['docker-content-digest']);
     (await ask(OWN_REGISTRY, `${BASE}/manifests/${digest}`, { method: 'DELETE' })).resume();
   }
-  await mustRun(['runuser', '-u', 'docker-registry', '--', 'docker-registry', 'garbage-collect', REGISTRY_CONFIG]);
+  await mustRun(['runuser', '-u', REGISTRY_USER, '--', 'docker-registry', 'garbage-collect', REGISTRY_CONFIG]);
 }

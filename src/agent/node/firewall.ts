@@ -1,48 +1,79 @@
+import { messageOf } from '../errors';
+import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { PORTS } from '../protocol';
 import { mustRun, runProgram } from '../system/program';
+import { log } from '../system/timing';
 
-const CHAIN = 'DEIS-APPS';
 const PRIVATE_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];
 /** Link-local addresses, and those that Alibaba and Azure use beside them. */
 const METADATA = ['169.254.0.0/16', '100.100.100.200', '168.63.129.16'];
 const VXLAN_PORT = 4789;
+const WEB_PORTS = [PORTS.router, PORTS.https];
 
-/**
- * What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. Of a node they reach only the
- * router. The mangle table sees a packet before Docker rewrites its address, and Docker leaves that table alone.
- */
-export function firewallRules(members: readonly string[]): string {
+export interface Chain {
+  readonly table: string;
+  readonly name: string;
+  /** The built-in chain, and which of its packets come here. */
+  readonly entry: readonly string[];
+}
+
+/** The mangle table sees a packet before Docker rewrites its address, and Docker leaves that table alone. */
+const APPS: Chain = { table: 'mangle', name: 'DEIS-APPS', entry: ['PREROUTING', '-i', 'docker0'] };
+
+/** Docker's unit has the registry's group. It tells Docker's connections from those of other programs, with any cgroup version. */
+const DOWNLOADS: Chain = {
+  table: 'filter',
+  name: 'DEIS-DOWNLOADS',
+  entry: ['OUTPUT', '-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', REGISTRY_USER, '--suppl-groups'],
+};
+
+export const CHAINS: readonly Chain[] = [APPS, DOWNLOADS];
+
+/** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. Of a node they reach only the router. */
+function appRules(members: readonly string[]): string[] {
   const nodes = ['-m addrtype --dst-type LOCAL', ...members.map((address) => `-d ${address}`)];
   const platform = [
     ...[PORTS.swarm, PORTS.gossip, PORTS.images, PORTS.peers].map((port) => `-p tcp --dport ${port}`),
     ...[PORTS.gossip, VXLAN_PORT].map((port) => `-p udp --dport ${port}`),
   ];
-  const rules = [
+  return [
     '-m conntrack --ctdir REPLY -j RETURN',
     // Some providers have their resolver at the metadata address, and a node may relay names itself.
     ...['udp', 'tcp'].map((protocol) => `-p ${protocol} --dport 53 -j RETURN`),
     ...METADATA.map((network) => `-d ${network} -j DROP`),
-    ...nodes.flatMap((node) => [`${node} -p tcp --dport ${PORTS.router} -j RETURN`, `${node} -j DROP`]),
+    ...nodes.flatMap((node) => [
+      ...WEB_PORTS.map((port) => `${node} -p tcp --dport ${port} -j RETURN`),
+      `${node} -j DROP`,
+    ]),
     // For a node that is not a member yet. The rest of the private network stays open: a database may be there.
     ...PRIVATE_NETWORKS.flatMap((network) => platform.map((port) => `-d ${network} ${port} -j DROP`)),
   ];
-  return ['*mangle', `:${CHAIN} - [0:0]`, ...rules.map((rule) => `-A ${CHAIN} ${rule}`), 'COMMIT', ''].join('\n');
 }
 
+/** Docker itself downloads what FROM and ADD name. Swarm's own ports stay open for it: they answer no HTTP request. */
+const downloadRules = (members: readonly string[]): string[] => [
+  '-p tcp --dport 53 -j RETURN',
+  ...[
+    ...METADATA.map((network) => `-d ${network}`),
+    `-d ${OWN_REGISTRY.host}`,
+    ...[...PRIVATE_NETWORKS, ...members].flatMap((network) =>
+      [PORTS.images, PORTS.peers].map((port) => `-d ${network} --dport ${port}`),
+    ),
+  ].map((target) => `-p tcp ${target} -j REJECT --reject-with tcp-reset`),
+];
+
 /** Replaces the rules in one step. */
-export async function applyFirewall(members: readonly string[]): Promise<void> {
-  await mustRun(['iptables-restore', '--wait', '--noflush'], { stdin: [firewallRules(members)] });
-  const jump = (verb: string) => [
-    'iptables',
-    '--wait',
-    '-t',
-    'mangle',
-    verb,
-    'PREROUTING',
-    '-i',
-    'docker0',
-    '-j',
-    CHAIN,
-  ];
+async function applyChain({ table, name, entry }: Chain, rules: readonly string[]): Promise<void> {
+  const lines = [`*${table}`, `:${name} - [0:0]`, ...rules.map((rule) => `-A ${name} ${rule}`), 'COMMIT', ''];
+  await mustRun(['iptables-restore', '--wait', '--noflush'], { stdin: [lines.join('\n')] });
+  const jump = (verb: string): string[] => ['iptables', '--wait', '-t', table, verb, ...entry, '-j', name];
   if ((await runProgram(jump('--check'))) !== 0) await mustRun(jump('--insert'));
+}
+
+export async function applyFirewall(members: readonly string[]): Promise<void> {
+  await applyChain(APPS, appRules(members));
+  // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
+  await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>
+    log(`Docker's downloads are not restricted: ${messageOf(error)}`),
+  );
 }

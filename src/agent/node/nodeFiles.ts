@@ -1,7 +1,7 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
 import { BUILD_SLICE } from '../images/builder';
-import { REGISTRY_CONFIG } from '../images/registry';
-import { AGENT_PATH, PORTS, UNITS } from '../protocol';
+import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry';
+import { AGENT_PATH, UNITS } from '../protocol';
 import { HAPROXY_CONFIG, MASTER_SOCKET } from '../routing/haproxyConfig';
 import { STATE_FOLDER } from '../system/files';
 
@@ -50,7 +50,7 @@ const REGISTRY_SETTINGS = {
     delete: { enabled: true },
     maintenance: { uploadpurging: { enabled: true, age: '2h', interval: '1h', dryrun: false } },
   },
-  http: { addr: `127.0.0.1:${PORTS.registry}` },
+  http: { addr: `${OWN_REGISTRY.host}:${OWN_REGISTRY.port}` },
 };
 
 const agentUnit = (address: string, user: string): string => `[Unit]
@@ -87,6 +87,8 @@ StartLimitIntervalSec=0
 [Service]
 # No container starts before the firewall stands.
 ExecStartPre=/usr/bin/node ${AGENT_PATH} firewall
+# The firewall knows Docker's own connections by it.
+SupplementaryGroups=${REGISTRY_USER}
 # Build steps inherit it. With Debian's -500, the kernel would end an app to make room for a build.
 OOMScoreAdjust=0
 ${SMALL_HEAP}

@@ -1,3 +1,4 @@
+import { OWN_REGISTRY } from '../images/registry';
 import { HEALTH_PATH, PORTS } from '../protocol';
 import { RUN_FOLDER } from '../system/files';
 import type { Route, Server } from './routes';
@@ -44,7 +45,13 @@ defaults
 listen images
   bind ${address}:${PORTS.images}
   http-request deny unless METH_GET
-  server own 127.0.0.1:${PORTS.registry}
+  server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
+
+# Docker's pulls and pushes. What it downloads for a build has another User-Agent, which a Dockerfile can't set.
+listen docker
+  bind 127.0.0.1:${PORTS.registry}
+  http-request deny unless { req.fhdr(user-agent) -m beg docker/ }
+  server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
 
 backend unknown
   ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }

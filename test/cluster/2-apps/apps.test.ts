@@ -198,4 +198,14 @@ describe('Apps on Docker Swarm', () => {
     assert.equal((await deploy(cluster, 'site', source)).isAnswering, true);
     assert.ok(!readFileSync(path.join(storageOf('shared'), 'engine.log'), 'utf8').includes(PRIVATE_IMAGE.password));
   });
+
+  it('A private base image gets its login too, and an app may have workers only', async () => {
+    await secretsOf('shared').delete(registryLoginsSecret(id));
+    const source = folderOf({ Dockerfile: `FROM ${PRIVATE_IMAGE.name}\n`, Procfile: 'worker: sleep 1000\n' });
+    await assert.rejects(deploy(cluster, 'snake', source), { code: 'buildFailed', line: 1 });
+    const askForLogin = () => Promise.resolve({ username: PRIVATE_IMAGE.user, password: PRIVATE_IMAGE.password });
+    const { release, address, hasOnlyWorkers } = await deploy(cluster, 'snake', source, { askForLogin });
+    assert.deepEqual([release, hasOnlyWorkers], [1, true]);
+    assert.match(await visit(address), /^503 /);
+  });
 });

@@ -94,7 +94,7 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
   for (const address of [linkLocal, neighbour])
     await onNode(leader, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
   for (const target of [metadata, database, joining])
-    await onNode(leader, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/mnt');
+    await onNode(leader, 'sudo', 'busybox', 'httpd', '-p', target, '-h', '/etc');
   await onNode(node, 'sudo', 'busybox', 'ip', 'route', 'replace', linkLocal, 'via', leader.address);
   const onBoth = (ports: number[]) => [node, other].flatMap(({ address }) => ports.map((port) => `${address}:${port}`));
   const allowed = [...onBoth([PORTS.router]), database];
@@ -127,6 +127,18 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
         deploy(node, await archive('host', 'RUN --network=host true')),
         /network\.host is not allowed/,
       );
+    },
+  );
+
+  await t.test(
+    'ADD downloads from the private network, but not from the platform or the metadata service',
+    async () => {
+      const add = async (url: string) => deploy(node, await archive('add', `ARG URL=${url}\nADD $URL /got\nRUN false`));
+      await assert.rejects(add(`http://${database}/hostname`), /"\/bin\/sh -c false" did not complete/);
+      const refused = [metadata, joining, `${other.address}:${PORTS.images}`, `127.0.0.2:${PORTS.registry}`];
+      for (const target of refused)
+        await assert.rejects(add(`http://${target}/hostname`), /connection refused/, target);
+      await assert.rejects(add(`http://localhost:${PORTS.registry}/v2/apps/tags/list`), /status 403/);
     },
   );
 

@@ -1,7 +1,7 @@
 import type { Step } from '../../../agent/protocol';
-import { imageNameProblem } from '../../../agent/rules';
+import { asksForLogin, imageNameProblem } from '../../../agent/rules';
 import { BuildFailure, lineFailure } from '../../../core/apps/buildFailure';
-import { findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
+import { baseImageOf, findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
 import { readPorts } from '../../../core/apps/exposedPorts';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
@@ -12,8 +12,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
-import { findNodeDownload } from './nodeDownloads';
-import { withLogin } from './registryLogins';
+import { withLogins, type Login } from './registryLogins';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -33,28 +32,35 @@ type Job = (node: NodeConnection, options: JobOptions) => Promise<{ readonly ver
 export const swarmDeployer: Deployer = {
   async deploy(run, request) {
     const { app, source, context } = request;
-    if (source.kind !== 'image') return await release(run, request, await prepareFolder(run, request, source));
+    if (source.kind !== 'image') return await deployFolder(run, request, source);
     const image = source.image.trim();
     refuse(imageNameProblem(image));
-    return await withLogin(run, { ...source, image }, context, (login, onPulled) => {
-      const input = { app, image, login, port: source.port };
-      return release(run, request, (node, options) => runJob(node, 'deployImage', input, options), onPulled);
-    });
+    const findRefused = (error: unknown) => (failedWith(error, 'loginRejected') ? image : undefined);
+    return await withLogins(
+      run,
+      { images: [image], login: source.login, findRefused },
+      context,
+      ([login], onPulled) => {
+        const input = { app, image, login, port: source.port };
+        return release(run, request, (node, options) => runJob(node, 'deployImage', input, options), onPulled);
+      },
+    );
   },
 };
 
-async function prepareFolder(
+async function deployFolder(
   run: Run,
-  { app, context, folders }: Deploy,
+  request: Deploy,
   { kind, folder, port: given }: { readonly kind: string; readonly folder: string; readonly port?: number },
-): Promise<Job> {
+): Promise<Released> {
+  const { app, context, folders } = request;
   const dockerfile = await folders.readText(folder, 'Dockerfile');
   if (dockerfile === undefined || kind !== 'docker') {
     const reason = dockerfile === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
   }
   const instructions = parseDockerfile(dockerfile);
-  const problem = findProblem(instructions) ?? findNodeDownload(instructions);
+  const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   context.report('Reading the folder', 0.05);
   const packed = await folders.pack(folder, run.signal);
@@ -65,8 +71,21 @@ async function prepareFolder(
   }
   // The image does not tell its own EXPOSE from that of its base.
   const port = given ?? readPorts(dockerfile, true).port;
-  return (node, options) =>
-    runJob(node, 'deployArchive', { app, port }, { ...options, archive: upload(node, packed, context) });
+  const images = instructions.flatMap((instruction) => baseImageOf(instruction) ?? []);
+  const findRefused = (error: unknown): string | undefined => {
+    if (!(error instanceof BuildFailure) || !asksForLogin(error.message)) return undefined;
+    const failed = instructions.find(({ line }) => line === error.line);
+    const image = failed && baseImageOf(failed);
+    // Docker Hub refuses a misspelt name in the same words, and its official images are never private.
+    return image?.includes('/') === true && !image.includes('$') ? image : undefined;
+  };
+  const build =
+    (logins: Login[]): Job =>
+    (node, options) =>
+      runJob(node, 'deployArchive', { app, port, logins }, { ...options, archive: upload(node, packed, context) });
+  return await withLogins(run, { images, findRefused }, context, (logins, onPulled) =>
+    release(run, request, build(logins), onPulled),
+  );
 }
 
 async function release(run: Run, { app, context }: Deploy, job: Job, onImage?: () => void): Promise<Released> {

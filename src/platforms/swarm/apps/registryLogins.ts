@@ -3,9 +3,9 @@ import { registryLoginsSecret } from '../../../core/model/secretKeys';
 import { parseReply } from '../../../core/parse/reply';
 import type { DeployContext, RegistryLogin } from '../../../core/ports/deployer';
 import type { Run } from '../../../core/ports/step';
-import { failedWith } from '../client';
 
 const schema = v.array(v.object({ registry: v.string(), username: v.string(), password: v.string() }));
+export type Login = v.InferOutput<typeof schema>[number];
 
 /** As Docker reads a name: its first part is a registry if it looks like a host. */
 export function registryOf(image: string): string {
@@ -14,39 +14,53 @@ export function registryOf(image: string): string {
   return isHost && first !== 'index.docker.io' ? first.toLowerCase() : 'docker.io';
 }
 
-async function readLogins({ secrets, clusterId }: Run): Promise<v.InferOutput<typeof schema>> {
+async function readLogins({ secrets, clusterId }: Run): Promise<Login[]> {
   return parseReply(schema, (await secrets.get(registryLoginsSecret(clusterId))) ?? '[]', 'the stored logins');
 }
 
-/** Deploys an image with the given login or the stored one, and asks while its registry refuses. `deploy` calls `onPulled`. */
-export async function withLogin<T>(
+const merged = (old: readonly Login[], added: readonly Login[]): Login[] => [
+  ...old.filter(({ registry }) => !added.some((one) => one.registry === registry)),
+  ...added,
+];
+
+interface Pulls {
+  readonly images: readonly string[];
+  /** For the first image, in place of a stored one. */
+  readonly login?: RegistryLogin | undefined;
+  /** The image whose registry has refused, if that is why the deploy failed. */
+  findRefused(error: unknown): string | undefined;
+}
+
+/** Deploys with the logins for the registries of `images`, and asks while one refuses. `deploy` calls `onPulled`. */
+export async function withLogins<T>(
   run: Run,
-  { image, login: given }: { readonly image: string; readonly login?: RegistryLogin },
+  pulls: Pulls,
   { askForLogin }: DeployContext,
-  deploy: (login: RegistryLogin | undefined, onPulled: () => void) => Promise<T>,
+  deploy: (logins: Login[], onPulled: () => void) => Promise<T>,
 ): Promise<T> {
-  const registry = registryOf(image);
-  const stored = (await readLogins(run)).find((one) => one.registry === registry);
-  let login: RegistryLogin | undefined = given ?? stored;
-  let accepted: RegistryLogin | undefined;
+  const registries = pulls.images.map(registryOf);
+  const stored = (await readLogins(run)).filter(({ registry }) => registries.includes(registry));
+  let added: Login[] = pulls.login === undefined ? [] : [{ ...pulls.login, registry: registries[0] ?? '' }];
+  let accepted: Login[] = [];
   try {
     for (;;) {
       try {
-        return await deploy(login, () => (accepted = login));
+        return await deploy(merged(stored, added), () => (accepted = added));
       } catch (error) {
-        if (!failedWith(error, 'loginRejected')) throw error;
-        login = await askForLogin?.(registry, image);
+        const image = pulls.findRefused(error);
+        if (image === undefined) throw error;
+        const registry = registryOf(image);
+        const login = await askForLogin?.(registry, image);
         if (login === undefined) throw error;
+        added = merged(added, [{ ...login, registry }]);
       }
     }
   } finally {
     // Also if the release has failed. After Destroy Cluster, nothing would delete it.
-    if (accepted !== undefined && accepted !== stored && run.destroyed?.aborted !== true) {
-      const others = (await readLogins(run)).filter((one) => one.registry !== registry);
+    if (accepted.length > 0 && run.destroyed?.aborted !== true)
       await run.secrets.store(
         registryLoginsSecret(run.clusterId),
-        JSON.stringify([...others, { ...accepted, registry }]),
+        JSON.stringify(merged(await readLogins(run), accepted)),
       );
-    }
   }
 }

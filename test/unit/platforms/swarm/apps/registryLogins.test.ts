@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { clusterSecrets } from '../../../../../src/core/model/secretKeys';
 import type { DeployContext, RegistryLogin } from '../../../../../src/core/ports/deployer';
 import type { Run } from '../../../../../src/core/ports/step';
-import { withLogin } from '../../../../../src/platforms/swarm/apps/registryLogins';
+import { withLogins } from '../../../../../src/platforms/swarm/apps/registryLogins';
 
 describe('The login for a private image', () => {
   const login = { username: 'ada', password: 'secret' };
@@ -14,11 +14,16 @@ describe('The login for a private image', () => {
   };
 
   /** Resolves with the password that the pull gets. */
-  const deploy = (source: { image: string; login?: RegistryLogin }): Promise<string | undefined> =>
-    withLogin({ clusterId: 'c', secrets } as unknown as Run, source, {} as DeployContext, (used, onPulled) => {
-      onPulled();
-      return Promise.resolve(used?.password);
-    });
+  const deploy = ({ image, login }: { image: string; login?: RegistryLogin }): Promise<string | undefined> =>
+    withLogins(
+      { clusterId: 'c', secrets } as unknown as Run,
+      { images: [image], login, findRefused: () => undefined },
+      {} as DeployContext,
+      ([used], onPulled) => {
+        onPulled();
+        return Promise.resolve(used?.password);
+      },
+    );
 
   it('goes to its own registry only, and is deleted with the cluster', async () => {
     await deploy({ image: 'ghcr.io/ada/shop:1', login });

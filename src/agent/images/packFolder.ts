@@ -2,7 +2,6 @@ import { lineFailure } from '../../core/apps/buildFailure';
 import { findProblem, parseDockerfile } from '../../core/apps/dockerfile';
 import { readPorts } from '../../core/apps/exposedPorts';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
-import { findNodeDownload } from './nodeDownloads';
 
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
 export async function packFolder(
@@ -12,7 +11,7 @@ export async function packFolder(
   warn: (text: string) => void,
 ): Promise<{ packed: PackedFolder; port: number | undefined }> {
   const instructions = parseDockerfile(dockerfile);
-  const problem = findProblem(instructions) ?? findNodeDownload(instructions);
+  const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   const packed = await folders.pack(folder, signal);
   if (!packed.names.includes('Procfile') && (await folders.readText(folder, 'Procfile')) !== undefined)

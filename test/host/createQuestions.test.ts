@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Size } from '../../src/core/model/cloud';
 import type { Choices } from '../../src/core/model/requests';
-import { instanceItems, providerItems, regionItems, sizeItems } from '../../src/ui/create/items';
+import { instanceItems, regionItems, sizeItems } from '../../src/ui/create/items';
+import { providerItems } from '../../src/ui/create/places';
 import { runSteps, type Outcome } from '../../src/ui/create/wizard';
 
 const size = (slug: string, diskGb: number, priceMonthly: number, regionSlugs = ['nyc3']): Size => ({
@@ -62,8 +63,8 @@ describe('The questions of Create Cheap Cluster', () => {
   it('the first question offers DigitalOcean and both practice clouds, or one if both have the same catalogue', () => {
     const values = (catalogue: '2016' | 'today'): string[] => providerItems(catalogue).map(({ value }) => value);
 
-    assert.deepEqual(values('2016'), ['practice', 'practice-today', 'digitalocean']);
-    assert.deepEqual(values('today'), ['practice', 'digitalocean']);
+    assert.deepEqual(values('2016'), ['practice', 'practice-today', 'local', 'digitalocean']);
+    assert.deepEqual(values('today'), ['practice', 'local', 'digitalocean']);
     assert.match(providerItems('today')[0]?.label ?? '', /today's catalogue/);
   });
 

@@ -37,12 +37,8 @@ describe('A DigitalOcean account', { timeout: 900_000 }, () => {
   });
 
   it('a create fails when the account does not have the image in the settings', async () => {
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    await question('(1/6)');
-    await ui.pick(page, 'DigitalOcean');
-    for (const step of [2, 3, 4, 5, 6]) {
-      await ui.acceptDefault(page, `on CoreOS (${step}/6)`);
-    }
+    await ui.startCreate(page, 'DigitalOcean');
+    await ui.acceptDefault(page, 'on CoreOS');
     assert.match(await ui.answerDialog(page, 'Cancel'), /4711/);
   });
 
@@ -57,10 +53,8 @@ describe('A DigitalOcean account', { timeout: 900_000 }, () => {
     await field.fill('');
     await editor.locator('.setting-item-contents:not(.is-configured)').first().waitFor();
 
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    await question('(1/6)');
-    await ui.pick(page, 'DigitalOcean');
-    await question('on Debian 13 (2/6)');
+    await ui.startCreate(page, 'DigitalOcean');
+    await question('on Debian 13');
     await page.keyboard.press('Escape');
   });
 

@@ -48,18 +48,38 @@ describe('Input validation', { timeout: 900_000 }, () => {
     await ui.notification(page, 'Token stored');
   });
 
-  it('a taken name is replaced by a free one, and can be changed by the button in the title', async () => {
+  it('a taken name is replaced by a free one, and can be changed in the list of answers', async () => {
     await account.createDroplet('deis-1');
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    await question('(1/6)');
-    await ui.pick(page, 'DigitalOcean');
-    await question('"deis2" on Debian 13 (2/6)');
-    await page.locator('.quick-input-widget').getByRole('button', { name: 'Change the Name "deis2"' }).click();
-    await question('Name of the New Cluster');
+    await ui.startCreate(page, 'DigitalOcean');
+    await question('"deis2" on Debian 13');
+    await ui.changeAnswer(page, 'Name');
     await ui.answer(page, 'deis');
     await ui.inputMessage(page, '"deis2" is available');
     await ui.answer(page, 'shop');
-    await question('"shop" on Debian 13 (2/6)');
+    await question('"shop" on Debian 13');
+  });
+
+  it('Back keeps the answers for the same place, and only the name for another', async () => {
+    const widget = page.locator('.quick-input-widget');
+    const goBack = () => widget.getByRole('button', { name: /^Back/ }).click();
+    const chooseAgain = async (platform) => {
+      await goBack();
+      await ui.acceptDefault(page, ui.WHERE);
+      await ui.question(page, 'Platform');
+      await ui.pick(page, platform);
+      await question('"shop" on Debian 13');
+    };
+    await ui.changeAnswer(page, 'Nodes');
+    await ui.pick(page, '7 nodes');
+    await ui.changeAnswer(page, 'Region');
+    await goBack();
+    await question(ui.ANSWERS);
+
+    await chooseAgain('Deis V1');
+    await widget.getByRole('option', { name: 'Nodes, 7 · 3 may fail' }).waitFor();
+    await chooseAgain('Docker Swarm');
+    await widget.getByRole('option', { name: 'Nodes, 5 · 2 may fail' }).waitFor();
+    await chooseAgain('Deis V1');
   });
 
   it('a key file and its passphrase are checked immediately', async () => {
@@ -68,18 +88,17 @@ describe('Input validation', { timeout: 900_000 }, () => {
     fs.writeFileSync(path.join(account.home, 'key.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
     fs.writeFileSync(path.join(account.home, 'key'), `\ufeff${privateKey.export(lock)}`, 'utf16le');
 
-    for (const step of [2, 3, 4, 5]) {
-      await ui.acceptDefault(page, `(${step}/6)`);
-    }
-    await question('(6/6)');
+    await ui.changeAnswer(page, 'SSH key');
     await ui.pick(page, 'Use an existing key…');
     await chooseFile('key.pub');
     assert.match(await ui.answerDialog(page, 'Choose Another File'), /This is a public key/);
     await chooseFile('key');
-    await question('(6/6)');
+    await question('SSH key');
     assert.equal(await ui.answer(page, 'x'), 'password');
     await ui.inputMessage(page, 'Wrong passphrase');
     await ui.answer(page, ' x ');
+    await page.getByRole('option', { name: 'SSH key, your key file' }).waitFor();
+    await ui.acceptDefault(page, ui.ANSWERS);
     await question('Create 5 droplets');
     await ui.pick(page, 'Cancel');
   });

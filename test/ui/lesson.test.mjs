@@ -85,8 +85,8 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     'create: Enter answers each question, and the step is done when the cluster is set up, not before',
     async () => {
       await command(page, 'Deis: Create Cheap Cluster');
-      await choose(page, '(1/6)');
-      for (let step = 2; step <= 6; step++) await choose(page, `on CoreOS (${step}/6)`);
+      await choose(page, ui.WHERE);
+      await choose(page, '"deis" on CoreOS');
       await choose(page, 'Create 5 simulated droplets? Free');
       await rowSays('Setup', 'steps done');
       assert.deepEqual((await readGuide(page)).done, ['idea'], 'a setup that runs is not a cluster');

@@ -43,22 +43,15 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     assert.ok(reply.ok, await reply.text());
   };
 
-  /** Accepts the preselected answers, except for those in `answers`, by the number of the question. */
+  /** Accepts the preselected answers, except for those in `answers`, by their labels. */
   async function answerWithDefaults(answers = {}) {
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    const title = page.locator('.quick-input-widget .quick-input-title');
-    await title.filter({ hasText: '(1/6)' }).waitFor();
-    await ui.pick(page, 'DigitalOcean');
-    for (const step of [2, 3, 4, 5, 6]) {
-      const question = `(${step}/6)`;
-      if (answers[step] === undefined) {
-        await ui.acceptDefault(page, question);
-      } else {
-        await ui.question(page, question);
-        await ui.pick(page, answers[step]);
-      }
+    await ui.startCreate(page, 'DigitalOcean');
+    for (const [label, answer] of Object.entries(answers)) {
+      await ui.changeAnswer(page, label);
+      await ui.pick(page, answer);
     }
-    return title;
+    await ui.acceptDefault(page, ui.ANSWERS);
+    return page.locator('.quick-input-widget .quick-input-title');
   }
 
   it('the confirmation shows the price and the warnings', async () => {
@@ -78,7 +71,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await ui.pick(page, 'Cancel');
     await page.waitForFunction(() => window.closedTexts > 0);
 
-    title = await answerWithDefaults({ 3: 's-1vcpu-2gb' });
+    title = await answerWithDefaults({ Size: 's-1vcpu-2gb' });
 
     await title.filter({ hasText: '$60 a month' }).waitFor();
     await plan.getByText('$0.089 an hour ($60 a month)').first().waitFor();
@@ -91,14 +84,14 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     const text = await ui.answerDialog(page, 'Try the Practice Cloud');
     assert.match(text, /Can't create "deis": 1 problem/);
     assert.match(text, /Not found on Docker Hub or quay\.io: deis\/router:v1\.13\.4/);
-    await page.locator('.quick-input-widget .quick-input-title').filter({ hasText: '(1/6)' }).waitFor();
+    await page.locator('.quick-input-widget .quick-input-title').filter({ hasText: ui.WHERE }).waitFor();
     await page.keyboard.press('Escape');
   });
 
   it('the same dialog offers Docker Swarm, whose plan needs none of the images', async () => {
     await answerWithDefaults();
     await ui.answerDialog(page, 'Use Docker Swarm');
-    for (const step of [1, 2, 3, 4, 5, 6]) await ui.acceptDefault(page, `(${step}/6)`);
+    await ui.acceptDefault(page, ui.ANSWERS);
     await ui.question(page, /Create 5 droplets for .* a month\)\?/);
     await ui.webview(page).getByText('Docker Swarm, HAProxy and a registry').waitFor();
     await ui.pick(page, 'Cancel');

@@ -160,6 +160,33 @@ export async function acceptDefault(page, title) {
   await accept(page);
 }
 
+/** The titles of Create Cheap Cluster: its first question, and its list of answers. */
+export const WHERE = /^Create Cheap Cluster$/;
+export const ANSWERS = /^Create Cheap Cluster ".*" on /;
+
+/** Runs Create Cheap Cluster up to its list of answers. Without `where` or `platform`, the preselected one is taken. */
+export async function startCreate(page, where, platform) {
+  const choose = async (title, label) => {
+    if (label === undefined) return acceptDefault(page, title);
+    await question(page, title);
+    await pick(page, label);
+  };
+  await runCommand(page, 'Deis: Create Cheap Cluster');
+  await choose(WHERE, where);
+  if (where === 'DigitalOcean') await choose('Create Cheap Cluster: Platform', platform);
+  await question(page, ANSWERS);
+}
+
+/** Opens the question for an entry in the list of answers, such as 'Size'. */
+export async function changeAnswer(page, label) {
+  await question(page, ANSWERS);
+  await pick(page, new RegExp(`${label}, `));
+  await quickInput(page)
+    .locator('.quick-input-title')
+    .filter({ hasText: `Create Cheap Cluster: ${label}` })
+    .waitFor();
+}
+
 /** Clicks a row whose command asks a question. While VS Code refreshes the tree, the rows have no command. */
 export async function clickRow(page, row, title) {
   const asked = quickInput(page).locator('.quick-input-title').filter({ hasText: title });

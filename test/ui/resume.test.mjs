@@ -49,16 +49,13 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
   });
 
   it('the tree shows the step at which a setup was cancelled', async () => {
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    for (let step = 1; step <= 4; step++) {
-      await ui.acceptDefault(page, `(${step}/6)`);
-    }
-    await ui.question(page, '(5/6)');
+    await ui.startCreate(page);
+    await ui.changeAnswer(page, 'Domain');
     await ui.pick(page, 'DNS records at DigitalOcean…');
     await ui.pick(page, 'practice.example');
     await page.getByText('Apps get addresses below this name').waitFor();
     await ui.answer(page, 'apps.practice.example');
-    await ui.acceptDefault(page, '(6/6)');
+    await ui.acceptDefault(page, ui.ANSWERS);
     await ui.question(page, 'Create 5 simulated droplets? Free');
     await ui.pick(page, 'Create Cluster with Closed Ports');
     await rowSays(page, 'Setup', /([5-9]|1\d) of \d+ steps done/); // The droplets are there, the platform is not.

@@ -157,11 +157,7 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
     await page.goto(address);
     await openDeis();
     await waitForStoredToken();
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    const title = page.locator('.quick-input-widget .quick-input-title');
-    await title.filter({ hasText: '(1/6)' }).waitFor();
-    await ui.pick(page, 'DigitalOcean');
-    await title.filter({ hasText: '(2/6)' }).waitFor(); // The regions are loaded with the token.
+    await ui.startCreate(page, 'DigitalOcean'); // The regions are loaded with the token.
     await page.keyboard.press('Escape');
     assert.equal(await guide().count(), 0);
   });

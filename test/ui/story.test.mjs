@@ -61,22 +61,21 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     assert.equal(await page.getByRole('button', { name: 'Create Cheap Cluster' }).count(), 2);
   });
 
-  storyStep('Create Cheap Cluster asks six questions, then shows the plan and its price', async () => {
-    await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
-    await ui.answer(page, TOKEN);
-    await ui.notification(page, 'Token stored');
-    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    await question('(1/6)');
-    await ui.pick(page, 'DigitalOcean');
-    for (let step = 2; step <= 6; step++) {
-      await ui.acceptDefault(page, `on Debian 13 (${step}/6)`);
-    }
-    await question(`Create 5 droplets for ${PRICE}?`);
-    const plan = ui.webview(page);
-    await plan.getByRole('heading', { name: 'Fault tolerance' }).waitFor();
-    await picture('plan');
-    await ui.pick(page, 'Create Cluster');
-  });
+  storyStep(
+    'Create Cheap Cluster asks where and for the platform, then shows the answers, the plan and its price',
+    async () => {
+      await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
+      await ui.answer(page, TOKEN);
+      await ui.notification(page, 'Token stored');
+      await ui.startCreate(page, 'DigitalOcean');
+      await ui.acceptDefault(page, '"deis" on Debian 13');
+      await question(`Create 5 droplets for ${PRICE}?`);
+      const plan = ui.webview(page);
+      await plan.getByRole('heading', { name: 'Fault tolerance' }).waitFor();
+      await picture('plan');
+      await ui.pick(page, 'Create Cluster');
+    },
+  );
 
   storyStep('the tree shows the progress of the setup', async () => {
     await rowSays('Setup', 'steps done');

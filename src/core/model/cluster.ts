@@ -47,6 +47,10 @@ export const canSplitNetwork = has('split');
 
 export const isOnComputer = has('containers');
 
+/** The nodes are droplets, real or simulated: they have a region and a size. */
+export const hasDroplets = (spec: { readonly provider: ProviderName }): boolean =>
+  hasControlPanel(spec) || isSimulated(spec);
+
 /** What a node runs on. */
 export const machineWord = (spec: { readonly provider: ProviderName }): string =>
   isOnComputer(spec) ? 'container' : 'droplet';

@@ -1,5 +1,5 @@
 import { isAppUnit, type ClusterApps } from '../../core/model/apps';
-import { canPowerOn, hasControlPanel, isOnComputer, isPublic, isSimulated } from '../../core/model/cluster';
+import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic } from '../../core/model/cluster';
 import { ABILITIES, type ClusterSnapshot, type NodeSnapshot } from '../../core/model/snapshot';
 
 /** What commands need of a cluster. The palette hides a command with `!deis.lacks.NAME` if no cluster has it. */
@@ -32,7 +32,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
     ABILITIES.map((name): [string, Need] => [name, ({ cluster }) => !cluster.software.lacks.includes(name)]),
   ),
   controlPanel: ({ cluster }) => hasControlPanel(cluster),
-  droplets: ({ cluster }) => hasControlPanel(cluster) || isSimulated(cluster),
+  droplets: ({ cluster }) => hasDroplets(cluster),
   network: ({ cluster }) => !isOnComputer(cluster),
   public: ({ cluster }) => isPublic(cluster),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),

@@ -1,32 +1,43 @@
-import type { Operator } from '../../core/operator';
-import type { Command } from '../calls/services';
-import { askForSpec, type Answers } from '../create/askForSpec';
-import type { Place } from '../create/items';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Command, Services } from '../calls/services';
+import { askForSpec, type Answers, type Start } from '../create/askForSpec';
 import { readSpec } from '../create/readSpec';
 import { review } from '../create/review';
-import { runSetup } from '../create/runSetup';
-import type { PlanDocuments } from '../planDocument';
+import { runSetup, type Setup } from '../create/runSetup';
 
-/** Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation. */
 export const createCluster: Command = async (services, call) => {
-  const operator = await services.operator.get();
-  const answers: Answers | undefined =
-    call.by === 'program'
-      ? { spec: await readSpec(call.args, operator) }
-      : await askAndReview(operator, services.documents);
-  if (answers === undefined) return undefined;
-  const { spec, ownKey } = answers;
-  return await runSetup(services, {
-    title: `Creating ${spec.prefix}`,
-    isInteractive: call.by === 'user',
-    run: (context) => operator.clusters.create(spec, context, ownKey),
-  });
+  if (call.by === 'user') return await createForUser(services);
+  const spec = await readSpec(call.args, await services.operator.get());
+  return await create(services, { spec }, { isInteractive: false });
 };
 
-async function askAndReview(operator: Operator, documents: PlanDocuments, place?: Place): Promise<Answers | undefined> {
-  const answers = await askForSpec(operator, place);
+/**
+ * Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation.
+ * Undefined: the user cancelled, or the setup failed and the user has been told.
+ */
+export async function createForUser(
+  services: Services,
+  options: Start & Pick<Setup, 'goesOn'> = {},
+): Promise<ClusterSnapshot | undefined> {
+  const operator = await services.operator.get();
+  const answers = await askForSpec(operator, options);
   if (answers === undefined) return undefined;
-  const spec = await review(operator, documents, answers.spec);
-  if (spec !== 'swarm') return spec && { ...answers, spec };
-  return await askAndReview(operator, documents, { provider: answers.spec.provider, platform: spec });
+  const spec = await review(operator, services.documents, answers.spec);
+  if (spec === 'swarm') {
+    return await createForUser(services, { ...options, place: { provider: answers.spec.provider, platform: spec } });
+  }
+  return spec && (await create(services, { ...answers, spec }, { ...options, isInteractive: true }));
+}
+
+async function create(
+  services: Services,
+  { spec, ownKey }: Answers,
+  how: Pick<Setup, 'isInteractive' | 'goesOn'>,
+): Promise<ClusterSnapshot | undefined> {
+  const { clusters } = await services.operator.get();
+  return await runSetup(services, {
+    ...how,
+    title: `Creating ${spec.prefix}`,
+    run: (context) => clusters.create(spec, context, ownKey),
+  });
 }

@@ -8,7 +8,11 @@ import { readKeyFile } from './readKeyFile';
 import { ask, pick, type Outcome, type StepInfo } from './wizard';
 
 /** The value is undefined for a new key. */
-export async function askForKey(operator: Operator, info: StepInfo): Promise<Outcome<OwnKey | undefined>> {
+export async function askForKey(
+  operator: Operator,
+  info: StepInfo,
+  isOwn: boolean,
+): Promise<Outcome<OwnKey | undefined>> {
   for (;;) {
     const kind = await pick<'new' | 'own'>({
       ...info,
@@ -26,7 +30,7 @@ export async function askForKey(operator: Operator, info: StepInfo): Promise<Out
           value: 'own',
         },
       ],
-      active: (value) => value === 'new',
+      active: (value) => value === (isOwn ? 'own' : 'new'),
     });
     if (typeof kind !== 'object') {
       return kind;
@@ -79,6 +83,7 @@ async function askForPassphrase(
     title,
     step,
     totalSteps,
+    isFollowUp: true,
     prompt: 'The key is encrypted. Enter its passphrase, which is used once and not stored.',
     placeholder: 'Passphrase',
     isPassword: true,

@@ -1,70 +1,13 @@
 import * as vscode from 'vscode';
-import type { EngineSettings } from '../../core/ports/engine';
 import { formatMoney } from '../../core/model/cost';
 import type { Size } from '../../core/model/cloud';
-import { platformNameOf, type ClusterSpec, type ProviderName } from '../../core/model/cluster';
+import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
-import { count, PROVIDER_NAMES } from '../words';
+import { count } from '../words';
 import type { Choice } from './wizard';
 
 /** The quick pick items for the questions of Create Cheap Cluster. */
-
-/** If the practice cloud uses today's catalogue, there is only one practice item. */
-export function providerItems(practiceCatalogue: EngineSettings['practiceCatalogue']): Choice<ProviderName>[] {
-  const today = {
-    label: `$(beaker) ${PROVIDER_NAMES['practice-today']}`,
-    description: 'free, offline',
-    detail: 'Simulated on this computer: Debian 13 nodes with the current droplet sizes and prices.',
-  };
-  const digitalOcean: Choice<ProviderName> = {
-    label: `$(cloud) ${PROVIDER_NAMES.digitalocean}`,
-    description: 'billed',
-    detail: 'Real droplets in your account. You see the plan and the price before anything is created.',
-    value: 'digitalocean',
-  };
-  if (practiceCatalogue === 'today') return [{ ...today, value: 'practice' }, digitalOcean];
-  return [
-    {
-      label: `$(beaker) ${PROVIDER_NAMES.practice}`,
-      description: 'free, offline',
-      detail: 'Simulated on this computer: CoreOS nodes with the droplet sizes and prices of 2016, as in the guide.',
-      value: 'practice',
-    },
-    { ...today, value: 'practice-today' },
-    digitalOcean,
-  ];
-}
-
-/** Where a cluster runs, and on which platform. */
-export type Place = Pick<ClusterSpec, 'provider' | 'platform'>;
-
-/** The guide's platform comes first. `dockerProblem`: what this computer lacked when it was chosen. */
-export function placeItems(
-  practiceCatalogue: EngineSettings['practiceCatalogue'],
-  dockerProblem?: string,
-): (Choice<Place> | vscode.QuickPickItem)[] {
-  return [
-    { label: 'Deis V1', kind: vscode.QuickPickItemKind.Separator },
-    ...providerItems(practiceCatalogue).map((item) => ({ ...item, value: { provider: item.value } })),
-    { label: 'Docker Swarm', kind: vscode.QuickPickItemKind.Separator },
-    {
-      label: `$(vm) ${PROVIDER_NAMES.local}`,
-      description: dockerProblem === undefined ? 'free, needs Docker' : 'not available',
-      detail:
-        dockerProblem === undefined
-          ? 'Real Debian 13 nodes as containers. Your own code runs on them.'
-          : `$(warning) ${dockerProblem}`,
-      value: { provider: 'local', platform: 'swarm' },
-    },
-    {
-      label: `$(cloud) ${PROVIDER_NAMES.digitalocean} with Docker Swarm`,
-      description: 'billed',
-      detail: "Real droplets with Debian 13's own packages, which Debian still patches.",
-      value: { provider: 'digitalocean', platform: 'swarm' },
-    },
-  ];
-}
 
 export function regionItems(choices: Choices | undefined): Choice<string>[] {
   const regions = [...(choices?.regions ?? [])].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
@@ -82,7 +25,7 @@ export function sizeItems(
   wanted: { readonly regionSlug: string; readonly sizeSlug: string } | undefined,
 ): { items: (Choice<string> | vscode.QuickPickItem)[]; preferred: string | undefined } {
   const available = (choices?.sizes ?? []).filter(
-    (size) => size.regionSlugs.length === 0 || wanted === undefined || size.regionSlugs.includes(wanted.regionSlug),
+    (size) => wanted === undefined || isInRegion(size, wanted.regionSlug),
   );
   const largeEnough = available.filter((size) => size.diskGb >= (choices?.minDiskGb ?? 0));
   const tooSmall = available.filter((size) => !largeEnough.includes(size));
@@ -100,7 +43,10 @@ export function sizeItems(
   };
 }
 
-function describeSize({ memoryMb, vcpus, diskGb }: Size, isCheapest: boolean): string {
+export const isInRegion = ({ regionSlugs }: Size, slug: string): boolean =>
+  regionSlugs.length === 0 || regionSlugs.includes(slug);
+
+export function describeSize({ memoryMb, vcpus, diskGb }: Size, isCheapest = false): string {
   const memory = memoryMb < 1024 ? `${memoryMb} MB` : `${memoryMb / 1024} GB`;
   const specs = `${memory} of memory · ${count(vcpus, 'vCPU')} · ${diskGb} GB disk`;
   return isCheapest ? `${specs} · cheapest suitable size` : specs;
@@ -110,7 +56,7 @@ function describeSize({ memoryMb, vcpus, diskGb }: Size, isCheapest: boolean): s
 export function instanceItems(
   choices: Choices | undefined,
   sizeSlug: string | undefined,
-  place: Pick<Place, 'platform'> = {},
+  place: Pick<ClusterSpec, 'platform'> = {},
 ): Choice<number>[] {
   const size = choices?.sizes.find(({ slug }) => slug === sizeSlug);
   return [5, 3, 4, 6, 7, 8, 9].map((n) => {

@@ -15,7 +15,7 @@ import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';
 import { toImageRef } from './imageRef';
-import type { Place } from './items';
+import type { Place } from './places';
 
 const ARGUMENTS = [
   'provider',

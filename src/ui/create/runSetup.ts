@@ -13,10 +13,12 @@ import { describeCancelled } from './describeCancelled';
 import { isOnComputer, isSimulated } from '../../core/model/cluster';
 import { isPlatformInstalled } from '../../core/model/units';
 
-interface Setup {
+export interface Setup {
   readonly title: string;
   /** Called by the user, not by a program. */
   readonly isInteractive: boolean;
+  /** The caller goes on with the new cluster, so no next steps are suggested. */
+  readonly goesOn?: boolean;
   /** Set for a resume; a create generates the id. */
   readonly clusterId?: string;
   readonly run: (context: OperationContext) => Promise<ClusterSnapshot>;
@@ -44,7 +46,7 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
     const cluster = await withProgress(setup.title, (context) =>
       setup.run({ ...withNotes(context, services.tree, find), onCreated }),
     );
-    if (setup.isInteractive) void showNextSteps(services, cluster);
+    if (setup.isInteractive && setup.goesOn !== true) void showNextSteps(services, cluster);
     return cluster;
   } catch (error) {
     if (!setup.isInteractive) {

@@ -1,16 +1,15 @@
 import * as vscode from 'vscode';
 
-/** The result of one question. `extraButton`: the user clicked the extra button. `undefined`: the user cancelled. */
-export type Outcome<T> = { readonly value: T } | 'back' | 'extraButton' | undefined;
+/** The result of one question. `undefined`: the user cancelled. */
+export type Outcome<T> = { readonly value: T } | 'back' | undefined;
 
 export interface StepInfo {
   readonly title: string;
-  readonly step: number;
-  readonly totalSteps: number;
+  /** Absent: the questions are not numbered. */
+  readonly step?: number | undefined;
+  readonly totalSteps?: number | undefined;
   /** A further question of the same step, so that even the first step has a Back button. */
   readonly isFollowUp?: boolean;
-  /** A button in the title, for an option that is rarely changed. */
-  readonly extraButton?: vscode.QuickInputButton;
 }
 
 export type Choice<T> = vscode.QuickPickItem & { readonly value: T };
@@ -94,15 +93,12 @@ export const askFor =
 
 type Box = vscode.QuickPick<vscode.QuickPickItem> | vscode.InputBox;
 
-function configure(box: Box, { title, step, totalSteps, isFollowUp, extraButton }: StepInfo): void {
+function configure(box: Box, { title, step, totalSteps, isFollowUp }: StepInfo): void {
   box.title = title;
   box.step = step;
   box.totalSteps = totalSteps;
   box.ignoreFocusOut = true;
-  box.buttons = [
-    ...(step > 1 || isFollowUp === true ? [vscode.QuickInputButtons.Back] : []),
-    ...(extraButton === undefined ? [] : [extraButton]),
-  ];
+  box.buttons = (step ?? 1) > 1 || isFollowUp === true ? [vscode.QuickInputButtons.Back] : [];
 }
 
 async function showBox<T>(
@@ -114,7 +110,7 @@ async function showBox<T>(
     return await new Promise<Outcome<T>>((resolve) => {
       listeners = vscode.Disposable.from(
         listen(resolve),
-        box.onDidTriggerButton((button) => resolve(button === vscode.QuickInputButtons.Back ? 'back' : 'extraButton')),
+        box.onDidTriggerButton(() => resolve('back')),
         box.onDidHide(() => resolve(undefined)),
       );
       box.show();
@@ -125,14 +121,10 @@ async function showBox<T>(
   }
 }
 
-/**
- * Runs the steps in order. Back returns to the previous step and keeps its answer. The extra button runs `onExtraButton` and then
- * the same step again. Undefined: the user cancelled.
- */
+/** Runs the steps in order. Back returns to the previous step and keeps its answer. Undefined: the user cancelled. */
 export async function runSteps<S>(
   initial: S,
   steps: readonly ((state: S) => Promise<Outcome<S>>)[],
-  onExtraButton: (state: S) => Promise<S> = (state) => Promise.resolve(state),
 ): Promise<S | undefined> {
   let state = initial;
   for (let index = 0; ;) {
@@ -146,8 +138,6 @@ export async function runSteps<S>(
     }
     if (outcome === 'back') {
       index = Math.max(0, index - 1);
-    } else if (outcome === 'extraButton') {
-      state = await onExtraButton(state);
     } else {
       state = outcome.value;
       index += 1;

@@ -97,7 +97,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
 
   storyStep('the practice cloud is preselected, and "This computer" says that Docker does not run', async () => {
     await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-    await ui.question(page, '(1/6)');
+    await ui.question(page, ui.WHERE);
     assert.match(await page.locator('.quick-input-widget .monaco-list-row.focused').innerText(), /Practice cloud/);
     await picture('where');
     await ui.pick(page, /This computer, free/);
@@ -110,9 +110,9 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
   storyStep('the plan names privileged containers, memory and disk, and no price, account or token', async () => {
     fs.rmSync(stopped);
     await ui.pick(page, /This computer, not available/);
-    await ui.question(page, '(2/2)');
+    await ui.question(page, ui.ANSWERS);
     await picture('nodes');
-    await ui.acceptDefault(page, '(2/2)');
+    await ui.acceptDefault(page, ui.ANSWERS);
     await ui.question(page, 'Create 5 privileged containers? Free');
     const plan = ui.webview(page);
     await plan.getByRole('heading', { name: 'After the setup' }).waitFor();

@@ -1,0 +1,152 @@
+import { hasDroplets, isOnComputer, type ClusterSpec } from '../../core/model/cluster';
+import { formatMoney } from '../../core/model/cost';
+import { freePrefix } from '../../core/model/names';
+import { failureTolerance } from '../../core/model/quorum';
+import type { Choices, OwnKey } from '../../core/model/requests';
+import type { Operator } from '../../core/operator';
+import { checkPrefix } from '../../core/preflight/specRules';
+import { askForDomain } from './askForDomain';
+import { askForKey } from './askForKeyFile';
+import { takenNames } from './defaults';
+import { describeSize, instanceItems, isInRegion, regionItems, sizeItems } from './items';
+import type { Place } from './places';
+import { ask, pick, type Outcome, type StepInfo } from './wizard';
+
+/** What the user has changed. Undefined: back to the default. */
+export type Changes = { readonly [K in keyof ClusterSpec]?: ClusterSpec[K] | undefined } & {
+  readonly ownKey?: OwnKey | undefined;
+};
+
+export interface Draft {
+  readonly operator: Operator;
+  readonly choices: Choices;
+  /** The defaults with the changes so far. */
+  readonly spec: ClusterSpec;
+  readonly ownKey?: OwnKey | undefined;
+}
+
+/** One line in the list of answers. */
+export interface Entry {
+  readonly label: string;
+  readonly icon: string;
+  isFor(place: Place): boolean;
+  /** What the wizard preselects, where programs get something else. */
+  readonly defaults?: Changes;
+  /** True while an answer without a default is missing. It is then asked for before the list is shown. */
+  isMissing?(draft: Draft): boolean;
+  describe(draft: Draft): string;
+  ask(draft: Draft, info: StepInfo): Promise<Outcome<Changes>>;
+}
+
+/** Turns an answer into changes. Back and cancel stay what they are. */
+export const toChanges = <T>(outcome: Outcome<T>, change: (value: T) => Changes): Outcome<Changes> =>
+  typeof outcome === 'object' ? { value: change(outcome.value) } : outcome;
+
+const sizeOf = ({ choices, spec }: Draft) => choices.sizes.find(({ slug }) => slug === spec.sizeSlug);
+
+const NAME: Entry = {
+  label: 'Name',
+  icon: 'edit',
+  isFor: () => true,
+  describe: ({ spec }) => spec.prefix,
+  ask: ({ operator, choices, spec }, info) =>
+    ask<Changes>({
+      ...info,
+      value: spec.prefix,
+      prompt: 'Nodes are named after the cluster: deis-1 to deis-5, for example.',
+      placeholder: 'deis',
+      read: (text) => {
+        const prefix = text.trim();
+        const [invalid] = checkPrefix({ prefix });
+        if (invalid !== undefined) return { problem: invalid.message };
+        const free = freePrefix(prefix, takenNames(operator.snapshots(), choices));
+        return free === prefix
+          ? { value: { prefix } }
+          : { problem: `Nodes named ${prefix}-… already exist. "${free}" is available.` };
+      },
+    }),
+};
+
+const NODES: Entry = {
+  label: 'Nodes',
+  icon: 'server',
+  isFor: (place) => hasDroplets(place) || isOnComputer(place),
+  describe: ({ spec: { instances } }) => `${instances} · ${failureTolerance(instances)} may fail`,
+  async ask({ choices, spec }, info) {
+    const outcome = await pick<number>({
+      ...info,
+      placeholder: 'How many nodes do you want?',
+      items: instanceItems(choices, spec.sizeSlug, spec),
+      active: (instances) => instances === spec.instances,
+    });
+    return toChanges(outcome, (instances) => ({ instances }));
+  },
+};
+
+const REGION: Entry = {
+  label: 'Region',
+  icon: 'location',
+  isFor: hasDroplets,
+  describe: ({ choices, spec }) =>
+    choices.regions.find(({ slug }) => slug === spec.regionSlug)?.name ?? spec.regionSlug,
+  async ask(draft, info) {
+    const outcome = await pick<string>({
+      ...info,
+      placeholder: 'Which region do you want to use? All nodes share its private network.',
+      items: regionItems(draft.choices),
+      active: (slug) => slug === draft.spec.regionSlug,
+    });
+    const size = sizeOf(draft);
+    return toChanges(outcome, (regionSlug) =>
+      size !== undefined && isInRegion(size, regionSlug) ? { regionSlug } : { regionSlug, sizeSlug: undefined },
+    );
+  },
+};
+
+const SIZE: Entry = {
+  label: 'Size',
+  icon: 'chip',
+  isFor: hasDroplets,
+  describe(draft) {
+    const size = sizeOf(draft);
+    return size === undefined
+      ? draft.spec.sizeSlug
+      : `${formatMoney(size.priceMonthly)} a month each · ${describeSize(size)}`;
+  },
+  async ask({ choices, spec }, info) {
+    const { items, preferred } = sizeItems(choices, spec);
+    const outcome = await pick<string>({
+      ...info,
+      placeholder: 'Which droplet size do you want to use for each node?',
+      items,
+      active: (slug) => slug === preferred,
+    });
+    return toChanges(outcome, (sizeSlug) => ({ sizeSlug, regionSlug: spec.regionSlug }));
+  },
+};
+
+const DOMAIN: Entry = {
+  label: 'Domain',
+  icon: 'globe',
+  isFor: (place) => !isOnComputer(place),
+  describe: ({ spec: { domain, dnsZone } }) =>
+    domain === undefined
+      ? 'automatic (sslip.io)'
+      : `${domain} · ${dnsZone === undefined ? 'you create the DNS records' : 'DNS records at DigitalOcean'}`,
+  async ask({ operator, spec }, info) {
+    const outcome = await askForDomain({ provider: spec.provider, dns: operator.dns, before: spec }, info);
+    return toChanges(outcome, ({ domain, dnsZone }) => ({ domain, dnsZone }));
+  },
+};
+
+const KEY: Entry = {
+  label: 'SSH key',
+  icon: 'key',
+  isFor: hasDroplets,
+  describe: ({ ownKey }) => (ownKey === undefined ? 'a new key' : 'your key file'),
+  ask: async ({ operator, ownKey: before }, info) =>
+    toChanges(await askForKey(operator, info, before !== undefined), (ownKey) => ({ ownKey })),
+};
+
+/** In the order of the list. */
+export const ENTRIES: readonly Entry[] = [NAME, NODES, REGION, SIZE, DOMAIN, KEY];

@@ -7,9 +7,9 @@ import type { OutsideApi } from '../core/ports/outside';
 import type { Provider } from '../core/ports/provider';
 import { createNameApi } from './dns/nameApi';
 import { createNodeGateway } from './ssh/gateway';
+import type { SshLogins } from './ssh/login/serverLogins';
 
-/** Interval of SSH keepalives, in real milliseconds. */
-export const KEEPALIVE_MS = 10_000;
+export { KEEPALIVE_MS } from './ssh/transport';
 
 interface Parts {
   readonly clock: Clock;
@@ -18,13 +18,14 @@ interface Parts {
   readonly outside: OutsideApi;
   readonly dialer: Dialer;
   readonly faults?: FaultApi;
+  readonly logins?: SshLogins;
   /** The addresses of a name. Empty: it does not exist. */
   readonly resolve: (name: string, signal: AbortSignal) => Promise<readonly string[]>;
 }
 
 /** Builds a provider: `parts` differ between DigitalOcean and a practice cloud, the rest is the same. */
 export function assemble({ resolve, ...parts }: Parts, keepaliveMs: () => number): Provider {
-  const nodes = createNodeGateway({ dialer: parts.dialer, clock: parts.clock, keepaliveMs });
+  const nodes = createNodeGateway({ ...parts, keepaliveMs });
   const names = createNameApi({ ...parts, resolve });
   return { ...parts, nodes, names };
 }

@@ -7,6 +7,7 @@ import type {
   ExecResult,
   HttpReply,
   HttpRequest,
+  NodeConnection,
   NodeEndpoint,
   ShellChannel,
 } from '../../core/ports/nodeConnection';
@@ -162,6 +163,28 @@ export class Connection {
     }
     return new ClusterError(`${what} timed out.`, { code: 'timedOut' });
   }
+}
+
+/** The handle of one caller. Releasing it leaves the connection open for others. */
+export function lease(connection: Connection, release: () => void): NodeConnection {
+  let isHeld = true;
+  return {
+    endpoint: connection.endpoint,
+    hostKey: connection.hostKey,
+    get isOpen() {
+      return connection.isOpen;
+    },
+    exec: async (command, options) => await connection.exec(command, options),
+    request: async (request) => await connection.request(request),
+    openShell: async (size, command) => await connection.openShell(size, command),
+    onClose: (listener) => connection.onClose(listener),
+    dispose() {
+      if (isHeld) {
+        isHeld = false;
+        release();
+      }
+    },
+  };
 }
 
 /** The progress of a call: when the channel was requested, and whether it was opened. */

@@ -1,10 +1,12 @@
 import { SSH_PORT } from '../../core/model/portNumbers';
+import { describeLogin } from '../../core/model/serverLogin';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
 import type { NodeConnection, NodeEndpoint } from '../../core/ports/nodeConnection';
 import type { NodeGateway } from '../../core/ports/nodeGateway';
 import { unlessAborted } from '../net/abort';
-import { Connection } from './connection';
+import { Connection, lease } from './connection';
+import type { SshLogins } from './login/serverLogins';
 import { openTransport } from './transport';
 
 /**
@@ -21,6 +23,8 @@ interface Deps {
   readonly keepaliveMs: () => number;
   /** Default: `core`, as on every image that has fleet. */
   readonly user?: string;
+  /** For nodes that are servers of the user. */
+  readonly logins?: SshLogins;
 }
 
 /** The cached connection of a node, opened on first use and again after it was lost. */
@@ -68,6 +72,7 @@ class Gateway implements NodeGateway {
     for (const kept of [...this.#kept.values()]) {
       this.#drop(kept);
     }
+    this.deps.logins?.dispose();
   }
 
   #keep(endpoint: NodeEndpoint): Kept {
@@ -120,34 +125,14 @@ class Gateway implements NodeGateway {
   }
 
   async #open(endpoint: NodeEndpoint, signal: AbortSignal): Promise<Connection> {
-    const { dialer, clock } = this.deps;
+    const { dialer, clock, logins } = this.deps;
+    if (endpoint.login !== undefined && logins !== undefined)
+      return await logins.openNode(endpoint, endpoint.login, signal);
     const socket = await dialer.connect(endpoint.address, SSH_PORT, signal);
     const { keepaliveMs, user = 'core' } = this.deps;
     const options = { endpoint, user, socket, clock, keepaliveMs: keepaliveMs(), signal };
     return new Connection(await openTransport(options), endpoint, clock);
   }
-}
-
-/** The handle of one caller. Releasing it leaves the connection open for others. */
-function lease(connection: Connection, release: () => void): NodeConnection {
-  let isHeld = true;
-  return {
-    endpoint: connection.endpoint,
-    hostKey: connection.hostKey,
-    get isOpen() {
-      return connection.isOpen;
-    },
-    exec: async (command, options) => await connection.exec(command, options),
-    request: async (request) => await connection.request(request),
-    openShell: async (size, command) => await connection.openShell(size, command),
-    onClose: (listener) => connection.onClose(listener),
-    dispose() {
-      if (isHeld) {
-        isHeld = false;
-        release();
-      }
-    },
-  };
 }
 
 const keyOf = ({ clusterId, name }: Pick<NodeEndpoint, 'clusterId' | 'name'>): string => `${clusterId}/${name}`;
@@ -157,9 +142,12 @@ function fits({ endpoint, connection, stop }: Kept, asked: NodeEndpoint): boolea
   if (stop.signal.aborted || endpoint.address !== asked.address || endpoint.privateKey !== asked.privateKey) {
     return false;
   }
+  if (wayOf(endpoint) !== wayOf(asked)) return false;
   return connection === undefined
     ? endpoint.trustedHostKeys.join('\n') === asked.trustedHostKeys.join('\n')
     : connection.isOpen && asked.trustedHostKeys.some((line) => withoutComment(line) === connection.hostKey);
 }
+
+const wayOf = ({ login }: NodeEndpoint): string | undefined => login && describeLogin(login);
 
 const withoutComment = (line: string): string => line.trim().split(/\s+/, 2).join(' ');

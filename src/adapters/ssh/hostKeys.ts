@@ -18,6 +18,13 @@ const ALGORITHMS: Readonly<Record<string, readonly ServerHostKeyAlgorithm[]>> = 
   'ssh-rsa': ['rsa-sha2-512', 'rsa-sha2-256'],
 };
 
+/** The best first. */
+export const HOST_KEY_TYPES = Object.keys(ALGORITHMS);
+
+export const algorithmsOf = (types: readonly string[]): ServerHostKeyAlgorithm[] => [
+  ...new Set(types.flatMap((type) => ALGORITHMS[type] ?? [])),
+];
+
 export interface PinnedKeys {
   readonly algorithms: ServerHostKeyAlgorithm[];
   readonly isTrusted: HostVerifier;
@@ -28,7 +35,7 @@ export interface PinnedKeys {
 /** @throws ClusterError hostKeyChanged if no usable key is known */
 export function pinnedKeys({ name, trustedHostKeys }: NodeEndpoint): PinnedKeys {
   const blobs = trustedHostKeys.flatMap((line) => parseLine(line) ?? []);
-  const algorithms = [...new Set(blobs.flatMap(({ type }) => ALGORITHMS[type] ?? []))];
+  const algorithms = algorithmsOf(blobs.map(({ type }) => type));
   if (algorithms.length === 0) {
     const message = `Can't connect to ${name}: its host key is unknown.`;
     throw new ClusterError(message, { code: 'hostKeyChanged' });

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { Client, type Algorithms, type ClientErrorExtensions } from 'ssh2';
+import { Client, type Algorithms, type AuthHandlerMiddleware, type ClientErrorExtensions } from 'ssh2';
 import { ClusterError } from '../../core/model/errors';
 import type { Clock } from '../../core/ports/clock';
 import type { NodeEndpoint } from '../../core/ports/nodeConnection';
@@ -17,8 +17,12 @@ import { KeyAgent } from './keyAgent';
 const GREETING_MS = 10_000;
 /** Timeout for key exchange and login after the first bytes, in real milliseconds. */
 const HANDSHAKE_MS = 20_000;
+/** Interval of keepalives, in real milliseconds. */
+export const KEEPALIVE_MS = 10_000;
 /** The connection is closed after this many unanswered keepalives (ServerAliveCountMax in OpenSSH). */
 const MAX_UNANSWERED = 3;
+/** sshd disconnects with SSH_DISCONNECT_PROTOCOL_ERROR when MaxAuthTries is reached. */
+const TOO_MANY_KEYS = 2;
 
 /**
  * ssh2's default lists without SHA-1. Algorithms are removed instead of listed, because the editor's runtime has fewer
@@ -32,6 +36,10 @@ const ALGORITHMS: Algorithms = {
 export interface TransportOptions {
   readonly endpoint: NodeEndpoint;
   readonly user: string;
+  /** Offers the user's own keys, instead of the endpoint's. */
+  readonly authHandler?: AuthHandlerMiddleware;
+  /** Instead of the endpoint's host keys. */
+  readonly pinned?: PinnedKeys;
   /** Already connected to the node's SSH port. */
   readonly socket: Duplex;
   readonly clock: Clock;
@@ -83,7 +91,7 @@ async function closeWhenSilent(client: Client, { socket, clock, keepaliveMs }: T
 
 function handshake(client: Client, options: TransportOptions, greeting: AbortSignal): Promise<Buffer> {
   const { endpoint, socket, signal } = options;
-  const pinned = pinnedKeys(endpoint);
+  const pinned = options.pinned ?? pinnedKeys(endpoint);
   let shown: Buffer | undefined;
   const verify = strict((key) => {
     shown = key;
@@ -121,16 +129,16 @@ function handshake(client: Client, options: TransportOptions, greeting: AbortSig
 }
 
 function start(client: Client, options: TransportOptions, trust: { pinned: PinnedKeys; verify: HostVerifier }): void {
-  const { endpoint, socket } = options;
-  // Forwarded for terminals only.
-  const agent = KeyAgent.of(endpoint.privateKey, endpoint.passphrase);
+  const { endpoint, socket, authHandler } = options;
+  // Forwarded for terminals only. The user's own keys never are.
+  const agent = authHandler === undefined ? KeyAgent.of(endpoint.privateKey, endpoint.passphrase) : undefined;
   try {
     client.connect({
       sock: socket,
       username: options.user,
-      privateKey: endpoint.privateKey,
+      ...(authHandler === undefined && { privateKey: endpoint.privateKey }),
       ...(endpoint.passphrase !== undefined && { passphrase: endpoint.passphrase }),
-      authHandler: ['publickey'],
+      authHandler: authHandler ?? ['publickey'],
       ...(agent === undefined ? {} : { agent }),
       agentForward: false,
       hostVerifier: trust.verify,
@@ -151,13 +159,17 @@ function start(client: Client, options: TransportOptions, trust: { pinned: Pinne
 interface HandshakeFacts {
   readonly endpoint: NodeEndpoint;
   readonly user: string;
+  readonly authHandler?: AuthHandlerMiddleware;
   readonly pinned: PinnedKeys;
   readonly shown: Buffer | undefined;
 }
 
 /** Uses ssh2's `level`, never its message. */
-function toClusterError(error: SshError, { endpoint, user, pinned, shown }: HandshakeFacts): ClusterError {
-  switch (error.level) {
+function toClusterError(error: SshError, { endpoint, user, authHandler, pinned, shown }: HandshakeFacts): ClusterError {
+  const isOutOfTries =
+    authHandler !== undefined && shown !== undefined && 'code' in error && error.code === TOO_MANY_KEYS;
+  switch (isOutOfTries ? 'client-authentication' : error.level) {
+    case 'agent':
     case 'client-authentication':
       return new ClusterError(
         `SSH login to ${endpoint.name} failed: it rejected the cluster's key for the user ${user}.`,

@@ -8,6 +8,7 @@ import { journalSchema, type Journal } from '../model/journal';
 import {
   adminSecret,
   clusterSecrets,
+  keyPassphrasesSecret,
   privateKeySecret,
   pushKeySecret,
   registryLoginsSecret,
@@ -57,9 +58,10 @@ export function createAccess(
       );
     }
     const secrets: Record<string, string> = {};
+    const personal = [registryLoginsSecret(clusterId), keyPassphrasesSecret(clusterId)];
     for (const key of clusterSecrets(clusterId)) {
       const secret = await deps.secrets.get(key);
-      if (secret !== undefined && key !== registryLoginsSecret(clusterId)) secrets[key] = secret;
+      if (secret !== undefined && !personal.includes(key)) secrets[key] = secret;
     }
     if (secrets[privateKeySecret(clusterId)] === undefined) {
       throw new ClusterError(

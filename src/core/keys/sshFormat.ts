@@ -65,7 +65,9 @@ export function ed25519PrivateFile(key: KeyObject): string {
 /**
  * Reads the unencrypted header of a private key in OpenSSH's own format (PROTOCOL.key). Undefined: the file is damaged.
  */
-export function readOpenSshHeader(file: Buffer): { readonly cipher: string; readonly keyType: string } | undefined {
+export function readOpenSshHeader(
+  file: Buffer,
+): { readonly cipher: string; readonly keyType: string; readonly publicBlob: Buffer } | undefined {
   let offset = MAGIC.length;
   const next = (): Buffer => {
     const end = offset + 4 + file.readUInt32BE(offset);
@@ -81,7 +83,7 @@ export function readOpenSshHeader(file: Buffer): { readonly cipher: string; read
     next(); // Its options.
     offset += 4; // The number of keys, always one.
     const publicBlob = next();
-    return { cipher, keyType: publicBlob.toString('latin1', 4, 4 + publicBlob.readUInt32BE(0)) };
+    return { cipher, publicBlob, keyType: publicBlob.toString('latin1', 4, 4 + publicBlob.readUInt32BE(0)) };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

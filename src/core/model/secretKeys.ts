@@ -21,6 +21,9 @@ export const pushKeySecret = (clusterId: string): string => `cluster/${clusterId
 /** Logins for private images, by registry. They are the user's own, so Export Access leaves them out. */
 export const registryLoginsSecret = (clusterId: string): string => `cluster/${clusterId}/registry-logins`;
 
+/** Passphrases of the user's own SSH keys, by file. Export Access leaves them out. */
+export const keyPassphrasesSecret = (clusterId: string): string => `cluster/${clusterId}/key-passphrases`;
+
 /** All secrets of a cluster, which are deleted with it. */
 export const clusterSecrets = (clusterId: string): string[] => [
   privateKeySecret(clusterId),
@@ -29,4 +32,5 @@ export const clusterSecrets = (clusterId: string): string[] => [
   adminSecret(clusterId),
   pushKeySecret(clusterId),
   registryLoginsSecret(clusterId),
+  keyPassphrasesSecret(clusterId),
 ];

@@ -34,6 +34,8 @@ export interface UnknownHostKey {
 export interface LoginAnswers {
   /** Host keys that are trusted without a question, of servers and jump hosts. */
   readonly fingerprints?: readonly string[];
+  /** The other servers of the cluster. Their jump hosts keep the host keys that were trusted then. */
+  readonly earlier?: readonly ServerLogin[];
   /** Rejects if the user does not trust the key. Absent: an unknown key is refused. */
   readonly confirmHostKey?: (key: UnknownHostKey) => Promise<void>;
   /** `attempt` starts at 1. Undefined: the key is left out. */

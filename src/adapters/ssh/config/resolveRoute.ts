@@ -1,0 +1,142 @@
+import net from 'node:net';
+import os from 'node:os';
+import path from 'node:path';
+import { invalidInput } from '../../../core/model/errors';
+import { SSH_PORT } from '../../../core/model/portNumbers';
+import { HOST_PATTERN, MAX_JUMPS, USER_PATTERN, type SshHop } from '../../../core/model/serverLogin';
+import { parseServerName, readPort } from '../../../core/model/serverNames';
+import type { NamedServer } from '../../../core/ports/serverLogins';
+import { HostSettings } from './hostSettings';
+import { jumpOfCommand } from './jumpOfCommand';
+import type { HostKeyPlace } from './knownHosts';
+import type { ConfigLine } from './readConfig';
+import { expandPath, expandTokens, type SshUser } from './sshUser';
+
+export const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
+export const DEFAULT_AGENT = '$SSH_AUTH_SOCK';
+
+/** A login as the configuration describes it. Its host key is not verified yet. */
+export interface PlannedHop {
+  readonly hop: SshHop;
+  readonly known: HostKeyPlace;
+}
+
+export interface Route extends PlannedHop {
+  readonly jumps: readonly PlannedHop[];
+}
+
+type Tokens = Readonly<Record<string, string>>;
+
+/** What `ssh -G` tells, for the server and each jump host. @throws ClusterError invalidInput */
+export function resolveRoute(config: readonly ConfigLine[], server: NamedServer, user: SshUser, depth = 0): Route {
+  const name = { ...parseServerName(server.host), ...server, host: parseServerName(server.host).host };
+  if (depth > MAX_JUMPS) {
+    throw invalidInput(
+      `The jump hosts form a loop at ${name.host}, or are more than ${MAX_JUMPS}. Check ProxyJump: a jump host needs "ProxyJump none" above "Host *".`,
+    );
+  }
+  const settings = new HostSettings(config, name, user.name);
+  const place = { host: readHost(settings), port: name.port ?? readConfiguredPort(settings), user: settings.user };
+  if (!USER_PATTERN.test(place.user)) {
+    const origin = name.user === undefined ? settings.line('user')?.where : undefined;
+    throw invalidInput(
+      `${origin ?? name.host}: ${JSON.stringify(place.user)} is not a user name. Name the user, as in root@${name.host}.`,
+    );
+  }
+  const alias = settings.word('hostkeyalias')?.toLowerCase();
+  const tokens = {
+    ...{ h: place.host, p: String(place.port), r: place.user, n: name.host, k: alias ?? name.host },
+    ...{ l: os.hostname(), L: os.hostname().replace(/\..*/, ''), i: String(process.getuid?.() ?? 0) },
+  };
+  const pathsOf = ({ words, where }: ConfigLine): string[] =>
+    words
+      .filter((word) => word !== 'none')
+      .map((word) => path.resolve(user.home, expandPath(word, user, tokens, where)));
+  const paths = (line: ConfigLine | undefined, folder: string, usual: string): string[] =>
+    line === undefined ? [path.join(folder, usual), path.join(folder, `${usual}2`)] : pathsOf(line);
+
+  const folder = path.join(user.home, '.ssh');
+  const { identityFiles } = settings;
+  const keyFiles =
+    server.keyFile !== undefined
+      ? [path.resolve(user.home, server.keyFile.replace(/^~[/\\]/, ''))]
+      : identityFiles.length > 0
+        ? [...new Set(identityFiles.flatMap(pathsOf))]
+        : DEFAULT_KEYS.map((file) => path.join(folder, file));
+  const agent = readAgent(settings.line('identityagent'), user, tokens);
+  // In a ProxyCommand, `-i` only adds a key.
+  const identitiesOnly = settings.isOn('identitiesonly') || (server.keyFile !== undefined && depth === 0);
+  const files = [
+    ...paths(settings.line('userknownhostsfile'), folder, 'known_hosts'),
+    ...paths(settings.line('globalknownhostsfile'), user.systemFolder, 'ssh_known_hosts'),
+  ];
+  const jump = server.jump === undefined ? readJump(settings, { ...tokens, d: user.home }) : lastOfChain(server.jump);
+  const before = jump === undefined ? undefined : resolveRoute(config, jump, user, depth + 1);
+  return {
+    hop: { ...place, keyFiles, ...(agent !== undefined && { agent }), identitiesOnly, hostKeys: [] },
+    known: { host: alias ?? place.host, port: alias === undefined ? place.port : SSH_PORT, files },
+    jumps: before === undefined ? [] : [...before.jumps, { hop: before.hop, known: before.known }],
+  };
+}
+
+function readHost(settings: HostSettings): string {
+  const host = settings.host.replace(/^\[(.*)\]$/, '$1');
+  if (!HOST_PATTERN.test(host) || (host.includes(':') && !net.isIPv6(host))) {
+    const where = settings.line('hostname')?.where;
+    throw invalidInput(
+      `${where === undefined ? '' : `${where}: `}${JSON.stringify(host)} is not a host name or address.`,
+    );
+  }
+  const [domains, revoked] = [settings.line('canonicaldomains'), settings.line('revokedhostkeys')];
+  if (domains !== undefined && settings.isOn('canonicalizehostname') && !/[.:]/.test(host)) {
+    throw invalidInput(`${domains.where}: CanonicalDomains is not supported. Use the full name of ${host}.`);
+  }
+  if (revoked !== undefined && revoked.words[0] !== 'none') {
+    throw invalidInput(`${revoked.where}: RevokedHostKeys is not supported. Mark the keys as @revoked in known_hosts.`);
+  }
+  return host;
+}
+
+function readConfiguredPort(settings: HostSettings): number {
+  const line = settings.line('port');
+  if (line === undefined || line.words[0] === 'ssh') return SSH_PORT;
+  const port = readPort(line.words[0] ?? '');
+  if (port === undefined) throw invalidInput(`${line.where}: the port must be a number from 1 to 65535.`);
+  return port;
+}
+
+/** A variable stays one, because its value changes with each desktop session. */
+function readAgent(line: ConfigLine | undefined, user: SshUser, tokens: Tokens): string | undefined {
+  const [word = ''] = line?.words ?? [];
+  if (line === undefined || word === 'SSH_AUTH_SOCK') return DEFAULT_AGENT;
+  if (word === 'none') return undefined;
+  return /^\$(?:\w+|\{\w+\})$/.test(word) ? word.replaceAll(/[{}]/g, '') : expandPath(word, user, tokens, line.where);
+}
+
+function readJump(settings: HostSettings, tokens: Tokens): NamedServer | undefined {
+  const line = settings.line('proxyjump');
+  const [word = ''] = line?.words ?? [];
+  if (line === undefined || word.toLowerCase() === 'none') return undefined;
+  const expand = (text: string): string => expandTokens(text, tokens, line.where);
+  if (line.keyword === 'proxyjump') return lastOfChain(expand(word));
+  const jump = jumpOfCommand(line.words);
+  if (jump === undefined) {
+    throw invalidInput(
+      `${line.where}: this ProxyCommand is not supported, because no command is run. Use ProxyJump, or "ssh -W %h:%p JUMP".`,
+    );
+  }
+  const { host, user, keyFile } = jump;
+  return {
+    ...jump,
+    host: expand(host),
+    ...(user !== undefined && { user: expand(user) }),
+    ...(keyFile !== undefined && { keyFile: expand(keyFile) }),
+  };
+}
+
+/** Of `a,b,c`: c, reached through `a,b`. Only the first one may have a jump host of its own. */
+function lastOfChain(chain: string): NamedServer | undefined {
+  if (chain === 'none') return undefined;
+  const comma = chain.lastIndexOf(',');
+  return { host: chain.slice(comma + 1), ...(comma !== -1 && { jump: chain.slice(0, comma) }) };
+}

@@ -1,0 +1,151 @@
+import type { Duplex } from 'node:stream';
+import { ClusterError } from '../../../core/model/errors';
+import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/serverLogin';
+import type { Clock } from '../../../core/ports/clock';
+import type { Disposable } from '../../../core/ports/disposable';
+import type { NodeConnection, NodeEndpoint } from '../../../core/ports/nodeConnection';
+import type { SecretStore } from '../../../core/ports/secrets';
+import type { ConfiguredHost, LoginAnswers, NamedServer, ServerLogins } from '../../../core/ports/serverLogins';
+import { findKnownHost } from '../config/knownHosts';
+import { listHosts } from '../config/listHosts';
+import { readConfig } from '../config/readConfig';
+import { resolveRoute, type PlannedHop } from '../config/resolveRoute';
+import { currentUser, type SshUser } from '../config/sshUser';
+import { Connection, lease } from '../connection';
+import { toLine, type PinnedKeys } from '../hostKeys';
+import { KEEPALIVE_MS, openTransport, type Transport } from '../transport';
+import { FirstTrust } from './firstTrust';
+import { JumpHosts } from './jumpHosts';
+import { logInWithKeys } from './logInWithKeys';
+import type { Offer } from './offer';
+import { Passphrases } from './passphrases';
+
+interface Deps {
+  readonly clock: Clock;
+  readonly secrets: SecretStore;
+  /** Default: the user of this process. */
+  readonly user?: SshUser;
+}
+
+/** The gateway disposes it. */
+export interface SshLogins extends ServerLogins, Disposable {
+  /** For the gateway. */
+  openNode(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection>;
+}
+
+export const createServerLogins = (deps: Deps): SshLogins => new Logins(deps);
+
+class Logins implements SshLogins {
+  readonly #user: SshUser;
+  readonly #passphrases: Passphrases;
+  readonly #jumps: JumpHosts;
+
+  constructor(private readonly deps: Deps) {
+    this.#user = deps.user ?? currentUser();
+    this.#passphrases = new Passphrases(deps.secrets);
+    this.#jumps = new JumpHosts(deps.clock, async (hop, before, signal) => {
+      try {
+        return await this.#logInAgain(endpointFor('the jump host', hop), hop, before, signal);
+      } catch (error) {
+        // Without its cause: a jump host that refuses the connection does not show that the server is on.
+        if (!ClusterError.is(error, 'sshUnreachable')) throw error;
+        const message = `Jump host unreachable: ${error.message}`;
+        throw new ClusterError(message, { code: 'sshUnreachable', remedy: 'refresh' });
+      }
+    });
+  }
+
+  listHosts(): Promise<ConfiguredHost[]> {
+    return listHosts(this.#user);
+  }
+
+  async logIn(server: NamedServer, answers: LoginAnswers, signal: AbortSignal): Promise<ServerLogin> {
+    const route = resolveRoute(await readConfig(this.#user), server, this.#user);
+    const jumps: SshHop[] = [];
+    for (const planned of route.jumps) {
+      const earlier = findEarlier([...jumps, planned.hop], answers.earlier ?? []);
+      jumps.push(earlier ?? (await this.#logInFirst(planned, jumps, { answers, isJumpHost: true }, signal)));
+    }
+    const hop = await this.#logInFirst(route, jumps, { answers, isJumpHost: false }, signal);
+    return { name: server.host.trim(), ...hop, jumps };
+  }
+
+  async connect(login: ServerLogin, signal: AbortSignal): Promise<NodeConnection> {
+    const connection = await this.#connect({ ...endpointFor(login.name, login), login }, login, signal);
+    return lease(connection, () => connection.close());
+  }
+
+  async openNode(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection> {
+    const keyFiles = [...login.jumps, login].flatMap((hop) => hop.keyFiles);
+    await this.#passphrases.sync(endpoint.clusterId, keyFiles);
+    return await this.#connect(endpoint, login, signal);
+  }
+
+  dial({ jumps, host }: ServerLogin, port: number, signal: AbortSignal): Promise<Duplex> {
+    return this.#jumps.dial(jumps, host, port, signal);
+  }
+
+  dispose(): void {
+    this.#jumps.dispose();
+  }
+
+  async #connect(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection> {
+    return new Connection(await this.#logInAgain(endpoint, login, login.jumps, signal), endpoint, this.deps.clock);
+  }
+
+  async #logInFirst(
+    { hop, known }: PlannedHop,
+    jumps: readonly SshHop[],
+    { answers, isJumpHost }: { answers: LoginAnswers; isJumpHost: boolean },
+    signal: AbortSignal,
+  ): Promise<SshHop> {
+    const trust = new FirstTrust(hop, await findKnownHost(known), answers, isJumpHost);
+    const endpoint = endpointFor(isJumpHost ? 'The jump host' : 'The server', hop);
+    const { transport, key } = await logInWithKeys({
+      ...{ hop, answers, user: this.#user, passphrases: this.#passphrases },
+      open: (offer) => trust.verify((pinned) => this.#open({ endpoint, hop, jumps, offer, pinned }, signal)),
+    });
+    transport.client.end();
+    transport.socket.destroy();
+    return { ...hop, ...(key !== undefined && { acceptedKey: key }), hostKeys: [toLine(transport.hostKey)] };
+  }
+
+  async #logInAgain(
+    endpoint: NodeEndpoint,
+    hop: SshHop,
+    jumps: readonly SshHop[],
+    signal: AbortSignal,
+  ): Promise<Transport> {
+    const open = (offer: Offer): Promise<Transport> => this.#open({ endpoint, hop, jumps, offer }, signal);
+    return (await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, open })).transport;
+  }
+
+  async #open({ hop, jumps, offer, ...peer }: Attempt, signal: AbortSignal): Promise<Transport> {
+    const socket = await this.#jumps.dial(jumps, hop.host, hop.port, signal);
+    const options = { user: hop.user, authHandler: offer.handler, clock: this.deps.clock, keepaliveMs: KEEPALIVE_MS };
+    return await openTransport({ ...peer, ...options, socket, signal });
+  }
+}
+
+interface Attempt {
+  readonly endpoint: NodeEndpoint;
+  readonly hop: SshHop;
+  readonly jumps: readonly SshHop[];
+  readonly offer: Offer;
+  readonly pinned?: PinnedKeys;
+}
+
+/** For a host that is no node. */
+const endpointFor = (name: string, hop: SshHop): NodeEndpoint => ({
+  clusterId: '',
+  name,
+  address: describeHop(hop),
+  trustedHostKeys: hop.hostKeys,
+  privateKey: '',
+});
+
+/** The last of these jump hosts, if another server is reached the same way. */
+function findEarlier(jumps: readonly SshHop[], earlier: readonly ServerLogin[]): SshHop | undefined {
+  const wayOf = (hops: readonly SshHop[]): string => hops.slice(0, jumps.length).map(describeHop).join(' ');
+  return earlier.find((login) => wayOf(login.jumps) === wayOf(jumps))?.jumps[jumps.length - 1];
+}

@@ -1,12 +1,12 @@
 import { SSH_PORT } from '../../core/model/portNumbers';
-import { describeLogin } from '../../core/model/serverLogin';
+import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
+import type { Disposable } from '../../core/ports/disposable';
 import type { NodeConnection, NodeEndpoint } from '../../core/ports/nodeConnection';
 import type { NodeGateway } from '../../core/ports/nodeGateway';
 import { unlessAborted } from '../net/abort';
 import { Connection, lease } from './connection';
-import type { SshLogins } from './login/serverLogins';
 import { openTransport } from './transport';
 
 /**
@@ -16,6 +16,11 @@ import { openTransport } from './transport';
 const IDLE_MS = 60_000;
 const IDLE_HELD_MS = 10 * 60_000;
 
+/** Opens the connection to a node that is a server of the user. The gateway disposes it. */
+export interface NodeLogins extends Disposable {
+  openNode(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection>;
+}
+
 interface Deps {
   readonly dialer: Pick<Dialer, 'connect'>;
   readonly clock: Clock;
@@ -23,8 +28,7 @@ interface Deps {
   readonly keepaliveMs: () => number;
   /** Default: `core`, as on every image that has fleet. */
   readonly user?: string;
-  /** For nodes that are servers of the user. */
-  readonly logins?: SshLogins;
+  readonly logins?: NodeLogins;
 }
 
 /** The cached connection of a node, opened on first use and again after it was lost. */

@@ -2,7 +2,6 @@ import type { Duplex } from 'node:stream';
 import { ClusterError } from '../../../core/model/errors';
 import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/serverLogin';
 import type { Clock } from '../../../core/ports/clock';
-import type { Disposable } from '../../../core/ports/disposable';
 import type { NodeConnection, NodeEndpoint } from '../../../core/ports/nodeConnection';
 import type { SecretStore } from '../../../core/ports/secrets';
 import type { ConfiguredHost, LoginAnswers, NamedServer, ServerLogins } from '../../../core/ports/serverLogins';
@@ -12,6 +11,7 @@ import { readConfig } from '../config/readConfig';
 import { resolveRoute, type PlannedHop } from '../config/resolveRoute';
 import { currentUser, type SshUser } from '../config/sshUser';
 import { Connection, lease } from '../connection';
+import type { NodeLogins } from '../gateway';
 import { toLine, type PinnedKeys } from '../hostKeys';
 import { KEEPALIVE_MS, openTransport, type Transport } from '../transport';
 import { FirstTrust } from './firstTrust';
@@ -27,11 +27,7 @@ interface Deps {
   readonly user?: SshUser;
 }
 
-/** The gateway disposes it. */
-export interface SshLogins extends ServerLogins, Disposable {
-  /** For the gateway. */
-  openNode(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection>;
-}
+export type SshLogins = ServerLogins & NodeLogins;
 
 export const createServerLogins = (deps: Deps): SshLogins => new Logins(deps);
 

@@ -4,6 +4,7 @@
  * something was. The options:
  *   --short       a few of each kind, in about half a minute
  *   --only TEXT   only what has this text in its name, such as "destroy" or "POST /v2/droplets / 500"; repeatable
+ *   --only cluster   instead: breaks a Swarm cluster of real nodes for 30 minutes, or twice with --short; needs root
  *   --seed N      other random moments (default 1)
  *   --lanes N     how many run at once (default: one more than there are cores)
  *   --table FILE  write the result there, as Markdown
@@ -26,6 +27,10 @@ export async function runFaults({
 } = {}) {
   const { buildExtension, buildModule } = await import('../build/build.mjs');
   if (!isBuilt) await buildExtension();
+  if (only.includes('cluster')) {
+    const { runClusterFaults } = await import('../../test/faults/cluster/run.mjs');
+    return await runClusterFaults({ short, seed });
+  }
   await buildModule('test/faults/malformed.ts', 'dist/test/faults/malformed.mjs');
   const { run } = await import(pathToFileURL(path.join(ROOT, 'test', 'faults', 'run.mjs')).href);
   return { ...(await run({ short, only, seed, lanes, table })), skipped: 0 };
@@ -45,6 +50,10 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
     options: { short: { type: 'boolean' }, only: { ...text, multiple: true }, seed: text, lanes: text, table: text },
   });
   const [seed, lanes] = [readNumber('seed', values.seed), readNumber('lanes', values.lanes)];
+  if (values.only?.includes('cluster') && (values.only.length > 1 || values.table !== undefined)) {
+    console.error('"--only cluster" runs alone, and prints its figures. Leave out --table and any other --only.');
+    process.exit(2);
+  }
   const { failed } = await runFaults({ ...values, seed, lanes });
   process.exit(failed > 0 ? 1 : 0);
 }

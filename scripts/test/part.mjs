@@ -68,6 +68,8 @@ const PARTS = {
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
   cluster: async () => (await import('./cluster.mjs')).runClusterTests(selection, { isWanted, isBuilt: true }),
+  'cluster-faults': async () =>
+    (await import('./faults.mjs')).runFaults({ only: ['cluster'], short: true, isBuilt: true }),
 };
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1)); // runs the exit handlers

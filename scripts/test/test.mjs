@@ -27,16 +27,17 @@ const PARTS = [
   'ui',
   'base',
   'cluster',
+  'cluster-faults',
   'clients',
 ];
 /** What each of the words runs; part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
   quick: ['unit', 'host', 'integration'],
-  rest: ['lint', 'types', 'format', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'cluster'],
+  rest: ['lint', 'types', 'format', 'integration', 'practice', 'faults', 'host', 'ui', 'base', 'cluster', 'cluster-faults'],
   all: PARTS.filter((name) => name !== 'clients'),
 };
 /** They run the bundles in dist/. */
-const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui', 'cluster'];
+const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui', 'cluster', 'cluster-faults'];
 /**
  * The parts of a group run side by side, because each waits for much of its time. They start in this order: the longest first, and at
  * the end the checks, which fill the time until the last test has ended.
@@ -46,6 +47,7 @@ const GROUPS = [
   ['ui', 'integration', 'base', 'practice', 'host', 'lint', 'faults', 'format', 'types'],
   ['clients'],
   ['cluster'],
+  ['cluster-faults'],
 ];
 const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */

@@ -1,29 +1,12 @@
-import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { eventually } from '../../cluster/rig/eventually';
+import { visitRouter } from '../../cluster/rig/visitRouter';
 import { APP, type BenchNode } from './contender';
 
 const EVERY_MS = 50;
-const LIMIT_MS = 10_000;
 const MIN_SENT = 2_000;
 
 /** The page is `VERSION PROCESS`. Undefined: the request failed. */
-export async function visit({ address }: BenchNode): Promise<string | undefined> {
-  try {
-    const request = get({
-      host: address,
-      headers: { host: `${APP}.localhost` },
-      agent: false,
-      signal: AbortSignal.timeout(LIMIT_MS),
-    });
-    const [reply] = (await once(request, 'response')) as [IncomingMessage];
-    const page = await text(reply);
-    return reply.statusCode === 200 ? page : undefined;
-  } catch {
-    return undefined;
-  }
-}
+export const visit = ({ address }: BenchNode): Promise<string | undefined> => visitRouter(address, `${APP}.localhost`);
 
 export interface Visits {
   readonly sent: number;

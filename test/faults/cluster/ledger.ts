@@ -1,0 +1,92 @@
+/** Changes apps as a user would, and remembers what the cluster has acknowledged. */
+import assert from 'node:assert/strict';
+import { messageOf } from '../../../src/core/model/errors';
+import { deploy, folderOf } from '../../cluster/2-apps/apps';
+import { visitRouter } from '../../cluster/rig/visitRouter';
+import { context, type OpenCluster } from '../../cluster/rig/window';
+
+export const APPS = ['red', 'green', 'blue'];
+
+/** The page has the app's name, the number of its build, and its values: `red 7 K3=3 K9=9`. */
+const sourceOf = (app: string, build: number) =>
+  folderOf({
+    page: `${app} ${build}`,
+    Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /www/index.html; exec httpd -f -h /www\n`,
+  });
+
+interface Acknowledged {
+  build: number;
+  release: number;
+  readonly values: string[];
+  readonly domains: string[];
+}
+
+export class Ledger {
+  readonly counts = { releases: 0, values: 0, domains: 0, refused: 0 };
+  readonly #apps = new Map<string, Acknowledged>(
+    APPS.map((app) => [app, { build: 0, release: 0, values: [], domains: [] }]),
+  );
+  readonly #cluster: OpenCluster;
+  #number = 0;
+
+  constructor(cluster: OpenCluster) {
+    this.#cluster = cluster;
+  }
+
+  #of = (app: string): Acknowledged => this.#apps.get(app) ?? assert.fail();
+
+  hostsOf = (app: string): string[] => [`${app}.localhost`, ...this.#of(app).domains];
+
+  async deploy(app: string): Promise<void> {
+    const [known, build] = [this.#of(app), ++this.#number];
+    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build));
+    assert.ok(release > known.release, `${app} got v${release} after v${known.release}.`);
+    Object.assign(known, { build, release });
+    this.counts.releases += 1;
+  }
+
+  /** A change may fail during a fault. It then counts neither as made nor as not made. */
+  async change(app: string, kind: 'deploy' | 'config' | 'domain', say: (text: string) => void): Promise<void> {
+    const { operator, id } = this.#cluster;
+    const number = ++this.#number;
+    try {
+      if (kind === 'deploy') await this.deploy(app);
+      if (kind === 'config') {
+        await operator.apps.setConfig(id, app, { [`K${number}`]: `${number}` }, context);
+        this.#of(app).values.push(`K${number}=${number}`);
+        this.counts.values += 1;
+      }
+      if (kind === 'domain') {
+        await operator.apps.addDomain(id, app, `d${number}.test`, context);
+        this.#of(app).domains.push(`d${number}.test`);
+        this.counts.domains += 1;
+      }
+    } catch (error) {
+      if (error instanceof assert.AssertionError) throw error;
+      this.counts.refused += 1;
+      say(`${kind} of ${app} failed: ${messageOf(error)}`);
+    }
+  }
+
+  /** Every router serves all that was acknowledged, from each of an app's processes. */
+  async check(routers: readonly string[]): Promise<void> {
+    const { operator, id } = this.#cluster;
+    for (const [app, { build, release, values }] of this.#apps) {
+      const { releases } = await operator.apps.readDetails(id, app, context.signal);
+      assert.ok((releases[0]?.version ?? 0) >= release, `${app} has lost v${release}.`);
+      const hosts = this.hostsOf(app);
+      for (const router of routers)
+        for (const host of [...hosts, `${app}.localhost`, `${app}.localhost`]) {
+          const [name, served, ...set] = (await visitRouter(router, host))?.trim().split(' ') ?? [];
+          const where = `${host} at ${router}`;
+          assert.equal(name, app, `${where} does not answer as ${app}.`);
+          assert.ok(Number(served) >= build, `${where} serves build ${served}, not ${build}.`);
+          assert.deepEqual(
+            values.filter((value) => !set.includes(value)),
+            [],
+            `${where} has lost values.`,
+          );
+        }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+/** Runs in the rig: `main MINUTES SEED`. Prints its figures as JSON, and its progress to stderr. docs/fault-tests.md has the method. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { clusterTag } from '../../../src/core/model/cluster';
+import { messageOf } from '../../../src/core/model/errors';
+import type { Container } from '../../../src/providers/local/containers';
+import { eventually } from '../../cluster/rig/eventually';
+import { containers, docker } from '../../cluster/rig/nodes';
+import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
+import { createRandom, seedOf } from '../random.mjs';
+import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
+import { checkHealth } from './health';
+import { APPS, Ledger } from './ledger';
+import { Load } from './load';
+
+const HEAL_MS = 5 * 60_000;
+/** For the last router to learn what the others know. */
+const ROUTE_MS = 30_000;
+
+const [minutes = 0, seed = 1] = process.argv.slice(2).map(Number);
+const say = (text: string): void => void process.stderr.write(`${text}\n`);
+
+/** The faults have their own numbers, so that they don't depend on how many changes fit into a round. */
+const [faultNumbers, changeNumbers] = [createRandom(seedOf(`${seed} faults`)), createRandom(seedOf(`${seed} changes`))];
+const pick = <T>(all: readonly T[], random: () => number = faultNumbers): T =>
+  all[Math.floor(random() * all.length)] ?? assert.fail();
+
+/** The first two rounds have every kind, and are the short form. */
+const FIRST_ROUNDS: readonly (readonly Kind[])[] = [
+  ['kill', 'full disk'],
+  ['split', 'reboot'],
+];
+
+function chooseFaults(round: number, leader: Container): Fault[] {
+  const kind = pick(KINDS);
+  const kinds = FIRST_ROUNDS[round] ?? pick([[kind], [kind, kind], [kind, pick(KINDS)]]);
+  const first = pick([leader, pick(nodes)]);
+  const second = pick(nodes.filter((node) => node !== first));
+  return kinds.map((each, index) => ({ kind: each, node: index === 0 ? first : second }));
+}
+
+async function changeApps(stop: AbortSignal): Promise<void> {
+  while (!stop.aborted) {
+    const kind = pick(['deploy', 'deploy', 'config', 'domain'] as const, changeNumbers);
+    await ledger.change(pick(APPS, changeNumbers), kind, (text) => say(`       ${text}`));
+    // So that a change that fails at once is not repeated in a tight loop.
+    await sleep(1_000);
+  }
+}
+
+/** Gives the seconds from the end of the faults until the cluster is whole. */
+async function runRound(chosen: readonly Fault[], holdMs: number): Promise<number> {
+  const stop = new AbortController();
+  const changing = changeApps(stop.signal);
+  changing.catch(() => undefined);
+  // The faults meet a change at any of its steps.
+  await sleep(faultNumbers() * 5_000);
+  for (const { node } of chosen) load.broken.add(node.address);
+  const end = await begin(chosen, nodes);
+  await sleep(holdMs);
+  await end();
+  const ended = performance.now();
+  stop.abort();
+  await changing;
+  leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
+  const seconds = Math.round((performance.now() - ended) / 1_000);
+  await eventually(() => ledger.check(routers), ROUTE_MS);
+  load.broken.clear();
+  assert.deepEqual(load.wrong, []);
+  return seconds;
+}
+
+async function showJournals(): Promise<void> {
+  for (const { name, container } of nodes) {
+    const read = ['journalctl', '--no-pager', '--lines=25', '--unit=deis-agent', '--unit=docker', '--unit=haproxy'];
+    say(`\n${name}:\n${(await docker(['exec', container, ...read]).catch(() => [])).join('\n')}`);
+  }
+}
+
+const operator = await openOperator(`faults-${process.pid}`);
+const cluster = openCluster(operator, (await operator.clusters.create(swarmSpec('faults'), context)).id);
+const nodes = await containers.list(clusterTag(cluster.id));
+const routers = nodes.map(({ address }) => address);
+await giveSmallDisks(nodes);
+let leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
+const ledger = new Ledger(cluster);
+for (const app of APPS) await ledger.deploy(app);
+
+const load = new Load(routers, ledger);
+const rounds: { name: string; kinds: Kind[]; seconds?: number; problem?: string }[] = [];
+const deadline = performance.now() + minutes * 60_000;
+while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
+  const chosen = chooseFaults(rounds.length, leader);
+  const holdMs = 10_000 + faultNumbers() * (minutes === 0 ? 15_000 : 45_000);
+  const words = chosen.map(({ kind, node }) => `${kind} of ${node.name}${node === leader ? ' (leader)' : ''}`);
+  const round = { name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`, kinds: chosen.map(({ kind }) => kind) };
+  const failedBefore = load.counts.failed;
+  try {
+    const seconds = await runRound(chosen, holdMs);
+    rounds.push({ ...round, seconds });
+    say(`ok     ${round.name}: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
+  } catch (error) {
+    rounds.push({ ...round, problem: messageOf(error) });
+    say(`FAILED ${round.name}\n       ${messageOf(error)}`);
+    await showJournals();
+    // A further fault could make it more than two.
+    break;
+  }
+}
+await load.stop();
+await operator.clusters.destroy(cluster.id, context);
+process.stdout.write(JSON.stringify({ rounds, requests: load.counts, changes: ledger.counts }), () => process.exit());

@@ -1,0 +1,29 @@
+/** Breaks a Swarm cluster of real nodes for half an hour, or twice. */
+import { whyNoMachines } from '../../../scripts/base/needs.mjs';
+import { runInRig } from '../../../scripts/cluster/runInRig.mjs';
+
+const MINUTES = 30;
+
+const median = (numbers) => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
+
+/** Resolves with {passed, failed, skipped, failures}. Each round counts as one. */
+export async function runClusterFaults({ short, seed }) {
+  const reason = whyNoMachines();
+  if (reason !== undefined) {
+    console.log(`Skipped: ${reason}.`);
+    return { passed: 0, failed: 0, skipped: 1 };
+  }
+  const { rounds, requests, changes } = await runInRig('test/faults/cluster/main.ts', short ? 0 : MINUTES, seed);
+  const failures = rounds.flatMap(({ name, problem }) => (problem === undefined ? [] : `cluster: ${name}: ${problem}`));
+  const kinds = rounds.flatMap((round) => round.kinds);
+  const counted = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
+  const seconds = rounds.flatMap((round) => round.seconds ?? []);
+  console.log(`
+Faults: ${counted.join(', ')}
+Acknowledged: ${changes.releases} deploys, ${changes.values} values, ${changes.domains} domains. Failed changes: ${changes.refused}
+Failed requests at the other routers: ${requests.failed} of ${requests.sent}
+Whole again after: median ${median(seconds) ?? '-'} s, at most ${Math.max(0, ...seconds)} s
+
+${rounds.length - failures.length} passed, ${failures.length} failed, seed ${seed}`);
+  return { passed: rounds.length - failures.length, failed: failures.length, skipped: 0, failures };
+}

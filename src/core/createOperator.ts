@@ -67,6 +67,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     clusterStore,
     operations,
     jobs: new Jobs(deps, clusterStore, operations),
+    platformOf: (clusterId) => deps.platformOf(clusterStore.get(clusterId)?.spec ?? {}),
     changed,
     snapshotOf: (clusterId) => snapshots().find(({ id }) => id === clusterId) ?? refuseUnknown(clusterId),
   };

@@ -62,8 +62,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
   });
   const subscription = deps.observer.onDidChange(() => watch.noticeChange());
 
-  /** An unknown cluster is refused when it is opened. */
-  const appsOn = (id: string): PlatformApps => deps.platformOf(parts.clusterStore.get(id)?.spec ?? {}).apps;
+  const appsOn = (id: string): PlatformApps => parts.platformOf(id).apps;
 
   async function read<T>(
     id: string,

@@ -35,7 +35,7 @@ export function createNodeOperations(parts: OperatorParts): NodeOperations {
     connect: (clusterId, nodeName, signal) => parts.clusterStore.connect(clusterId, nodeName, signal),
     async connectForShell(clusterId, nodeName, signal) {
       const connection = await parts.clusterStore.connect(clusterId, nodeName, signal);
-      const platform = parts.deps.platformOf(parts.clusterStore.get(clusterId)?.spec ?? {});
+      const platform = parts.platformOf(clusterId);
       platform.prepareShell?.(connection).catch((error: unknown) => {
         parts.deps.log.debug(`Could not prepare the shell on ${nodeName}: ${String(error)}`);
       });

@@ -42,6 +42,8 @@ export interface OperatorParts {
   readonly clusterStore: ClusterStore;
   readonly operations: Operations;
   readonly jobs: Jobs;
+  /** For an unknown cluster the default one: opening that cluster then says what is wrong. */
+  platformOf(clusterId: string): Platform;
   /** Makes the tree read everything again. */
   changed(): void;
   /** @throws ClusterError notFound */

@@ -70,7 +70,7 @@ export function createAdminOperations(parts: OperatorParts): AdminOperations {
 
     async readAccount(clusterId) {
       parts.snapshotOf(clusterId);
-      const users = required(deps.platformOf(parts.clusterStore.get(clusterId)?.spec ?? {}), 'users');
+      const users = required(parts.platformOf(clusterId), 'users');
       return await users.readLogin({ clusterId, secrets: deps.secrets });
     },
 

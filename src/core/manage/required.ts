@@ -5,7 +5,7 @@ const LACKS = {
   installation: 'has no swap unit, and is not installed, started or stopped by itself. Run Repair Cluster instead',
   settings: "can't be configured",
   units: 'has no units that can be changed or read one by one. Run Repair Cluster to restart what has stopped',
-  users: 'has no administrator and no users. Run Export Access to share the cluster',
+  users: 'has no administrator and no users. Run Add Git Key to let a colleague deploy',
 } as const;
 
 /** Menus hide what a platform lacks, but programs may still ask for it. @throws ClusterError invalidInput */

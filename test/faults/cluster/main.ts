@@ -93,7 +93,10 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
   const chosen = chooseFaults(rounds.length, leader);
   const holdMs = 10_000 + faultNumbers() * (minutes === 0 ? 15_000 : 45_000);
   const words = chosen.map(({ kind, node }) => `${kind} of ${node.name}${node === leader ? ' (leader)' : ''}`);
-  const round = { name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`, kinds: chosen.map(({ kind }) => kind) };
+  const round = {
+    name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`,
+    kinds: chosen.map(({ kind }) => kind),
+  };
   const failedBefore = load.counts.failed;
   try {
     const seconds = await runRound(chosen, holdMs);

@@ -1,6 +1,6 @@
 import { onAnyNode } from '../../../core/nodes/nodes';
 import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
-import type { Run, Step } from '../../../core/ports/step';
+import { record, type Run, type Step } from '../../../core/ports/step';
 import { callCluster, readStatusInQuorum } from '../client';
 
 /** A node without quorum may know an earlier one. */
@@ -22,6 +22,6 @@ export const domainStep = (wanted?: string): Step => ({
     const domain = wanted ?? domainOf(run);
     await callCluster(run, 'setClusterDomain', { domain });
     // At once: an unknown domain would look like the owner's.
-    await run.journal.change((journal) => void (journal.domain = domain));
+    await record(run, { domain });
   },
 });

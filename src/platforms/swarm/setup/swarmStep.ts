@@ -4,7 +4,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { holdsOnAll, nodesInScope, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { waitFor } from '../../../core/plan/poll';
-import type { Run, Step } from '../../../core/ports/step';
+import { record, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster, failedWith, readStatus } from '../client';
 
 /** A node that has rebooted needs up to a minute. */
@@ -68,7 +68,7 @@ export const swarmStep: Step = {
     // Later, a node joins only by Add Node or Replace Node, which remove its old vote first.
     if (run.journal.data.isFormed !== true) await found(run);
     await waitForManagers(run);
-    await run.journal.change((journal) => void (journal.isFormed = true));
+    await record(run, { isFormed: true });
   },
 };
 

@@ -28,7 +28,10 @@ echo 'datasource_list: [NoCloud]' > etc/cloud/cloud.cfg.d/90-source.cfg; : > etc
 export function prepareLayers(nodePackages) {
   const minimal = [minimalTree()];
   const node = addLayer('node', minimal, nodePackages, FOR_NODES);
-  return { minimal, node, droplet: addLayer('droplet', node, ['cloud-init'], FOR_DROPLETS) };
+  const droplet = addLayer('droplet', node, ['cloud-init'], FOR_DROPLETS);
+  // The rig's own computer also has a certificate authority.
+  const [pebble] = addLayer('pebble', minimal, ['pebble'], '');
+  return { minimal, node, droplet, computer: [...node.slice(0, -1), pebble, ...minimal] };
 }
 
 function addLayer(name, lower, packages, finish) {

@@ -34,7 +34,7 @@ export async function withRig(work) {
       NODE: process.execPath,
       FOLDER: folder,
       GROUP: runName,
-      LAYERS: trusting(layers.node),
+      LAYERS: trusting(layers.computer),
       IMAGES: images,
       PUBLIC: REGISTRIES.public.address,
       PRIVATE: REGISTRIES.private.address,

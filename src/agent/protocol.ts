@@ -10,6 +10,7 @@
  * - **A command in a terminal:** run `terminalCommand` with a pty. It exits with the command's code.
  */
 import * as v from 'valibot';
+import { Certificate, HTTPS_CALLS } from './httpsProtocol';
 import {
   appNameProblem,
   commandProblem,
@@ -216,6 +217,8 @@ export const App = v.object({
   processes: v.array(Process),
   /** Its own, without APP.domain. */
   domains: v.array(v.string()),
+  /** One for APP.domain and for each of its own. Absent at an agent without HTTPS. */
+  certificates: v.optional(v.array(Certificate)),
   /** Newest first. The first is the current one. */
   releases: v.array(Release),
   configNames: v.array(v.string()),
@@ -239,6 +242,7 @@ export const CALLS = {
   addDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
+  ...HTTPS_CALLS,
 
   /** Makes this node the first manager. */
   init: { input: Nothing, result: Nothing },

@@ -82,6 +82,7 @@ class FakeApps {
       run: (...args) => this.runCommand(...args),
       addresses: {
         findLocal: () => Promise.resolve(undefined),
+        findPublic: (_id, _app, host) => Promise.resolve(`http://${host}`),
         connectToRouter: () =>
           this.connect === undefined ? Promise.reject(new Error('no answer')) : Promise.resolve(this.connect()),
       },

@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
 import { AppName, Domain } from '../protocol';
+import { CertificateRecord, HttpsRecord } from './httpsRecords';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 const RECORD = 'deis.record';
@@ -52,9 +53,11 @@ export const State = v.object({
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
   domains: v.array(DomainRecord),
+  https: v.optional(HttpsRecord),
+  certificates: v.optional(v.array(CertificateRecord)),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord = AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+type AnyRecord = HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
   tag: v.string(),
@@ -70,7 +73,7 @@ export type Build = v.InferOutput<typeof Build>;
 const ReleaseData = v.object({ config: v.record(v.string(), v.string()), build: v.optional(Build) });
 export type ReleaseData = v.InferOutput<typeof ReleaseData>;
 
-const Config = v.object({
+export const Config = v.object({
   ID: v.string(),
   Version,
   Spec: v.object({ Name: v.string(), Labels, Data: v.string() }),
@@ -86,10 +89,10 @@ const domainName = (domain: string): string =>
   `deis.domain.${createHash('sha256').update(domain).digest('hex').slice(0, 40)}`;
 
 const recordOf = (config: v.InferOutput<typeof Config>): unknown => JSON.parse(config.Spec.Labels[RECORD] ?? 'null');
-const readConfig = (name: string) => readDocker(Config, `/configs/${name}`);
+export const readConfig = (name: string) => readDocker(Config, `/configs/${name}`);
 
 /** False if the name is in use. */
-async function create(Name: string, labels: Record<string, string>, data: unknown = {}): Promise<boolean> {
+export async function create(Name: string, labels: Record<string, string>, data: unknown = {}): Promise<boolean> {
   const Data = Buffer.from(JSON.stringify(data)).toString('base64');
   try {
     await tellDocker('/configs/create', { json: { Name, Labels: labels, Data } });
@@ -100,11 +103,11 @@ async function create(Name: string, labels: Record<string, string>, data: unknow
   }
 }
 
-const createRecord = (name: string, record: AnyRecord): Promise<boolean> =>
+export const createRecord = (name: string, record: AnyRecord): Promise<boolean> =>
   create(name, { [RECORD]: JSON.stringify(record) });
 
 /** Calls `edit` again if another node has written in between. */
-async function update<T>(name: string, schema: v.GenericSchema<unknown, T>, edit: (record: T) => T): Promise<T> {
+export async function update<T>(name: string, schema: v.GenericSchema<unknown, T>, edit: (record: T) => T): Promise<T> {
   for (let tries = 1; ; tries++) {
     const config = await readConfig(name);
     const old = v.parse(schema, recordOf(config));
@@ -127,6 +130,8 @@ export async function readState(idleMs = 10_000): Promise<State> {
     cluster: records.find((record) => v.is(ClusterRecord, record)),
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
+    https: records.find((record) => v.is(HttpsRecord, record)),
+    certificates: records.filter((record) => v.is(CertificateRecord, record)),
   };
 }
 

@@ -8,7 +8,7 @@ import { open, readJson } from '../system/http';
 import { mustRun } from '../system/program';
 import { every, MINUTE } from '../system/timing';
 import { needsNameRelay } from './nameRelay';
-import { DAEMON_JSON, nodeFiles } from './nodeFiles';
+import { DAEMON_JSON, nodeFiles, type NodeFile } from './nodeFiles';
 
 /** The units that an install has yet to restart. One that is cut off leaves the file for the next; a reboot settles it too. */
 const PENDING = `${RUN_FOLDER}/restarts`;
@@ -34,7 +34,7 @@ export async function install(program: string, address: string, user: string): P
   if (!Object.values(networkInterfaces()).some((card) => card?.some((entry) => entry.address === address)))
     throw new AgentError('invalidInput', `${address} is not an address of this node. Give its private address.`);
   const docker = v.parse(v.record(v.string(), v.unknown()), JSON.parse((await readIfPresent(DAEMON_JSON)) ?? '{}'));
-  const files = [
+  const files: NodeFile[] = [
     { path: AGENT_PATH, text: await readFile(program, 'utf8'), unit: UNITS.agent },
     ...nodeFiles({ address, user, docker, relaysNames: await needsNameRelay() }),
   ];
@@ -45,7 +45,7 @@ export async function install(program: string, address: string, user: string): P
 
   if (changed.length > 0 || left !== undefined) {
     await replaceFile(PENDING, [...restarts].join('\n'));
-    for (const { path, text } of changed) await replaceFile(path, text);
+    for (const { path, text, mode } of changed) await replaceFile(path, text, mode);
     await systemctl('--no-reload', 'enable', UNITS.docker, UNITS.registry, UNITS.agent);
     await systemctl('daemon-reload');
     // The agent comes last: it would reload a router that still has the package's configuration.

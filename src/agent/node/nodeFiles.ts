@@ -1,4 +1,5 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
+import { ACME_HOOK } from '../https/uacme';
 import { BUILD_SLICE } from '../images/builder';
 import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry';
 import { AGENT_PATH, UNITS } from '../protocol';
@@ -11,6 +12,7 @@ export const JOURNAL_UNIT = 'systemd-journald.service';
 export interface NodeFile {
   readonly path: string;
   readonly text: string;
+  readonly mode?: number;
   /** Must restart when the file changes. */
   readonly unit?: string;
 }
@@ -135,6 +137,7 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   // JSON is YAML.
   { path: REGISTRY_CONFIG, text: json(REGISTRY_SETTINGS), unit: UNITS.registry },
   { path: dropIn(UNITS.registry), text: REGISTRY_DROP_IN, unit: UNITS.registry },
+  ACME_HOOK,
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },

@@ -1,9 +1,11 @@
 import { OWN_REGISTRY } from '../images/registry';
 import { HEALTH_PATH, PORTS } from '../protocol';
 import { RUN_FOLDER } from '../system/files';
-import type { Route, Server } from './routes';
+import type { Routing, Server, Tls } from './routes';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
+export const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
+export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 export const MASTER_SOCKET = '/run/haproxy-master.sock';
 export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
 
@@ -20,6 +22,7 @@ const fixedPart = (address: string): string => `global
   maxconn 2000                  # else it follows the limit of open files, and so does memory
   nbthread 1
   httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
+  tune.ssl.cachesize 1000       # the default takes 4 MB
   hard-stop-after 24h           # each reload leaves a process until its last WebSocket ends
 
 defaults
@@ -59,19 +62,47 @@ backend unknown
 
 frontend apps
   bind :${PORTS.router}
+  bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
+  ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
   http-request del-header Forwarded
   http-request set-header X-Forwarded-For %[src]
-  http-request set-header X-Forwarded-Proto http
+  http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
   http-request set-header X-Forwarded-Host %[req.hdr(host)]
   http-request set-header X-Forwarded-Port %[dst_port]
   http-request set-header X-Forwarded-Port %[req.hdr(host),port_only] if { req.hdr(host),port_only gt 0 }
   default_backend unknown`;
 
+const seconds = (time: number): number => Math.floor(time / 1_000);
+
+/** 308 keeps the method. It is not cached, so that HTTPS can be turned off. The extension knows it by `x-redirect-by`. */
+const tlsPart = ({ thumbprint, certificates }: Tls): string[] => [
+  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
+  `  acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/`,
+  `  acl plain path ${HEALTH_PATH}`,
+  ...certificates.map(
+    ({ host, redirectFrom, expiresAt }) =>
+      `  http-request return status 308 hdr location "https://${host}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if !{ ssl_fc } { var(txn.host) -m str ${host} } !plain { date ${seconds(redirectFrom)}:${seconds(expiresAt)} }`,
+  ),
+];
+
+export const certificateList = ({ tls }: Routing): string =>
+  (tls?.certificates ?? []).map(({ file, host }) => `${file} ${host}\n`).join('');
+
+/** A configuration that `haproxy -c` accepts if a router can load this certificate. */
+export const certificateCheck = (file: string): string => `global
+  maxconn 10
+  httpclient.ssl.verify none
+frontend check
+  timeout client 1s
+  bind :${PORTS.https} ssl crt ${file}
+`;
+
 /** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
-export function haproxyConfig(address: string, routes: readonly Route[]): string {
+export function haproxyConfig(address: string, { routes, tls }: Routing): string {
   return [
     fixedPart(address),
+    ...(tls === undefined ? [] : tlsPart(tls)),
     ...routes.flatMap(({ app, hosts }) =>
       hosts.map((host) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${host} }`),
     ),

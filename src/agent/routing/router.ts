@@ -6,6 +6,8 @@ import { mustRun } from '../system/program';
 import { SECOND } from '../system/timing';
 import {
   backendName,
+  CERTIFICATE_LIST,
+  certificateList,
   HAPROXY_CONFIG,
   haproxyConfig,
   MASTER_SOCKET,
@@ -20,7 +22,7 @@ async function command(socketPath: string, text: string): Promise<string> {
   return (await readAll(socket)).toString().trim();
 }
 
-const hostsOf = ({ routes }: Routing): string => JSON.stringify(routes.map(({ app, hosts }) => [app, hosts]));
+const hostsOf = ({ routes, tls }: Routing): string => JSON.stringify([routes.map(({ app, hosts }) => [app, hosts]), tls]);
 
 /** The settings of each server, by the name that HAProxy's commands take. */
 const serversOf = ({ routes }: Routing): Map<string, string> =>
@@ -46,8 +48,9 @@ export class Router {
     const old = this.served;
     if (JSON.stringify(routing) === JSON.stringify(old)) return;
     try {
-      await replaceFile(HAPROXY_CONFIG, haproxyConfig(this.#address, routing.routes), 0o600);
-      // A reload forgets which servers are down and leaves a process behind, so only a change of hosts causes one.
+      await replaceFile(CERTIFICATE_LIST, certificateList(routing), 0o600);
+      await replaceFile(HAPROXY_CONFIG, haproxyConfig(this.#address, routing), 0o600);
+      // A reload forgets which servers are down and leaves a process behind, so only a change of hosts or certificates causes one.
       const isDone =
         old !== undefined && hostsOf(old) === hostsOf(routing) && (await this.#swap(old, routing).catch(() => false));
       if (!isDone) await this.#reload();

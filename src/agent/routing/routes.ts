@@ -14,9 +14,27 @@ export interface Route {
   readonly servers: readonly Server[];
 }
 
+export interface ServedCertificate {
+  readonly host: string;
+  /** Changes with the file's content. */
+  readonly id: string;
+  readonly file: string;
+  /** HTTP redirects between these two times. */
+  readonly redirectFrom: number;
+  readonly expiresAt: number;
+}
+
+export interface Tls {
+  /** Of the account's key. With it a router answers any challenge of the certificate authority. */
+  readonly thumbprint: string;
+  readonly certificates: readonly ServedCertificate[];
+}
+
 export interface Routing {
   readonly domain: string | undefined;
   readonly routes: readonly Route[];
+  /** Absent: HTTPS is off. */
+  readonly tls?: Tls | undefined;
 }
 
 export interface NodeContainers {
@@ -47,3 +65,5 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
   });
   return { domain: state.cluster?.domain, routes };
 }
+
+export const allHosts = (state: State): string[] => planRoutes(state, []).routes.flatMap(({ hosts }) => hosts);

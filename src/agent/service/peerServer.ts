@@ -7,6 +7,8 @@ import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
 import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
 import { inviteOldManager } from '../cluster/rejoin';
+import { findReach } from '../https/reach';
+import { Domain } from '../protocol';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -33,6 +35,7 @@ function readProgress({ images, router }: Agent, app: string): Progress {
       domain: served.domain,
       hosts: [...(route?.hosts ?? [])],
       ids: route?.servers.map(({ id }) => id) ?? [],
+      hasHttps: served.tls !== undefined,
     },
   };
 }
@@ -40,6 +43,7 @@ function readProgress({ images, router }: Agent, app: string): Progress {
 async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://peer');
   const secret = agent.view.known.state.cluster?.secret;
+  const { https } = agent.view.known.state;
   const isTrusted =
     secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
   if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
@@ -49,6 +53,8 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
       reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);
       return drained(reply);
     });
+  else if (pathname === '/reach' && isTrusted && https !== undefined)
+    reply.write(JSON.stringify(await findReach(v.parse(Domain, searchParams.get('domain')), https)));
   else if (pathname === '/invitation' && isTrusted && agent.view.hasQuorum) {
     const invitation = await inviteOldManager(agent.address, searchParams.get('address') ?? '');
     if (invitation === undefined) reply.statusCode = 409;

@@ -15,6 +15,8 @@ import {
 } from '../cluster/membership';
 import { readApp, readRelease } from '../cluster/records';
 import { AgentError } from '../errors';
+import { disableHttps, enableHttps } from '../https/httpsCalls';
+import { readTerms } from '../https/uacme';
 import type { Job } from '../job';
 import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
 import { readApps, readStatus } from './status';
@@ -33,6 +35,9 @@ const HANDLERS: Handlers = {
   addDomain: (agent, _, input) => addDomain(agent, input),
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
+  readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
+  enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
+  disableHttps: ({ peers }) => disableHttps(peers),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: (agent) => invite(agent.address),

@@ -8,6 +8,8 @@ import { Peers } from '../cluster/peers';
 import { createPeerServer } from './peerServer';
 import { Upkeep } from './upkeep';
 import { messageOf } from '../errors';
+import { Issuer } from '../https/issuer';
+import { OwnCertificates } from '../https/ownCertificates';
 import { Builder } from '../images/builder';
 import { ImageStore } from '../images/imageStore';
 import { applyFirewall } from '../node/firewall';
@@ -15,14 +17,14 @@ import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
 import { OwnContainers } from '../routing/ownContainers';
 import { Router } from '../routing/router';
-import { planRoutes } from '../routing/routes';
+import { allHosts, planRoutes } from '../routing/routes';
 import { createSocketServer } from './socketServer';
 import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
-async function route({ view, peers, router }: Agent): Promise<void> {
+async function route({ view, peers, router }: Agent, certificates: OwnCertificates): Promise<void> {
   if (router.served === undefined && !peers.hasAskedAll) return;
   const { members, state } = view.known;
   const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
@@ -30,7 +32,7 @@ async function route({ view, peers, router }: Agent): Promise<void> {
     address,
     containers: peers.lastReport(address)?.containers ?? [],
   }));
-  await router.serve(planRoutes(state, nodes));
+  await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
 }
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
@@ -42,10 +44,11 @@ export async function serve(address: string, user: string): Promise<void> {
     (member) => peers.answers(member),
     () => {
       peers.follow(addressesOf(view.known.members));
-      for (const hints of [routeHints, memberHints, images.hints]) hints.announce();
+      for (const hints of [routeHints, memberHints, images.hints, certificates.hints]) hints.announce();
     },
   );
   const images = new ImageStore(view, peers);
+  const certificates = new OwnCertificates(view, () => routeHints.announce());
   const containers = new OwnContainers(() => news.announce());
   const sha256 = createHash('sha256')
     .update(await readFile(AGENT_PATH))
@@ -61,12 +64,20 @@ export async function serve(address: string, user: string): Promise<void> {
   peers.follow(addressesOf(view.known.members));
   await builder.start((id) => changes.has(id));
 
+  const syncCertificates = () =>
+    certificates.sync(() => router.served && (router.served.tls?.certificates ?? []).map(({ host }) => host));
+  // Before the first routes: a router that runs already would lose its certificates.
+  await syncCertificates().catch((error: unknown) => log(`certificates: ${messageOf(error)}`));
+  const issuer = new Issuer({ address, view, peers, certificates });
+
   let walledOff: string | undefined;
   const upkeep = new Upkeep(agent);
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
   repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
-  repeat('router', SECOND, () => route(agent), routeHints);
+  repeat('router', SECOND, () => route(agent, certificates), routeHints);
+  repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
+  repeat('issuer', 2 * SECOND, () => issuer.run());
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);
   repeat('upkeep', 3 * SECOND, () => upkeep.run());
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));

@@ -1,5 +1,6 @@
 import type { Agent } from '../apps/agent';
 import { readState, type State } from '../cluster/records';
+import { describeCertificate } from '../https/schedule';
 import { OWN_REGISTRY } from '../images/registry';
 import {
   HEALTH_PATH,
@@ -11,7 +12,7 @@ import {
   type Process,
   type Result,
 } from '../protocol';
-import type { NodeContainers } from '../routing/routes';
+import { planRoutes, type NodeContainers } from '../routing/routes';
 import { readDisk } from '../system/files';
 import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
@@ -46,7 +47,9 @@ export async function readStatus({ address, sha256, view, peers, containers, ima
 }
 
 /** Processes are those that living nodes see themselves. Swarm goes on calling a dead node's tasks running. */
-export function describeApps({ apps, domains }: State, nodes: readonly NodeContainers[]): App[] {
+export function describeApps(known: State, nodes: readonly NodeContainers[]): App[] {
+  const { apps, domains } = known;
+  const hosts = new Map(planRoutes(known, []).routes.map((route) => [route.app, route.hosts]));
   const all = nodes.flatMap(({ address, containers }) =>
     containers.map((container) => ({ ...container, node: address })),
   );
@@ -68,6 +71,7 @@ export function describeApps({ apps, domains }: State, nodes: readonly NodeConta
       scale,
       processes: processes.sort((a, b) => a.type.localeCompare(b.type) || a.number - b.number || b.version - a.version),
       domains: domains.flatMap(({ app, domain }) => (app === name ? domain : [])).sort(),
+      certificates: hosts.get(name)?.map((host) => describeCertificate(known, host, Date.now())),
       releases: releases.map(({ version, summary, createdAt, tag }) => ({
         version,
         summary,

@@ -1,9 +1,11 @@
 import type { Duplex } from 'node:stream';
+import { addressOfHost } from '../model/certificates';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
 import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/portNumbers';
 import type { OperatorParts } from '../cluster/operatorParts';
+import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 
 /** Ways to an app for programs on this computer. Routers know it as APP.localhost too. */
@@ -12,6 +14,8 @@ export interface AppAddresses {
   connectToRouter(clusterId: string, signal: AbortSignal): Promise<Duplex>;
   /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
   findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
+  /** `http://HOST`, or `https://HOST` if this name of the app has a certificate. */
+  findPublic(clusterId: string, app: string, host: string, signal: AbortSignal): Promise<string>;
 }
 
 export function localAddressOf({ provider, journal }: Run, app: string): string | undefined {
@@ -20,8 +24,20 @@ export function localAddressOf({ provider, journal }: Run, app: string): string 
   return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
 }
 
+const DETAILS_MS = 5_000;
+
+/** If the cluster does not answer, `http://` is right too: it redirects. */
+export async function publicAddressOf(run: PlatformRun, app: string, host: string): Promise<string> {
+  if (run.platform.https === undefined) return addressOfHost(host);
+  const limit = run.provider.clock.deadline(DETAILS_MS, run.signal);
+  const details = await run.platform.apps.readDetails({ ...run, signal: limit.signal }, app).catch(() => undefined);
+  limit.dispose();
+  return addressOfHost(host, details?.certificates);
+}
+
 export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
   findLocal: async (clusterId, app, signal) => localAddressOf(await parts.jobs.open(clusterId, signal), app),
+  findPublic: async (clusterId, app, host, signal) => publicAddressOf(await parts.jobs.open(clusterId, signal), app, host),
   async connectToRouter(clusterId, signal) {
     const { dialer } = (await parts.jobs.open(clusterId, signal)).provider;
     const cluster = parts.snapshotOf(clusterId);

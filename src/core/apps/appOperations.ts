@@ -9,6 +9,7 @@ import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
+import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
 
 /** The platform has answered, so that no other cause needs to be looked for. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -49,6 +50,7 @@ export interface AppOperations extends Disposable {
     terminal?: CommandTerminal,
   ): Promise<CommandOutput>;
   readonly addresses: AppAddresses;
+  readonly https: HttpsOperations;
 }
 
 export function createAppOperations(parts: OperatorParts): AppOperations {
@@ -130,6 +132,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     detailsOf: (id, app) => watch.detailsOf(id, app),
     rulesOf: (id) => appsOn(id).rules,
     addresses: createAppAddresses(parts),
+    https: createHttpsOperations(parts, (id) => void watch.reread(id)),
 
     list,
     readDetails: (id, app, signal) =>

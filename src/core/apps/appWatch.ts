@@ -97,7 +97,8 @@ export class AppWatch extends ClusterPoller {
     const { details, changes } = this.#knownOf(cluster.id);
     const mark = JSON.stringify([changes, structure, markOf(cluster, (name) => parseProcessUnit(name)?.app === id)]);
     const [last, now] = [details.get(id), this.deps.time.now()];
-    if (last?.mark === mark && now - last.readAt < DETAILS_MS) return;
+    const isOrdering = last?.details.certificates?.some(({ state }) => state === 'ordering') === true;
+    if (last?.mark === mark && !isOrdering && now - last.readAt < DETAILS_MS) return;
     try {
       details.set(id, { details: await run.platform.apps.readDetails(run, id), readAt: now, mark });
     } catch (error) {

@@ -2,11 +2,11 @@ import { refuse, type AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { readDomain } from '../nodes/readDomain';
-import type { Run } from '../ports/step';
+import type { PlatformRun } from '../ports/platform';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
 import type { GitState } from '../ports/deployTools';
-import { localAddressOf } from './appAddresses';
+import { localAddressOf, publicAddressOf } from './appAddresses';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 
@@ -77,10 +77,10 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */
-async function findAnswer(run: Run, app: string, released: Released, context: DeployContext): Promise<Deployed> {
+async function findAnswer(run: PlatformRun, app: string, released: Released, context: DeployContext): Promise<Deployed> {
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
   if (isServed) context.report('Waiting for the first answer', 0.9);
   const isAnswering = isServed && (await waitForAnswer(run, host));
-  return { app, address: localAddressOf(run, app) ?? `http://${host}`, isAnswering, ...released };
+  return { app, address: localAddressOf(run, app) ?? (await publicAddressOf(run, app, host)), isAnswering, ...released };
 }

@@ -1,6 +1,7 @@
 import { ClusterError, isCancelledByDestroy } from '../model/errors';
+import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/portNumbers';
-import { isKnownToRouter } from '../model/routers';
+import { isKnownToRouter, TO_HTTPS } from '../model/routers';
 import { onAnyNode } from '../nodes/nodes';
 import { waitFor } from '../plan/poll';
 import type { Run } from '../ports/step';
@@ -11,7 +12,11 @@ const REQUEST_MS = 5_000;
 
 /** Whether a router gets an answer from the app. False after a cancel, but Destroy Cluster rejects. */
 export async function waitForAnswer(run: Run, host: string): Promise<boolean> {
-  const askFor = (path: string): Promise<number | undefined> => ask(run, host, path);
+  const askFor = async (path: string): Promise<number | undefined> => {
+    const status = await ask(run, host, path);
+    // Routers also know the app as APP.localhost, which never has a certificate.
+    return status === TO_HTTPS ? await ask(run, host.replace(/\..*/, `.${LOCAL_DOMAIN}`), path) : status;
+  };
   const doesAnswer = async (): Promise<boolean> => {
     const status = await askFor('/');
     // A router itself answers with 502 to 504 while no process of the app does.

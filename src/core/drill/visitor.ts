@@ -1,6 +1,5 @@
 import { TTL_SECONDS } from '../model/dnsRecords';
 import { isRefused } from '../model/isRefused';
-import { HTTP_PORT } from '../model/portNumbers';
 import type { Run } from '../ports/step';
 import { readStatus } from '../nodes/readStatus';
 import { hostOf, type VisitedName } from './visitedName';
@@ -77,11 +76,11 @@ export class Visitor {
   async #ask(address: string): Promise<number> {
     const { provider, timeout, target, signal } = this.probe;
     return await timeout.run(ANSWER_MS, signal, async (until) => {
-      const limit = provider.clock.deadline(CONNECT_MS, until);
-      const stream = await provider.dialer
-        .connect(address, this.visited.port ?? HTTP_PORT, limit.signal)
-        .finally(() => limit.dispose());
-      return await readStatus(stream, { host: hostOf(this.visited), path: pageOf(address, target.host).path }, until);
+      const connect = (port: number) => {
+        const limit = provider.clock.deadline(CONNECT_MS, until);
+        return provider.dialer.connect(address, this.visited.port ?? port, limit.signal).finally(() => limit.dispose());
+      };
+      return await readStatus(connect, { host: hostOf(this.visited), path: pageOf(address, target.host).path }, until);
     });
   }
 

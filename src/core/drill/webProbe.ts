@@ -1,4 +1,3 @@
-import { HTTP_PORT } from '../model/portNumbers';
 import { HEALTH_CHECK_PATH, nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { readStatus, type PageRequest } from '../nodes/readStatus';
@@ -63,10 +62,8 @@ export async function askRouter(
 ): Promise<number | undefined> {
   const page = pageOf(address, host, path);
   try {
-    return await timeout.run(ANSWER_MS, signal, async (until) => {
-      const stream = await provider.dialer.connect(address, HTTP_PORT, until);
-      return await readStatus(stream, page, until);
-    });
+    return await timeout.run(ANSWER_MS, signal, (until) =>
+ readStatus((port) => provider.dialer.connect(address, port, until), page, until));
   } catch {
     signal.throwIfAborted();
     return undefined; // Refused, reset or silent.

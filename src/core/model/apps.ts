@@ -1,3 +1,4 @@
+import type { Certificate } from './certificates';
 import type { ClusterSnapshot } from './snapshot';
 
 export interface App {
@@ -36,6 +37,8 @@ export interface AppDetails {
   /** The versions that Roll Back can run again. A release that the configuration made before the first deploy has no image. */
   readonly withImage: readonly number[];
   readonly domains: readonly string[];
+  /** For the app's address and for its domains. Absent on a platform without HTTPS. */
+  readonly certificates?: readonly Certificate[];
   /** Names only: the values may be secrets. */
   readonly configNames: readonly string[];
 }

@@ -4,6 +4,9 @@ import { conditionOf, healthOf } from './unitHealth';
 /** A router answers it with 200 at its HTTP port. */
 export const HEALTH_CHECK_PATH = '/health-check';
 
+/** A router redirects to HTTPS with this status, whatever the state of the app. */
+export const TO_HTTPS = 308;
+
 export const isRouter = ({ software }: Pick<ClusterSnapshot, 'software'>, unit: string): boolean =>
   unit.split(/[@.]/)[0] === software.router;
 

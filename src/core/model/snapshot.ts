@@ -156,6 +156,7 @@ export interface Software extends UnitNames {
   /** The program whose members vote. */
   readonly consensus: string;
   readonly lacks: readonly (typeof ABILITIES)[number][];
+  readonly hasHttps?: true;
   /** The ports of its routers. */
   readonly publicPorts: readonly number[];
 }

@@ -1,9 +1,11 @@
 import type { Duplex } from 'node:stream';
-import { HTTP_PORT } from '../model/portNumbers';
+import { connect as startTls } from 'node:tls';
+import { HTTP_PORT, HTTPS_PORT } from '../model/portNumbers';
+import { TO_HTTPS } from '../model/routers';
 import type { Clock } from '../ports/clock';
 import type { Dialer } from '../ports/dialer';
 
-/** A status line is short. Anything longer is not HTTP. */
+/** A status line is short, and so is a router's redirect. */
 const MAX_LINE = 1_000;
 
 export interface PageRequest {
@@ -11,8 +13,27 @@ export interface PageRequest {
   readonly path: string;
 }
 
-/** Sends a GET over a stream to a web server, and closes the stream. Resolves with the status; the page is not read. */
-export async function readStatus(stream: Duplex, { host, path }: PageRequest, signal: AbortSignal): Promise<number> {
+/**
+ * Requests a page from one server, and follows a router's redirect to HTTPS as a browser does. Resolves with the status.
+ * The certificate is not verified: nothing secret is sent or read, and the user may have chosen a private authority.
+ */
+export async function readStatus(
+  connect: (port: number) => Promise<Duplex>,
+  page: PageRequest,
+  signal: AbortSignal,
+): Promise<number> {
+  const status = await ask(await connect(HTTP_PORT), page, signal);
+  if (status !== 'toHttps') return status;
+  const socket = await connect(HTTPS_PORT);
+  const servername = page.host.replace(/:\d+$/, '');
+  const secure = await ask(startTls({ socket, servername, rejectUnauthorized: false }), page, signal).finally(() =>
+    socket.destroy(),
+  );
+  return secure === 'toHttps' ? TO_HTTPS : secure;
+}
+
+/** Sends a GET over the stream, and closes it. The page is not read. */
+async function ask(stream: Duplex, { host, path }: PageRequest, signal: AbortSignal): Promise<number | 'toHttps'> {
   let text = '';
   const stop = new AbortController();
   try {
@@ -23,8 +44,12 @@ export async function readStatus(stream: Duplex, { host, path }: PageRequest, si
       stream.on('data', (chunk: Buffer) => {
         text += chunk.toString('latin1');
         const status = /^HTTP\/1\.[01] (\d{3})\b/.exec(text)?.[1];
-        if (status !== undefined) resolve(Number(status));
-        else if (text.length > MAX_LINE) reject(new Error('not HTTP'));
+        const [head = '', body] = text.split('\r\n\r\n');
+        const isLong = text.length > MAX_LINE;
+        if (status === undefined) {
+          if (isLong) reject(new Error('not HTTP'));
+        } else if (Number(status) !== TO_HTTPS) resolve(Number(status));
+        else if (body !== undefined || isLong) resolve(/^x-redirect-by: deis$/im.test(head) ? 'toHttps' : TO_HTTPS);
       });
       stream.on('error', reject);
       stream.on('close', () => reject(new Error('closed without an answer')));
@@ -51,8 +76,7 @@ export async function requestStatus(
 ): Promise<number | undefined> {
   const deadline = clock.deadline(ms, signal);
   try {
-    const stream = await dialer.connect(page.address, HTTP_PORT, deadline.signal);
-    return await readStatus(stream, page, deadline.signal);
+    return await readStatus((port) => dialer.connect(page.address, port, deadline.signal), page, deadline.signal);
   } catch {
     signal.throwIfAborted();
     return undefined; // Refused, filtered or silent.

@@ -1,5 +1,6 @@
 import type { PlatformSetup } from './platformSetup';
 import type { Deployer } from './deployer';
+import type { Https } from './https';
 import type { PlatformApps } from './platformApps';
 import type { PlatformTraits } from './platformTraits';
 import type { Settings } from './settings';
@@ -39,6 +40,8 @@ export interface Platform extends PlatformTraits {
   readonly apps: PlatformApps;
   /** Builds and releases. */
   readonly deployer: Deployer;
+  /** Certificates for the domains of apps. */
+  readonly https?: Https;
 
   // Manage the platform itself
   /** Its domain. */

@@ -169,6 +169,7 @@ export function describeSoftware(platform: Platform): Software {
     consensus,
     ...unitNames,
     publicPorts: ports.public,
+    ...(platform.https && { hasHttps: true }),
     lacks: ABILITIES.filter((ability) => !(ability in platform)),
   };
 }

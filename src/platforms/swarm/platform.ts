@@ -2,6 +2,7 @@ import type { Platform } from '../../core/ports/platform';
 import { swarmDeployer } from './apps/deployer';
 import { swarmRouting } from './apps/routing';
 import { swarmApps } from './apps/swarmApps';
+import { swarmHttps } from './apps/swarmHttps';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
 import { domainOf } from '../../core/nodes/readDomain';
@@ -39,6 +40,7 @@ export const swarmPlatform: Platform = {
   apps: swarmApps,
   deployer: swarmDeployer,
   routing: swarmRouting,
+  https: swarmHttps,
 
   // Manage the platform itself
   settings: {

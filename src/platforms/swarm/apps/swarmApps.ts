@@ -94,11 +94,12 @@ export const swarmApps: PlatformApps = {
 /** Swarm has no users. */
 const appOf = (id: string, structure: App['structure']): App => ({ id, owner: '', structure });
 
-const detailsOf = ({ processes, releases, domains, configNames }: AgentApp): AppDetails => ({
+const detailsOf = ({ processes, releases, domains, certificates, configNames }: AgentApp): AppDetails => ({
   processes: processes.map(({ type, number, version, state }) => ({ type, number, release: `v${version}`, state })),
   releases: releases.map(({ version, summary, createdAt }) => ({ version, summary, createdAt })),
   withImage: releases.filter(({ canRollBack }) => canRollBack).map(({ version }) => version),
   domains: domains.toSorted(),
+  ...(certificates && { certificates }),
   configNames,
 });
 

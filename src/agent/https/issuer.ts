@@ -1,0 +1,149 @@
+import * as v from 'valibot';
+import type { ClusterView } from '../cluster/clusterView';
+import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
+import { askPeer, type Peers } from '../cluster/peers';
+import { readState } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { messageOf } from '../errors';
+import { allHosts } from '../routing/routes';
+import { readJson } from '../system/http';
+import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
+import { checkPem, type OwnCertificates } from './ownCertificates';
+import { findReach, Reach, reachProblem } from './reach';
+import {
+  activeAccount,
+  canBeCertified,
+  isForgettable,
+  nextOrderAt,
+  ORDER_MS,
+  recordOf,
+  renewalTime,
+  triesAt,
+} from './schedule';
+import { idOf, removeCertificateRecord, removeUnusedPems, storePem, updateCertificate } from './store';
+import { AcmeFailure, order } from './uacme';
+
+const AT_ONCE = 4;
+/** The pause before a domain is looked at again doubles between these. */
+const LOOK_MS = { first: 2 * SECOND, last: MINUTE };
+
+interface Parts {
+  readonly address: string;
+  readonly view: ClusterView;
+  readonly peers: Peers;
+  readonly certificates: OwnCertificates;
+}
+
+/** The leader's work for HTTPS: it orders, renews and removes certificates. All that the next leader must know is in the records. */
+export class Issuer {
+  readonly #parts: Parts;
+  readonly #busy = new Set<string>();
+  /** The last look at each domain that is due. */
+  readonly #looks = new Map<string, { readonly at: number; readonly pauseMs: number }>();
+  /** A certificate is stored before its record names it, and must not be removed in between. */
+  readonly #writes = new Queue();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async run(): Promise<void> {
+    const { view, certificates } = this.#parts;
+    if (!view.isLeader) return;
+    const { state } = view.known;
+    const [account, hosts] = [activeAccount(state), allHosts(state)];
+    for (const record of state.certificates ?? []) {
+      const { domain, issued } = record;
+      if (!hosts.includes(domain)) await this.#remove(record);
+      else if (issued !== undefined && issued.renewAt > 0 && certificates.lost.has(issued.id))
+        await updateCertificate(domain, (old) =>
+          old.issued?.id === issued.id ? { ...old, issued: { ...old.issued, renewAt: 0 } } : old,
+        );
+    }
+    const due = hosts.filter(
+      (host) => account && canBeCertified(host) && nextOrderAt(recordOf(state, host), account) <= Date.now(),
+    );
+    for (const domain of this.#looks.keys()) if (!due.includes(domain)) this.#looks.delete(domain);
+    if (account === undefined) return;
+    const lookedAt = (domain: string): number => this.#looks.get(domain)?.at ?? 0;
+    for (const domain of due.sort((a, b) => lookedAt(a) - lookedAt(b))) {
+      const last = this.#looks.get(domain);
+      if (this.#busy.size >= AT_ONCE || this.#busy.has(domain) || (last && now() < last.at + last.pauseMs)) continue;
+      this.#looks.set(domain, { at: now(), pauseMs: last ? Math.min(2 * last.pauseMs, LOOK_MS.last) : LOOK_MS.first });
+      this.#busy.add(domain);
+      void this.#certify(recordOf(state, domain), account)
+        .catch((error: unknown) => log(`https: ${domain}: ${messageOf(error)}`))
+        .finally(() => this.#busy.delete(domain));
+    }
+  }
+
+  async #remove(record: CertificateRecord): Promise<void> {
+    const { domain, issued } = record;
+    const isForgotten = isForgettable(record, Date.now());
+    if (this.#busy.has(domain) || (issued === undefined && !isForgotten)) return;
+    // The view may be some seconds old.
+    if (allHosts(await readState()).includes(domain)) return;
+    if (isForgotten) await removeCertificateRecord(domain);
+    else await updateCertificate(domain, (old) => ({ ...old, issued: undefined }));
+    await this.#writes.run(removeUnusedPems);
+  }
+
+  async #certify(known: CertificateRecord, account: HttpsRecord): Promise<void> {
+    const { domain } = known;
+    const unresolved = await this.#findProblem(known, account);
+    if (unresolved !== undefined) {
+      if (unresolved !== known.unresolved) await updateCertificate(domain, (old) => ({ ...old, unresolved }));
+      return;
+    }
+    const { directory } = account;
+    const lastAt = Date.now();
+    const { tries } = await updateCertificate(domain, (old) => {
+      if (nextOrderAt(old, account) > lastAt) return old;
+      const count = (triesAt(old, account)?.count ?? 0) + 1;
+      return { ...old, unresolved: undefined, tries: { count, lastAt, directory } };
+    });
+    if (tries?.lastAt !== lastAt) return;
+    try {
+      await this.#store(domain, directory, await order(account, domain, ORDER_MS));
+      log(`Got a certificate for ${domain}.`);
+    } catch (error) {
+      const { message, isRefused, notBefore } = error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
+      // The pause begins at the failure.
+      const failed = { ...tries, lastAt: Date.now(), error: message, isRefused, notBefore };
+      await patiently(() =>
+        updateCertificate(domain, (old) => (old.tries?.lastAt === lastAt ? { ...old, tries: failed } : old)),
+      );
+      throw error;
+    }
+  }
+
+  /** A node may not reach its own public address, or have the name in its hosts file. So a second node is asked too. */
+  async #findProblem({ domain, issued }: CertificateRecord, account: HttpsRecord): Promise<string | undefined> {
+    const { address, view, peers } = this.#parts;
+    const facts = { deadNodes: view.known.members.length - peers.living.length, isRenewal: issued !== undefined };
+    const problem = reachProblem(domain, await findReach(domain, account), facts);
+    const other = peers.living.find((peer) => peer !== address);
+    if (problem === undefined || other === undefined) return problem;
+    const headers = { authorization: view.known.state.cluster?.secret ?? '' };
+    return await askPeer(other, '/reach', { domain }, { headers, idleMs: 15 * SECOND })
+      .then(async (reply) => reachProblem(domain, v.parse(Reach, await readJson(reply)), facts))
+      .catch(() => problem);
+  }
+
+  async #store(domain: string, directory: string, pem: string): Promise<void> {
+    const [expiresAt, time] = [await checkPem(domain, pem), Date.now()];
+    if (expiresAt === undefined) throw new AcmeFailure("The routers can't use the certificate that was issued.", true);
+    if (expiresAt <= time) throw new AcmeFailure("The new certificate has expired already. Check the nodes' clocks.");
+    const issued = { id: idOf(pem), directory, expiresAt, renewAt: renewalTime(time, expiresAt) };
+    await this.#writes.run(async () => {
+      await patiently(async () => {
+        await storePem(pem);
+        await updateCertificate(domain, (old) => {
+          const since = old.issued !== undefined && old.issued.expiresAt > time ? old.issued.since : time;
+          return { ...old, tries: undefined, unresolved: undefined, issued: { ...issued, since } };
+        });
+      });
+      await removeUnusedPems();
+    });
+  }
+}

@@ -1,0 +1,118 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import type { ClusterView } from '../cluster/clusterView';
+import { certificateCheck } from '../routing/haproxyConfig';
+import type { ServedCertificate, Tls } from '../routing/routes';
+import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
+import { runProgram } from '../system/program';
+import { Changes, log, SECOND } from '../system/timing';
+import { activeAccount, recordOf } from './schedule';
+import { idOf, readPem } from './store';
+
+/** For a start without quorum. */
+const SAVED = `${STATE_FOLDER}/certificates`;
+/** For HAProxy. It is in memory, so a full disk does not stop a renewal. */
+const SERVED = `${RUN_FOLDER}/certificates`;
+/** A redirect may lead to another router, which must have the certificate by then. */
+const SPREAD_MS = 5 * SECOND;
+
+const fileIn = (folder: string, domain: string): string => `${folder}/${idOf(domain)}.pem`;
+
+/** When the certificate expires. Undefined if it is not this domain's, or would make HAProxy refuse its configuration. */
+export async function checkPem(domain: string, pem: string): Promise<number | undefined> {
+  let leaf: X509Certificate;
+  try {
+    leaf = new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
+  if (leaf.checkHost(domain) === undefined) return undefined;
+  const folder = await mkdtemp(`${RUN_FOLDER}/check-`);
+  try {
+    await replaceFile(`${folder}/new.pem`, pem, 0o600);
+    await replaceFile(`${folder}/check.cfg`, certificateCheck(`${folder}/new.pem`));
+    const code = await runProgram(['haproxy', '-c', '-f', `${folder}/check.cfg`]);
+    if (code > 1) throw new Error(`HAProxy's check of a certificate ended with code ${code}.`);
+    return code === 0 ? Date.parse(leaf.validTo) : undefined;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function ensureFile(file: string, pem: string): Promise<void> {
+  if ((await readIfPresent(file)) !== pem) await replaceFile(file, pem, 0o600);
+}
+
+async function removeOthers(folder: string, domains: readonly string[]): Promise<void> {
+  const kept = new Set(domains.map((domain) => fileIn(folder, domain)));
+  for (const name of await readdir(folder).catch(() => []))
+    if (!kept.has(`${folder}/${name}`)) await rm(`${folder}/${name}`, { force: true });
+}
+
+/** This node's copies of the certificates. A copy is replaced only by one that has passed the check. */
+export class OwnCertificates {
+  readonly hints = new Changes();
+  /** The ids of certificates that are gone from Swarm, or broken. */
+  readonly lost = new Set<string>();
+  readonly #held = new Map<string, { readonly id: string; readonly pem: string; readonly expiresAt: number }>();
+  readonly #view: ClusterView;
+  readonly #onChange: () => void;
+
+  constructor(view: ClusterView, onChange: () => void) {
+    this.#view = view;
+    this.#onChange = onChange;
+  }
+
+  /** What the router serves for these hosts. Undefined: HTTPS is off. */
+  plan(hosts: readonly string[]): Tls | undefined {
+    const { state } = this.#view.known;
+    const account = activeAccount(state);
+    if (account === undefined) return undefined;
+    const certificates = hosts.flatMap((host): ServedCertificate[] => {
+      const [held, { issued }] = [this.#held.get(host), recordOf(state, host)];
+      if (held === undefined || issued === undefined || held.expiresAt <= Date.now()) return [];
+      const redirectFrom = Math.max(issued.since, account.onSince ?? 0) + SPREAD_MS;
+      return [{ host, id: held.id, file: fileIn(SERVED, host), redirectFrom, expiresAt: held.expiresAt }];
+    });
+    return { thumbprint: account.thumbprint, certificates };
+  }
+
+  /** `inUse`: the hosts whose files the running router's configuration names. Undefined: not known yet. */
+  async sync(inUse: () => readonly string[] | undefined): Promise<void> {
+    const wanted = (this.#view.known.state.certificates ?? []).flatMap(({ domain, issued }) =>
+      issued === undefined ? [] : { domain, id: issued.id },
+    );
+    const domains = wanted.map(({ domain }) => domain);
+    for (const domain of this.#held.keys()) if (!domains.includes(domain)) this.#held.delete(domain);
+    for (const { domain, id } of wanted) {
+      if (this.#held.get(domain)?.id !== id && !this.lost.has(id)) await this.#fetch(domain, id);
+      const pem = this.#held.get(domain)?.pem;
+      if (pem === undefined) continue;
+      await ensureFile(fileIn(SERVED, domain), pem);
+      await ensureFile(fileIn(SAVED, domain), pem).catch(() => undefined);
+    }
+    await removeOthers(SAVED, domains);
+    const hosts = inUse();
+    if (hosts !== undefined) await removeOthers(SERVED, [...domains, ...hosts]);
+  }
+
+  async #fetch(domain: string, id: string): Promise<void> {
+    // An earlier certificate is better than none.
+    const saved = this.#held.has(domain) ? undefined : await readIfPresent(fileIn(SAVED, domain));
+    if (saved !== undefined && (await this.#take(domain, saved)) && idOf(saved) === id) return;
+    if (!this.#view.hasQuorum) return;
+    const pem = await readPem(id);
+    if (pem !== undefined && (await this.#take(domain, pem))) return;
+    log(`The stored certificate of ${domain} is gone or broken.`);
+    this.lost.add(id);
+  }
+
+  async #take(domain: string, pem: string): Promise<boolean> {
+    const expiresAt = await checkPem(domain, pem);
+    if (expiresAt === undefined) return false;
+    await ensureFile(fileIn(SERVED, domain), pem);
+    this.#held.set(domain, { id: idOf(pem), pem, expiresAt });
+    this.#onChange();
+    return true;
+  }
+}

@@ -1,0 +1,69 @@
+/** When a domain's certificate is ordered, and what the user is told meanwhile. */
+import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
+import type { State } from '../cluster/records';
+import type { Certificate } from '../httpsProtocol';
+import { MINUTE } from '../system/timing';
+
+const DAY = 24 * 60 * MINUTE;
+/** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
+const PAUSES = [1, 5, 15, 45, 120] as const;
+const LONGEST_PAUSE = 360;
+/** After the user has enabled HTTPS again. However often that happens, an hour has at most five orders. */
+const ASKED_PAUSE = 20;
+export const ORDER_MS = 3 * MINUTE;
+
+/** All users of these services share one quota at Let's Encrypt. */
+export const hasSharedQuota = (domain: string): boolean => /\.(sslip|nip)\.io$/.test(domain);
+
+export const canBeCertified = (domain: string): boolean => domain.includes('.') && !domain.endsWith('.localhost');
+
+/** Undefined while HTTPS is off. */
+export const activeAccount = ({ https }: State): HttpsRecord | undefined =>
+  https?.onSince === undefined ? undefined : https;
+
+export const recordOf = ({ certificates }: State, domain: string): CertificateRecord =>
+  certificates?.find((record) => record.domain === domain) ?? { kind: 'certificate', domain };
+
+/** With a third of its life left, or half of a short one, as Let's Encrypt advises. */
+export const renewalTime = (now: number, expiresAt: number): number =>
+  now + Math.round((expiresAt - now) * (expiresAt - now < 10 * DAY ? 1 / 2 : 2 / 3));
+
+/** The tries at another authority don't count. */
+export const triesAt = ({ tries }: CertificateRecord, { directory }: HttpsRecord): CertificateRecord['tries'] =>
+  tries?.directory === directory ? tries : undefined;
+
+/** Infinity: not until the user enables HTTPS again. */
+export function nextOrderAt(record: CertificateRecord, account: HttpsRecord): number {
+  const issued = record.issued?.directory === account.directory ? record.issued : undefined;
+  const tries = triesAt(record, account);
+  if (tries === undefined) return issued?.renewAt ?? 0;
+  const isAskedAgain = account.acceptedAt > tries.lastAt;
+  // A renewal is not counted against the shared quota.
+  if (hasSharedQuota(record.domain) && issued === undefined && tries.isRefused === true && !isAskedAgain)
+    return Infinity;
+  const pause = Math.min(PAUSES[tries.count - 1] ?? LONGEST_PAUSE, isAskedAgain ? ASKED_PAUSE : Infinity);
+  return Math.max(tries.lastAt + pause * MINUTE, tries.notBefore ?? 0);
+}
+
+/** A removed domain's failures are kept while the authority counts them: it may be added again. */
+export const isForgettable = ({ tries }: CertificateRecord, now: number): boolean =>
+  tries === undefined || now > Math.max(tries.lastAt + 60 * MINUTE, tries.notBefore ?? 0);
+
+export function describeCertificate(state: State, domain: string, now: number): Certificate {
+  const named = { domain, hasSharedQuota: hasSharedQuota(domain) };
+  const account = activeAccount(state);
+  if (!canBeCertified(domain)) return { ...named, state: 'impossible' };
+  if (account === undefined) return { ...named, state: 'off' };
+  const record = recordOf(state, domain);
+  const { issued, unresolved } = record;
+  const known = issued !== undefined && issued.expiresAt > now ? { ...named, expiresAt: issued.expiresAt } : named;
+  const [nextTryAt, problem] = [nextOrderAt(record, account), triesAt(record, account)?.error];
+  if (nextTryAt === Infinity) return { ...known, state: 'givenUp', problem };
+  if (nextTryAt <= now && unresolved !== undefined) return { ...known, state: 'unresolved', problem: unresolved };
+  if (problem !== undefined) return { ...known, state: 'failed', problem, nextTryAt };
+  return { ...known, state: 'expiresAt' in known ? 'issued' : 'ordering' };
+}
+
+/** Where visitors find the app that has this name. */
+export const addressOf = (state: State, host: string): string =>
+  `${describeCertificate(state, host, Date.now()).expiresAt === undefined ? 'http' : 'https'}://${host}`;

@@ -1,0 +1,58 @@
+/** The part of `protocol.ts` for HTTPS. The extension checks the rules before a call, the agent again. */
+import * as v from 'valibot';
+
+const MOST_URL = 500;
+const MOST_EMAIL = 254;
+
+export function directoryProblem(url: string): string | undefined {
+  const parsed = /^https:\/\/[!-~]+$/.test(url) && URL.canParse(url) ? new URL(url) : undefined;
+  if (parsed === undefined || url.length > MOST_URL)
+    return `The directory of a certificate authority begins with https:// and has at most ${MOST_URL} characters.`;
+  return parsed.username === '' && parsed.password === ''
+    ? undefined
+    : 'The directory of a certificate authority must not contain a user name or password.';
+}
+
+/** uacme puts the address into JSON as it is. */
+export const emailProblem = (email: string): string | undefined =>
+  email.length <= MOST_EMAIL && /^\w[\w.+'-]*@[a-z0-9-]+(\.[a-z0-9-]+)+$/i.test(email)
+    ? undefined
+    : `Enter one email address of at most ${MOST_EMAIL} characters, such as ann@example.com.`;
+
+/** Also its staging service. Another authority may be inside a private network. */
+export const isLetsEncrypt = (directory: string): boolean => new URL(directory).hostname.endsWith('.letsencrypt.org');
+
+const Directory = v.pipe(
+  v.string(),
+  v.check(
+    (url) => directoryProblem(url) === undefined,
+    ({ input }) => directoryProblem(input) ?? '',
+  ),
+);
+const Email = v.pipe(
+  v.string(),
+  v.check(
+    (email) => emailProblem(email) === undefined,
+    ({ input }) => emailProblem(input) ?? '',
+  ),
+);
+
+/** `Certificate` in core/model/certificates.ts explains the fields. */
+export const Certificate = v.object({
+  domain: v.string(),
+  state: v.picklist(['off', 'impossible', 'ordering', 'issued', 'unresolved', 'failed', 'givenUp']),
+  expiresAt: v.optional(v.number()),
+  problem: v.optional(v.string()),
+  nextTryAt: v.optional(v.number()),
+  hasSharedQuota: v.boolean(),
+});
+export type Certificate = v.InferOutput<typeof Certificate>;
+
+export const HTTPS_CALLS = {
+  /** Accepts nothing. An authority may have no terms. */
+  readTerms: { input: v.object({ directory: Directory }), result: v.object({ url: v.optional(v.string()) }) },
+  /** Accepts the terms and makes an account. The leader orders the certificates afterwards. */
+  enableHttps: { input: v.object({ directory: Directory, email: v.optional(Email) }), result: v.object({}) },
+  /** Account and certificates stay stored: the authority limits new ones. */
+  disableHttps: { input: v.object({}), result: v.object({}) },
+} as const;

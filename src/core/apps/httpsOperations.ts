@@ -1,0 +1,54 @@
+import type { OperatorParts } from '../cluster/operatorParts';
+import { required } from '../manage/required';
+import { refuse } from '../model/appRules';
+import { isPublic } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import { HTTPS_PORT } from '../model/portNumbers';
+import type { Authority, Https } from '../ports/https';
+import type { Run } from '../ports/step';
+
+/** `Https` says what each call does. */
+export interface HttpsOperations {
+  findProblem(clusterId: string, authority: Authority): string | undefined;
+  readTerms(clusterId: string, directory: string, signal: AbortSignal): Promise<string | undefined>;
+  enable(clusterId: string, authority: Authority, signal: AbortSignal): Promise<void>;
+  disable(clusterId: string, signal: AbortSignal): Promise<void>;
+}
+
+export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId: string) => void): HttpsOperations {
+  const httpsOf = (id: string): Https =>
+    required(parts.deps.platformOf({ platform: parts.snapshotOf(id).software.name }), 'https');
+
+  async function ensurePossible(id: string, authority: Authority): Promise<void> {
+    const https = httpsOf(id);
+    refuse(https.findProblem(authority));
+    const cluster = parts.snapshotOf(id);
+    if (!isPublic(cluster) && https.isOnInternet(authority.directory))
+      refuse(`${cluster.name} can't be reached from the Internet, so it can't get certificates.`);
+    const isClosed = (): boolean => parts.snapshotOf(id).exposure?.publicPorts?.includes(HTTPS_PORT) === false;
+    if (isClosed()) await parts.deps.observer.refresh(id);
+    if (isClosed())
+      throw new ClusterError(
+        `Port ${HTTPS_PORT} of ${cluster.name} is closed, so redirected visitors would get no answer. Run Open Router Ports first.`,
+        { code: 'invalidInput', remedy: 'openRouterPorts' },
+      );
+  }
+
+  const change = (id: string, signal: AbortSignal, work: (https: Https, run: Run) => Promise<void>): Promise<void> =>
+    parts.operations
+      .beside(id, signal, async (until) => await work(httpsOf(id), await parts.jobs.open(id, until)))
+      .finally(() => onChange(id));
+
+  return {
+    findProblem: (id, authority) => httpsOf(id).findProblem(authority),
+    async readTerms(id, directory, signal) {
+      await ensurePossible(id, { directory });
+      return await httpsOf(id).readTerms(await parts.jobs.open(id, signal), directory);
+    },
+    async enable(id, authority, signal) {
+      await ensurePossible(id, authority);
+      await change(id, signal, (https, run) => https.enable(run, authority));
+    },
+    disable: (id, signal) => change(id, signal, (https, run) => https.disable(run)),
+  };
+}

@@ -1,0 +1,22 @@
+/** What is known about the certificate of one domain. Times are in milliseconds since the epoch. */
+export interface Certificate {
+  readonly domain: string;
+  /**
+   * `off`: the terms are not accepted. `impossible`: the name exists on one computer only. `unresolved`: it does not lead to the
+   * cluster. `givenUp`: it has had its one try. The last three of the list may also describe a renewal.
+   */
+  readonly state: 'off' | 'impossible' | 'ordering' | 'issued' | 'unresolved' | 'failed' | 'givenUp';
+  /** Present while the routers serve a valid certificate. */
+  readonly expiresAt?: number | undefined;
+  readonly problem?: string | undefined;
+  readonly nextTryAt?: number | undefined;
+  /** It is a name of sslip.io or nip.io. */
+  readonly hasSharedQuota: boolean;
+}
+
+export const SHARED_QUOTA =
+  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is often used up. So such a name is tried once.";
+
+/** `https://shop.example.com` if the name has a certificate. */
+export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>
+  `${certificates.some(({ domain, expiresAt }) => domain === host && expiresAt !== undefined) ? 'https' : 'http'}://${host}`;

@@ -9,6 +9,7 @@ interface Settings {
   'bootstrap.discoveryUrl': string;
   'bootstrap.method': Bootstrap | 'automatic';
   'deisctl.installerUrl': string;
+  'https.directoryUrl': string;
   mirrorUrl: string;
   'deisctl.release': string;
   'practice.speed': number | string;

@@ -34,6 +34,8 @@ export const NODE_STATES: Record<NodeState, string> = {
   gone: 'deleted',
 };
 
+export const READING = 'reading…';
+
 export const NO_MEMBER = 'no member';
 
 export const ROLES: Record<Vote, string> = {

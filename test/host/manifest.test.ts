@@ -95,7 +95,7 @@ describe('package.json', () => {
 
   it('workspace settings cannot change the addresses that receive a token', () => {
     const { properties } = manifest.contributes.configuration;
-    const addresses = ['digitalOcean.apiUrl', 'bootstrap.discoveryUrl', 'deisctl.installerUrl'];
+    const addresses = ['digitalOcean.apiUrl', 'https.directoryUrl', 'bootstrap.discoveryUrl', 'deisctl.installerUrl'];
 
     for (const key of addresses) assert.equal(properties[`deis.${key}`]?.scope, 'machine', key);
     for (const [key, setting] of Object.entries(properties)) assert.ok(setting.markdownDescription, key);

@@ -3,6 +3,7 @@ import { createApp } from './create';
 import { deployApp } from './deploy';
 import { destroyApp } from './destroy';
 import { addDomain, removeDomain } from './domains';
+import { disableHttps, enableHttps, showCertificates } from './https';
 import { openApp } from './open';
 import { rollBack } from './rollBack';
 import { runInApp } from './runInApp';
@@ -18,6 +19,9 @@ export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.setConfig': setConfig,
   'deis.app.addDomain': addDomain,
   'deis.app.removeDomain': removeDomain,
+  'deis.https.enable': enableHttps,
+  'deis.https.disable': disableHttps,
+  'deis.https.showCertificates': showCertificates,
   'deis.app.rollBack': rollBack,
   'deis.app.showLogs': showLogs,
   'deis.app.run': runInApp,

@@ -1,9 +1,14 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/appRules';
+import { SHARED_QUOTA } from '../../core/model/certificates';
+import { canHaveHttps } from '../calls/needs';
 import type { Command } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { findApp } from './findApp';
+import { Target } from '../target';
+import { findApp, type FoundApp } from './findApp';
+
+const DETAILS_MS = 5_000;
 
 export const addDomain: Command = async (services, call) => {
   const found = await findApp(services, call, 'add a domain to', 'domain');
@@ -13,8 +18,20 @@ export const addDomain: Command = async (services, call) => {
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
   if (domain === undefined) return;
   await withProgress(`Adding ${domain} to ${app}`, (context) => core.apps.addDomain(cluster.id, app, domain, context));
-  tell(call, `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`);
+  const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
+  if (call.by === 'user' && canHaveHttps(cluster)) void offerHttps(found, cleanDomain(domain), message);
+  else tell(call, message);
 };
+
+async function offerHttps({ core, cluster, app }: FoundApp, domain: string, message: string): Promise<void> {
+  const details = await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined);
+  const { state = 'impossible', hasSharedQuota } = details?.certificates?.find((one) => one.domain === domain) ?? {};
+  const isOn = state !== 'off' && state !== 'impossible';
+  const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
+  const buttons = state === 'off' ? ['Enable HTTPS…'] : [];
+  if ((await vscode.window.showInformationMessage([message, ...notes].join(' '), ...buttons)) !== undefined)
+    await vscode.commands.executeCommand('deis.https.enable', new Target(cluster.id));
+}
 
 const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
   vscode.window.showInputBox({

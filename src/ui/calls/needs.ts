@@ -11,6 +11,8 @@ export const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
 export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
   problem !== undefined || steps.some(({ state }) => state !== 'done');
 
+export const canHaveHttps = (cluster: ClusterSnapshot): boolean => cluster.software.hasHttps === true && isPublic(cluster);
+
 export interface KnownCluster {
   readonly cluster: ClusterSnapshot;
   readonly apps: ClusterApps | undefined;
@@ -33,6 +35,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   ),
   controlPanel: ({ cluster }) => hasControlPanel(cluster),
   droplets: ({ cluster }) => hasDroplets(cluster),
+  https: ({ cluster }) => canHaveHttps(cluster),
   network: ({ cluster }) => !isOnComputer(cluster),
   public: ({ cluster }) => isPublic(cluster),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),

@@ -4,15 +4,15 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { UnitHealth } from '../../core/model/unitHealth';
 import type { Operator } from '../../core/operator';
 import { appTarget, Target } from '../target';
-import { age, count, lastSeen } from '../words';
+import { age, count, lastSeen, READING } from '../words';
 import { appsToShow, processesOf, type ShownProcess } from './appProcesses';
+import { domainsRow } from './domainsRow';
 import { groupIcon, UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { platformSuffix } from './rowContext';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';
 
-const READING = 'reading…';
 /** Older releases are offered by Roll Back. */
 const MAX_RELEASES = 20;
 
@@ -197,30 +197,6 @@ function releaseRow(
     tooltip: tooltip(`Release v${version} of ${app}`, [['Created', when]], summary),
   });
 }
-
-function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
-  const domains = details?.domains ?? [];
-  return new Row({
-    id: `${cluster.id}/app/${app}/domains`,
-    label: 'Domains',
-    description: details === undefined ? READING : domains.length === 0 ? 'none of its own' : String(domains.length),
-    icon: new vscode.ThemeIcon('globe'),
-    context: 'appDomains',
-    target: appTarget(cluster, { name: app }),
-    tooltip: `Domains in addition to ${cluster.domain === undefined ? "the app's address" : `${app}.${cluster.domain}`}.`,
-    ...(domains.length === 0 ? {} : { children: () => domains.map((domain) => domainRow(cluster, app, domain)) }),
-  });
-}
-
-const domainRow = (cluster: ClusterSnapshot, app: string, domain: string): Row =>
-  new Row({
-    id: `${cluster.id}/app/${app}/domain/${domain}`,
-    label: domain,
-    icon: new vscode.ThemeIcon('link'),
-    context: 'appDomain',
-    target: appTarget(cluster, { name: app, domain }),
-    tooltip: `The routers send requests for ${domain} to ${app}.`,
-  });
 
 function configRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
   const names = details?.configNames ?? [];

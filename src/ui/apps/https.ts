@@ -1,0 +1,112 @@
+import * as vscode from 'vscode';
+import { hasPlatform } from '../../core/model/apps';
+import { SHARED_QUOTA } from '../../core/model/certificates';
+import { invalidInput } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import type { Authority } from '../../core/ports/https';
+import type { Arguments } from '../arguments';
+import { canHaveHttps } from '../calls/needs';
+import type { Command } from '../calls/services';
+import { describeCertificate } from '../describeCertificate';
+import { choose, confirm, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { readSetting } from '../settings';
+import { resolveTarget } from '../target';
+import { findApp } from './findApp';
+
+const CHOICE = {
+  cluster: (cluster: ClusterSnapshot) => canHaveHttps(cluster) && hasPlatform(cluster),
+  none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
+};
+
+export const enableHttps: Command = async ({ operator }, call) => {
+  const given = call.by === 'program' ? readAuthority(call.args) : undefined;
+  const found = await resolveTarget(operator, call, { question: 'Which cluster should get HTTPS?', ...CHOICE });
+  if (found === undefined) return undefined;
+  const { id, name } = found.cluster;
+  const core = await operator.get();
+  const directory = given?.directory ?? readSetting('https.directoryUrl').trim();
+  const termsUrl = await withProgress('Asking the certificate authority for its terms', ({ signal }) =>
+    core.apps.https.readTerms(id, directory, signal),
+  );
+  const authority = given ?? (await askForConsent(core, found.cluster, directory, termsUrl));
+  if (authority === undefined) return undefined;
+  await withProgress(`Enabling HTTPS on ${name}`, ({ signal }) => core.apps.https.enable(id, authority, signal));
+  tell(call, `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`);
+  return call.by === 'program' ? { termsUrl } : undefined;
+};
+
+function readAuthority(args: Arguments): Authority {
+  args.allow('cluster', 'acceptTerms', 'email', 'directoryUrl', 'confirmed');
+  if (!args.boolean('acceptTerms', false))
+    throw invalidInput('Enable HTTPS needs "acceptTerms": true, which accepts the terms of the certificate authority.');
+  return {
+    directory: args.string('directoryUrl', readSetting('https.directoryUrl')).trim(),
+    email: args.has('email') ? args.string('email').trim() : undefined,
+  };
+}
+
+async function askForConsent(
+  { apps }: Operator,
+  cluster: ClusterSnapshot,
+  directory: string,
+  termsUrl: string | undefined,
+): Promise<Authority | undefined> {
+  const { host } = new URL(directory);
+  const title = host === 'acme-v02.api.letsencrypt.org' ? "Let's Encrypt" : host;
+  const withEmail = (text: string): Authority => ({ directory, email: text.trim() === '' ? undefined : text.trim() });
+  const email = await vscode.window.showInputBox({
+    title: `Enable HTTPS on ${cluster.name}`,
+    prompt: `An email address for notices from ${title}. It is optional: the cluster renews certificates by itself.`,
+    placeHolder: 'No address',
+    ignoreFocusOut: true,
+    validateInput: (text) => apps.https.findProblem(cluster.id, withEmail(text)),
+  });
+  if (email === undefined) return undefined;
+  const detail = [
+    termsUrl === undefined ? `${title} names no terms.` : `The terms: ${termsUrl}`,
+    `${cluster.name} will order and renew a certificate for every domain of its apps, and redirect HTTP to HTTPS. The names appear in public certificate logs.`,
+    ...(/\.(sslip|nip)\.io$/.test(cluster.domain ?? '') ? [SHARED_QUOTA] : []),
+  ].join('\n\n');
+  const [accept, read] = ['Accept and Enable', 'Read Terms'];
+  // A modal dialog shows no links.
+  const link = /^https?:\/\//.test(termsUrl ?? '') ? termsUrl : undefined;
+  const buttons = link === undefined ? [accept] : [accept, read];
+  for (;;) {
+    const question = `Accept the terms of ${title}?`;
+    const answer = await vscode.window.showInformationMessage(question, { modal: true, detail }, ...buttons);
+    if (answer !== read || link === undefined) return answer === accept ? withEmail(email) : undefined;
+    await vscode.env.openExternal(vscode.Uri.parse(link));
+  }
+}
+
+export const disableHttps: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Disable HTTPS');
+  const found = await resolveTarget(operator, call, { question: 'Which cluster should lose HTTPS?', ...CHOICE });
+  if (found === undefined) return;
+  const { id, name } = found.cluster;
+  const detail = 'All its apps answer over HTTP only: links with https:// fail, and no certificate is renewed.';
+  if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
+  const core = await operator.get();
+  await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
+  tell(call, `HTTPS is off on ${name}.`);
+};
+
+/** A row of the tree has no room for the authority's whole answer. */
+export const showCertificates: Command = async (services, call) => {
+  const found = await findApp(services, call, 'see the certificates of');
+  if (found === undefined) return undefined;
+  const { core, cluster, app } = found;
+  const { certificates = [] } = await withProgress(`Reading the certificates of ${app}`, ({ signal }) =>
+    core.apps.readDetails(cluster.id, app, signal),
+  );
+  if (call.by === 'program') return certificates;
+  const items = certificates.map((certificate) => {
+    const { short, long } = describeCertificate(cluster, certificate);
+    return { label: certificate.domain, description: short, detail: long };
+  });
+  if (items.length === 0) tell(call, `${cluster.name} orders no certificates.`);
+  else await choose(items, { title: `Certificates of ${app}` });
+  return undefined;
+};

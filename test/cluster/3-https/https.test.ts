@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { connect } from 'node:net';
+import { Readable, type Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { after, before, describe, it } from 'node:test';
+import type { TLSSocket } from 'node:tls';
+import { clusterTag } from '../../../src/core/model/cluster';
+import { readStatus } from '../../../src/core/nodes/readStatus';
+import type { Container } from '../../../src/providers/local/containers';
+import { deploy, destroyApps, folderOf } from '../2-apps/apps';
+import { eventually } from '../rig/eventually';
+import { containers } from '../rig/nodes';
+import { addName, startPebble, type Pebble } from '../rig/pebble';
+import { context, sharedCluster, type OpenCluster } from '../rig/window';
+
+const app = 'secure';
+const [NAME, ELSEWHERE, REFUSED, SHARED] = ['www.secure.test', 'old.secure.test', 'no.secure.test', 'secure.sslip.io'];
+/** The cluster renews after half of it. */
+const LIFE_SECONDS = 60;
+const { signal } = context;
+
+/** Answers with X-Forwarded-Proto, and echoes after an upgrade. */
+const SERVER = String.raw`while read -r name value && [ -n "$value" ]; do
+  case $name in upgrade:) upgrade=1 ;; x-forwarded-proto:) proto=$value ;; esac
+done
+[ -n "$upgrade" ] || exec printf 'HTTP/1.0 200 OK\r\n\r\n%s' "$proto"
+printf 'HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n'
+exec cat`;
+
+/** One story: each case goes on where the last one ended. */
+describe("HTTPS with Debian's pebble", () => {
+  let cluster: OpenCluster;
+  let pebble: Pebble;
+  let nodes: Container[];
+  /** The issuer and one more node, which go off. */
+  let doomed: Container[];
+  let staying: Container[];
+  let node: Container;
+
+  const send = ({ address }: Container, options: https.RequestOptions): http.ClientRequest =>
+    (options.protocol === 'https:' ? https : http)
+      .request({
+        ...{ host: address, servername: NAME, ca: pebble.root, agent: false, signal: AbortSignal.timeout(120_000) },
+        ...options,
+        headers: { host: NAME, ...(options.headers as http.OutgoingHttpHeaders) },
+      })
+      .end();
+
+  /** The status with the body or the redirect, and the certificate. */
+  async function ask(router: Container, options: https.RequestOptions = {}) {
+    const [reply] = (await once(send(router, options), 'response')) as [IncomingMessage];
+    const certificate = options.protocol === 'https:' ? (reply.socket as TLSSocket).getPeerCertificate() : undefined;
+    return { answer: `${reply.statusCode} ${reply.headers.location ?? ''}${(await text(reply)).trim()}`, certificate };
+  }
+  const askSecurely = (router: Container, options: https.RequestOptions = {}) =>
+    ask(router, { protocol: 'https:', ...options });
+
+  async function stateOf(domain: string) {
+    const { certificates } = await cluster.operator.apps.readDetails(cluster.id, app, signal);
+    return certificates?.find((one) => one.domain === domain) ?? assert.fail(`${domain} is not listed.`);
+  }
+
+  before(async () => {
+    [cluster, pebble] = await Promise.all([sharedCluster(), startPebble(LIFE_SECONDS, [REFUSED, SHARED])]);
+    nodes = await containers.list(clusterTag(cluster.id));
+    const Dockerfile = 'FROM busybox\nCOPY server /\nCMD ["nc", "-ll", "-p", "80", "-e", "/bin/sh", "/server"]\n';
+    await deploy(cluster, app, folderOf({ Dockerfile, server: SERVER }));
+    const leader = (await cluster.look()).nodes.find(({ etcd }) => etcd === 'leader') ?? assert.fail('No leader.');
+    const sorted = nodes.toSorted((a, b) => Number(b.name === leader.name) - Number(a.name === leader.name));
+    [doomed, staying] = [sorted.slice(0, 2), sorted.slice(2)];
+    node = staying[0] ?? assert.fail();
+    for (const name of [NAME, REFUSED, SHARED]) addName(name, ...staying.map(({ address }) => address));
+    addName(ELSEWHERE, node.address, '203.0.113.2');
+    await Promise.all(
+      [NAME, ELSEWHERE, REFUSED, SHARED].map((name) => cluster.operator.apps.addDomain(cluster.id, app, name, context)),
+    );
+  });
+
+  after(async () => {
+    try {
+      await cluster.operator.apps.https.disable(cluster.id, signal);
+    } finally {
+      await Promise.all([pebble.close(), destroyApps(cluster, app)]);
+    }
+  });
+
+  it('nothing is ordered before the terms are accepted', async () => {
+    const { https: calls } = cluster.operator.apps;
+    assert.match((await calls.readTerms(cluster.id, pebble.directory, signal)) ?? '', /^data:text\/plain,/);
+    await assert.rejects(
+      calls.enable(cluster.id, { directory: 'https://acme-v02.api.letsencrypt.org/directory' }, signal),
+      /can't be reached from the Internet/,
+    );
+    assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
+    assert.doesNotMatch(pebble.log(), /accounts in memory/);
+  });
+
+  it('every router serves the certificate, and HTTP redirects', async () => {
+    await cluster.operator.apps.https.enable(cluster.id, { directory: pebble.directory, email: 'a@b.test' }, signal);
+    await eventually(async () => {
+      for (const router of nodes) {
+        assert.equal((await askSecurely(router, { headers: { 'x-forwarded-proto': 'http' } })).answer, '200 https');
+        const post = { method: 'POST', path: '/a%20b?c=d', headers: { host: `${NAME.toUpperCase()}:80` } };
+        assert.equal((await ask(router, post)).answer, `308 https://${NAME}/a%20b?c=d`);
+      }
+      assert.equal((await stateOf(NAME)).state, 'issued');
+      assert.equal((await ask(node, { path: '/health-check' })).answer, '200 http');
+      assert.match((await ask(node, { path: '/.well-known/acme-challenge/abc' })).answer, /^200 abc\.[\w-]{43}$/);
+      assert.match((await askSecurely(node, { headers: { host: ELSEWHERE } })).answer, /^421 /);
+      // As the dashboard and a drill ask.
+      const ports: number[] = [];
+      const dial = (port: number) => (ports.push(port), Promise.resolve(connect(port, node.address)));
+      assert.deepEqual([await readStatus(dial, { host: NAME, path: '/' }, signal), ports], [200, [80, 443]]);
+    });
+  });
+
+  it('a name without a certificate says why, and stays on HTTP', async () => {
+    await eventually(async () => {
+      const states = await Promise.all([`${app}.localhost`, ELSEWHERE, REFUSED, SHARED].map(stateOf));
+      assert.deepEqual(
+        states.map(({ state }) => state),
+        ['impossible', 'unresolved', 'failed', 'givenUp'],
+      );
+      assert.match(states[1]?.problem ?? '', /203\.0\.113\.2, which does not answer/);
+      assert.match(states[2]?.problem ?? '', /rejectedIdentifier/);
+    });
+    assert.doesNotMatch(pebble.log(), /old\.secure/);
+    assert.equal((await ask(node, { headers: { host: REFUSED } })).answer, '200 http');
+    await assert.rejects(askSecurely(node, { servername: REFUSED, rejectUnauthorized: false }));
+  });
+
+  it('it is renewed while its issuer and one more node are off, and no connection breaks', async () => {
+    await Promise.all(doomed.map(({ id }) => containers.power(id, 'power_off')));
+    const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==' };
+    const first = await eventually(async () => (await askSecurely(node)).certificate ?? assert.fail());
+    const socket = await eventually(async () => {
+      const headers = { connection: 'Upgrade', upgrade: 'websocket', ...key };
+      const upgrade = send(node, { protocol: 'https:', headers, signal });
+      upgrade.on('response', (reply) => upgrade.emit('error', new Error(`Status ${reply.resume().statusCode}`)));
+      return ((await once(upgrade, 'upgrade')) as [unknown, Duplex])[1];
+    });
+    const broken: unknown[] = [];
+    await eventually(async () => {
+      const answers = await Promise.all(staying.map((router) => askSecurely(router))).catch((error: unknown) => {
+        // A slow machine may renew only after the expiry.
+        if (Date.now() < Date.parse(first.valid_to)) broken.push(error);
+        throw error;
+      });
+      for (const { certificate } of answers) assert.notEqual(certificate?.serialNumber, first.serialNumber);
+    });
+    assert.deepEqual(broken, []);
+    socket.write('still here');
+    assert.equal(await text(Readable.from(socket).take(1)), 'still here');
+    assert.equal((await stateOf(SHARED)).state, 'givenUp');
+  });
+
+  it('a removed domain loses its certificate, also on a node that was off', async () => {
+    await Promise.all(doomed.map(({ id }) => containers.power(id, 'power_on')));
+    await cluster.operator.apps.removeDomain(cluster.id, app, NAME, context);
+    await assert.rejects(askSecurely(node));
+    await eventually(async () => {
+      for (const { name } of [node, ...doomed]) {
+        const left = 'docker config ls -q -f label=deis.pem && find /var/lib/deis /run/deis -path "*/certificates/*"';
+        assert.equal(await cluster.onNode(name, 'sudo', 'sh', '-c', left), '');
+      }
+    });
+  });
+});

@@ -6,14 +6,14 @@ import { runOnNodes } from '../../../nodesRun';
 import { FakeClock } from '../../fakes/fakeClock';
 
 /** `statusOf`: what the router answers for a path. */
-async function isAnswering(statusOf: (path: string) => number): Promise<boolean> {
+async function isAnswering(statusOf: (path: string, host?: string) => number): Promise<boolean> {
   const node = {
     name: 'deis-1',
     publicAddress: '203.0.113.1',
     privateAddress: '10.132.0.1',
     isUp: true,
     exec: () => Promise.reject(new Error('not needed')),
-    request: ({ path }: HttpRequest) => Promise.resolve({ status: statusOf(path), headers: {}, body: '' }),
+    request: ({ path, headers }: HttpRequest) => Promise.resolve({ status: statusOf(path, headers?.['host']), headers: {}, body: '' }),
   };
   return await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com');
 }
@@ -22,6 +22,11 @@ describe('The first answer of a deployed app', () => {
   it('An app that the routers do not know, as without EXPOSE, is not reported as running', async () => {
     assert.equal(await isAnswering((path) => (path.startsWith('/health-check') ? 200 : 404)), false);
     assert.equal(await isAnswering(() => 503), false);
+  });
+
+  it("A router's redirect to HTTPS is not the app's answer", async () => {
+    assert.equal(await isAnswering((_, host) => (host === 'shop.localhost' ? 503 : 308)), false);
+    assert.equal(await isAnswering((_, host) => (host === 'shop.localhost' ? 200 : 308)), true);
   });
 
   it('An app that answers its first page with 404 is reported as running when the routers know it', async () => {

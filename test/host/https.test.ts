@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import type { AppDetails } from '../../src/core/model/apps';
+import type { Certificate } from '../../src/core/model/certificates';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { Operator } from '../../src/core/operator';
+import { appCommands } from '../../src/ui/apps/commands';
+import type { Services } from '../../src/ui/calls/services';
+import { LazyOperator } from '../../src/ui/lazyOperator';
+import { readCall } from '../../src/ui/target';
+import { domainsRow } from '../../src/ui/tree/domainsRow';
+import { DEIS } from '../software';
+import { answerBoxes } from './window';
+
+const TERMS = 'https://ca.test/terms.pdf';
+const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
+
+const cluster: ClusterSnapshot = {
+  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', summary: '', domain: 'x.sslip.io' },
+  ...{ nodes: [], units: [], missingUnits: [], steps: [], cost: { hourly: 0, monthly: 0, sinceCreation: 0 } },
+  software: { ...DEIS, hasHttps: true },
+  platform: { state: 'complete', missing: [], stopped: [] },
+};
+
+/** The first is the app's address. */
+function detailsOf(...states: Omit<Certificate, 'domain' | 'hasSharedQuota'>[]): AppDetails {
+  const certificates = states.map((state, n) => ({ ...state, domain: `${n}.test`, hasSharedQuota: n === 0 }));
+  const domains = certificates.slice(1).map(({ domain }) => domain);
+  return { processes: [], releases: [], withImage: [], configNames: [], domains, certificates };
+}
+
+describe('HTTPS in the window', () => {
+  let enabled: unknown[];
+  let boxes: ReturnType<typeof answerBoxes> | undefined;
+  beforeEach(() => (enabled = []));
+  afterEach(() => boxes?.restore());
+
+  async function run(id: string, argument?: unknown): Promise<unknown> {
+    const https: Operator['apps']['https'] = {
+      findProblem: () => undefined,
+      readTerms: () => Promise.resolve(TERMS),
+      enable: (_id, authority) => Promise.resolve(void enabled.push(authority)),
+      disable: () => Promise.resolve(),
+    };
+    const core = { apps: { https }, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
+    const operator = new LazyOperator(
+      () => Promise.resolve(core as unknown as Operator),
+      () => Promise.resolve(true),
+    );
+    return await appCommands[id]?.({ operator } as unknown as Services, readCall(argument));
+  }
+
+  it('a user accepts the terms in a dialog that names them', async () => {
+    boxes = answerBoxes('', undefined, ' ann@example.com ', 'Accept and Enable');
+    await run('deis.https.enable');
+    assert.deepEqual(enabled, []);
+    await run('deis.https.enable');
+
+    assert.deepEqual(enabled, [{ directory: LETS_ENCRYPT, email: 'ann@example.com' }]);
+    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*tried once/);
+    assert.deepEqual(boxes.shown[1]?.buttons, ['Accept and Enable', 'Read Terms']);
+  });
+
+  it('a program accepts them with an argument', async () => {
+    await assert.rejects(run('deis.https.enable', { cluster: cluster.id, confirmed: true }), /"acceptTerms": true/);
+    await assert.rejects(run('deis.https.disable', { cluster: cluster.id }), /"confirmed": true/);
+    const args = { cluster: cluster.id, acceptTerms: true, directoryUrl: 'https://ca.test/dir' };
+
+    assert.deepEqual(await run('deis.https.enable', args), { termsUrl: TERMS });
+    assert.deepEqual(enabled, [{ directory: 'https://ca.test/dir', email: undefined }]);
+  });
+
+  it("a domain's row shows the expiry, or why there is no certificate", () => {
+    const rowsOf = (details: AppDetails, shown = cluster): string[] =>
+      domainsRow(shown, 'shop', details)
+        .children()
+        .map(({ facts }) => `${facts.context ?? ''} ${facts.description ?? ''}`);
+    const [expiresAt, nextTryAt] = [Date.UTC(2099, 2, 4), Date.now() + 45 * 60_000 + 25_000];
+    const off = detailsOf({ state: 'off' }, { state: 'off' });
+    const on = detailsOf(
+      { state: 'givenUp', problem: 'No' },
+      { state: 'issued', expiresAt },
+      { state: 'unresolved', problem: 'No', expiresAt },
+      { state: 'failed', problem: 'No', nextTryAt },
+    );
+
+    assert.deepEqual(rowsOf(on), [
+      'appAddress.httpsFailed no certificate: tried once, refused',
+      'appDomain.httpsOn HTTPS · expires 2099-03-04',
+      'appDomain.httpsOn not renewed: does not point here · expires 2099-03-04',
+      'appDomain.httpsFailed no certificate: order failed, next try in 45 min',
+    ]);
+    assert.equal(rowsOf(off)[0], 'appAddress.httpsOff no certificate: terms not accepted');
+    assert.deepEqual(rowsOf(off, { ...cluster, provider: 'local' }), ['appDomain no certificate: the cluster is not public']);
+  });
+});

@@ -47,7 +47,10 @@ function describeState(
     case 'unresolved':
       return { short: 'does not point here', long: `${problem} The cluster checks it every minute.` };
     case 'givenUp':
-      return { short: 'tried once, refused', long: `${problem}. Use your own domain, or run Enable HTTPS for another try.` };
+      return {
+        short: 'tried once, refused',
+        long: `${problem}. Use your own domain, or run Enable HTTPS for another try.`,
+      };
     case 'failed': {
       const when = nextTryAt > now ? `in ${age(nextTryAt - now)}` : 'now';
       return { short: `order failed, next try ${when}`, long: `${problem}. The next try is ${when}.` };

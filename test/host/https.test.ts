@@ -91,6 +91,8 @@ describe('HTTPS in the window', () => {
       'appDomain.httpsFailed no certificate: order failed, next try in 45 min',
     ]);
     assert.equal(rowsOf(off)[0], 'appAddress.httpsOff no certificate: terms not accepted');
-    assert.deepEqual(rowsOf(off, { ...cluster, provider: 'local' }), ['appDomain no certificate: the cluster is not public']);
+    assert.deepEqual(rowsOf(off, { ...cluster, provider: 'local' }), [
+      'appDomain no certificate: the cluster is not public',
+    ]);
   });
 });

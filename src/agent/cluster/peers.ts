@@ -26,7 +26,12 @@ const Progress = v.object({
   imageProblem: v.optional(v.string()),
   /** What the router serves. Absent while it does not run. */
   routed: v.optional(
-    v.object({ domain: v.optional(v.string()), hosts: v.array(v.string()), ids: v.array(v.string()), hasHttps: v.optional(v.boolean()) }),
+    v.object({
+      domain: v.optional(v.string()),
+      hosts: v.array(v.string()),
+      ids: v.array(v.string()),
+      hasHttps: v.optional(v.boolean()),
+    }),
   ),
 });
 export type Progress = v.InferOutput<typeof Progress>;

@@ -107,7 +107,8 @@ export class Issuer {
       await this.#store(domain, directory, await order(account, domain, ORDER_MS));
       log(`Got a certificate for ${domain}.`);
     } catch (error) {
-      const { message, isRefused, notBefore } = error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
+      const { message, isRefused, notBefore } =
+        error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
       // The pause begins at the failure.
       const failed = { ...tries, lastAt: Date.now(), error: message, isRefused, notBefore };
       await patiently(() =>

@@ -50,7 +50,9 @@ async function ask(address: string, domain: string, account: HttpsRecord): Promi
 export async function findReach(domain: string, account: HttpsRecord): Promise<Reach> {
   const found = await lookup(domain, { all: true }).catch(() => []);
   const addresses = [...new Set(found.map(({ address }) => address))].sort().slice(0, MOST_ADDRESSES);
-  return await Promise.all(addresses.map(async (address) => ({ address, answer: await ask(address, domain, account) })));
+  return await Promise.all(
+    addresses.map(async (address) => ({ address, answer: await ask(address, domain, account) })),
+  );
 }
 
 /**

@@ -8,7 +8,11 @@ import { runProgram } from '../system/program';
 import { MINUTE, SECOND, within } from '../system/timing';
 
 /** The routers compute the answer to a challenge, so the hook only chooses its type. */
-export const ACME_HOOK = { path: '/usr/local/lib/deis/acme-hook', text: '#!/bin/sh\n[ "$2" = http-01 ]\n', mode: 0o755 };
+export const ACME_HOOK = {
+  path: '/usr/local/lib/deis/acme-hook',
+  text: '#!/bin/sh\n[ "$2" = http-01 ]\n',
+  mode: 0o755,
+};
 
 const KEPT_LINES = 300;
 const MOST_MESSAGE = 500;

@@ -37,7 +37,8 @@ export async function publicAddressOf(run: PlatformRun, app: string, host: strin
 
 export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
   findLocal: async (clusterId, app, signal) => localAddressOf(await parts.jobs.open(clusterId, signal), app),
-  findPublic: async (clusterId, app, host, signal) => publicAddressOf(await parts.jobs.open(clusterId, signal), app, host),
+  findPublic: async (clusterId, app, host, signal) =>
+    publicAddressOf(await parts.jobs.open(clusterId, signal), app, host),
   async connectToRouter(clusterId, signal) {
     const { dialer } = (await parts.jobs.open(clusterId, signal)).provider;
     const cluster = parts.snapshotOf(clusterId);

@@ -77,10 +77,20 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */
-async function findAnswer(run: PlatformRun, app: string, released: Released, context: DeployContext): Promise<Deployed> {
+async function findAnswer(
+  run: PlatformRun,
+  app: string,
+  released: Released,
+  context: DeployContext,
+): Promise<Deployed> {
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
   if (isServed) context.report('Waiting for the first answer', 0.9);
   const isAnswering = isServed && (await waitForAnswer(run, host));
-  return { app, address: localAddressOf(run, app) ?? (await publicAddressOf(run, app, host)), isAnswering, ...released };
+  return {
+    app,
+    address: localAddressOf(run, app) ?? (await publicAddressOf(run, app, host)),
+    isAnswering,
+    ...released,
+  };
 }

@@ -63,7 +63,8 @@ export async function askRouter(
   const page = pageOf(address, host, path);
   try {
     return await timeout.run(ANSWER_MS, signal, (until) =>
- readStatus((port) => provider.dialer.connect(address, port, until), page, until));
+      readStatus((port) => provider.dialer.connect(address, port, until), page, until),
+    );
   } catch {
     signal.throwIfAborted();
     return undefined; // Refused, reset or silent.

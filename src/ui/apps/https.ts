@@ -33,7 +33,10 @@ export const enableHttps: Command = async ({ operator }, call) => {
   const authority = given ?? (await askForConsent(core, found.cluster, directory, termsUrl));
   if (authority === undefined) return undefined;
   await withProgress(`Enabling HTTPS on ${name}`, ({ signal }) => core.apps.https.enable(id, authority, signal));
-  tell(call, `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`);
+  tell(
+    call,
+    `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`,
+  );
   return call.by === 'program' ? { termsUrl } : undefined;
 };
 

@@ -58,7 +58,8 @@ async function findUrl(
   if (local !== undefined) return `${local}/`;
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
   const host = cluster.domain === undefined || !isPublic(cluster) ? undefined : `${app}.${cluster.domain}`;
-  if (host !== undefined && (await hasAddress(host))) return `${await core.apps.addresses.findPublic(cluster.id, app, host, signal)}/`;
+  if (host !== undefined && (await hasAddress(host)))
+    return `${await core.apps.addresses.findPublic(cluster.id, app, host, signal)}/`;
   const port = await openLocalRouter({ operator: core, clusterId: cluster.id, log, context });
   return `http://${app}.localhost:${port}/`;
 }

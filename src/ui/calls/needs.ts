@@ -11,7 +11,8 @@ export const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
 export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
   problem !== undefined || steps.some(({ state }) => state !== 'done');
 
-export const canHaveHttps = (cluster: ClusterSnapshot): boolean => cluster.software.hasHttps === true && isPublic(cluster);
+export const canHaveHttps = (cluster: ClusterSnapshot): boolean =>
+  cluster.software.hasHttps === true && isPublic(cluster);
 
 export interface KnownCluster {
   readonly cluster: ClusterSnapshot;

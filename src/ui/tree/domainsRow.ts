@@ -19,7 +19,11 @@ export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDe
   const number = domains.length === 0 ? 'none of its own' : String(domains.length);
   const address = cluster.domain === undefined ? "the app's address" : `${app}.${cluster.domain}`;
   const rowOf = (domain: string): Row =>
-    domainRow(cluster, { app, domain, isOwn: own.includes(domain) }, certificates.find((one) => one.domain === domain));
+    domainRow(
+      cluster,
+      { app, domain, isOwn: own.includes(domain) },
+      certificates.find((one) => one.domain === domain),
+    );
   return new Row({
     id: `${cluster.id}/app/${app}/domains`,
     label: 'Domains',
@@ -27,7 +31,10 @@ export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDe
     icon: new vscode.ThemeIcon('globe'),
     context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}`,
     target: appTarget(cluster, { name: app }),
-    tooltip: domains.length > own.length ? `The names of ${app}, and their certificates.` : `Domains in addition to ${address}.`,
+    tooltip:
+      domains.length > own.length
+        ? `The names of ${app}, and their certificates.`
+        : `Domains in addition to ${address}.`,
     ...(domains.length === 0 ? {} : { children: () => domains.map(rowOf) }),
   });
 }

@@ -44,7 +44,10 @@ describe('The schedule of orders', () => {
   });
 
   it('renews by the lifetime, and at once for another authority', () => {
-    assert.deepEqual([renewalTime(0, 90 * DAY), renewalTime(0, 45 * DAY), renewalTime(0, 90_000)], [60 * DAY, 30 * DAY, 45_000]);
+    assert.deepEqual(
+      [renewalTime(0, 90 * DAY), renewalTime(0, 45 * DAY), renewalTime(0, 90_000)],
+      [60 * DAY, 30 * DAY, 45_000],
+    );
     const record: CertificateRecord = { kind: 'certificate', domain: 'a.test', issued };
     assert.equal(nextOrderAt(record, account), 60 * DAY);
     assert.equal(nextOrderAt({ ...failed('a.test'), issued }, { ...account, directory: 'https://other.test' }), 0);
@@ -110,7 +113,8 @@ uacme: the server reported the following error:
 describe('What the user gives for HTTPS', () => {
   it('never becomes an option or JSON of uacme', () => {
     assert.deepEqual([emailProblem("o'neil+ca@example.com"), directoryProblem(directory)], [undefined, undefined]);
-    for (const email of ['-y@a.test', 'a"@a.test', 'a@a.test,b@a.test', 'a@b', '']) assert.ok(emailProblem(email), email);
+    for (const email of ['-y@a.test', 'a"@a.test', 'a@a.test,b@a.test', 'a@b', ''])
+      assert.ok(emailProblem(email), email);
     for (const url of ['http://ca.test', '-s', 'https://a:b@ca.test', 'https://ca.test/ x', 'https://'])
       assert.ok(directoryProblem(url), url);
   });

@@ -13,7 +13,8 @@ async function isAnswering(statusOf: (path: string, host?: string) => number): P
     privateAddress: '10.132.0.1',
     isUp: true,
     exec: () => Promise.reject(new Error('not needed')),
-    request: ({ path, headers }: HttpRequest) => Promise.resolve({ status: statusOf(path, headers?.['host']), headers: {}, body: '' }),
+    request: ({ path, headers }: HttpRequest) =>
+      Promise.resolve({ status: statusOf(path, headers?.['host']), headers: {}, body: '' }),
   };
   return await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com');
 }

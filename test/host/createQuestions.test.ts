@@ -3,7 +3,7 @@ import type { Size } from '../../src/core/model/cloud';
 import type { Choices } from '../../src/core/model/requests';
 import { instanceItems, regionItems, sizeItems } from '../../src/ui/create/items';
 import { providerItems } from '../../src/ui/create/places';
-import { runSteps, type Outcome } from '../../src/ui/create/wizard';
+import { runSteps, type Outcome } from '../../src/ui/wizard';
 
 const size = (slug: string, diskGb: number, priceMonthly: number, regionSlugs = ['nyc3']): Size => ({
   slug,

@@ -3,7 +3,7 @@ import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/cr
 import type { Invitation, UserRequest } from '../../core/ports/users';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { ask, askFor, pick, runSteps, type Outcome } from '../create/wizard';
+import { ask, askFor, pick, runSteps, type Outcome } from '../wizard';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { withRunningPlatform } from './withPlatform';

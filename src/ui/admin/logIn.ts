@@ -1,7 +1,7 @@
 import { parsePassword, parseUsername } from '../../core/model/credentials';
 import type { Login } from '../../core/ports/users';
 import type { Command } from '../calls/services';
-import { askFor, runSteps } from '../create/wizard';
+import { askFor, runSteps } from '../wizard';
 import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';

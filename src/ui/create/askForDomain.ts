@@ -6,7 +6,7 @@ import { hasControlPanel, isSimulated, type ProviderName } from '../../core/mode
 import type { Operator } from '../../core/operator';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
-import { ask, pick, type Choice, type Outcome, type StepInfo } from './wizard';
+import { ask, pick, type Choice, type Outcome, type StepInfo } from '../wizard';
 
 /** Without `domain`: an sslip.io name. With `dnsZone`: DNS records at DigitalOcean, in this domain of the account. */
 export interface DomainAnswer {

@@ -5,7 +5,7 @@ import { ClusterError } from '../../core/model/errors';
 import type { OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
 import { readKeyFile } from './readKeyFile';
-import { ask, pick, type Outcome, type StepInfo } from './wizard';
+import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
 /** The value is undefined for a new key. */
 export async function askForKey(

@@ -6,7 +6,7 @@ import type { Operator } from '../../core/operator';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { PLATFORM_ITEMS, platformsOf, providerItems, toPlace, type Place } from './places';
-import { pick, type Outcome } from './wizard';
+import { pick, type Outcome } from '../wizard';
 
 export const TITLE = 'Create Cheap Cluster';
 

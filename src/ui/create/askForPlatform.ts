@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { PlatformChanges, PlatformSettings } from '../../core/manage/platformConfig';
 import { askForDomain, type DomainAnswer } from './askForDomain';
 import { askForKeyFile } from './askForKeyFile';
-import { pick, runSteps, type Choice, type Outcome, type StepInfo } from './wizard';
+import { pick, runSteps, type Choice, type Outcome, type StepInfo } from '../wizard';
 
 type KeyChoice = 'present' | 'cluster' | 'file';
 

@@ -7,7 +7,7 @@ import { askForPlace, TITLE, type Site } from './askForPlace';
 import { defaultSpec, preferencesFromSettings, takenNames } from './defaults';
 import { ENTRIES, type Changes, type Draft, type Entry } from './entries';
 import type { Place } from './places';
-import { pick, type Outcome } from './wizard';
+import { pick, type Outcome } from '../wizard';
 
 export interface Answers {
   readonly spec: ClusterSpec;

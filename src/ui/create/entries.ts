@@ -10,7 +10,7 @@ import { askForKey } from './askForKeyFile';
 import { takenNames } from './defaults';
 import { describeSize, instanceItems, isInRegion, regionItems, sizeItems } from './items';
 import type { Place } from './places';
-import { ask, pick, type Outcome, type StepInfo } from './wizard';
+import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
 /** What the user has changed. Undefined: back to the default. */
 export type Changes = { readonly [K in keyof ClusterSpec]?: ClusterSpec[K] | undefined } & {

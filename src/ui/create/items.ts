@@ -5,7 +5,7 @@ import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
 import { count } from '../words';
-import type { Choice } from './wizard';
+import type { Choice } from '../wizard';
 
 /** The quick pick items for the questions of Create Cheap Cluster. */
 

@@ -1,7 +1,7 @@
 import type { ClusterSpec, PlatformName, ProviderName } from '../../core/model/cluster';
 import type { EngineSettings } from '../../core/ports/engine';
 import { PROVIDER_NAMES } from '../words';
-import type { Choice } from './wizard';
+import type { Choice } from '../wizard';
 
 /** Where a cluster runs, and on which platform. */
 export type Place = Pick<ClusterSpec, 'provider' | 'platform'>;

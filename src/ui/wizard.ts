@@ -40,6 +40,23 @@ export async function pick<T>(options: PickOptions<T>): Promise<Outcome<T>> {
   );
 }
 
+/** The same with check boxes. Enter without a check takes the focused item. */
+export async function pickMany<T>(options: PickOptions<T>): Promise<Outcome<T[]>> {
+  const box = vscode.window.createQuickPick<Choice<T> | vscode.QuickPickItem>();
+  configure(box, options);
+  box.placeholder = options.placeholder;
+  box.matchOnDescription = true;
+  box.canSelectMany = true;
+  box.items = options.items;
+  box.selectedItems = box.items.filter((item) => isChoice(item) && options.active?.(item.value) === true);
+  return await showBox(box, (resolve) =>
+    box.onDidAccept(() => {
+      const chosen = box.selectedItems.length > 0 ? box.selectedItems : box.activeItems;
+      resolve({ value: chosen.flatMap((item) => (isChoice(item) ? [item.value] : [])) });
+    }),
+  );
+}
+
 export interface AskOptions<T> extends StepInfo {
   readonly prompt: string;
   readonly placeholder: string;

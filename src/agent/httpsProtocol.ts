@@ -15,7 +15,7 @@ export function directoryProblem(url: string): string | undefined {
 
 /** uacme puts the address into JSON as it is. */
 export const emailProblem = (email: string): string | undefined =>
-  email.length <= MOST_EMAIL && /^\w[\w.+'-]*@[a-z0-9-]+(\.[a-z0-9-]+)+$/i.test(email)
+  email.length <= MOST_EMAIL && /^\w[\w.+'-]*@[a-z0-9-]+\.[a-z0-9.-]*[a-z0-9]$/i.test(email)
     ? undefined
     : `Enter one email address of at most ${MOST_EMAIL} characters, such as ann@example.com.`;
 

@@ -82,7 +82,9 @@ async function withUacme<T>(
     return await within({ ms, late, signal }, (until) =>
       work(async (words, expected) => {
         const lines: string[] = [];
-        const onLine = (line: string): void => void (lines.push(line) > KEPT_LINES && lines.shift());
+        const onLine = (line: string): void => {
+          if (lines.push(line) > KEPT_LINES) lines.shift();
+        };
         const command = ['uacme', '-vvv', '--confdir', folder, '--acme-url', directory, ...words];
         const code = await runProgram(command, { signal: until, onLine }).catch((error: unknown) => {
           if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

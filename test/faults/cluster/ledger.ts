@@ -1,9 +1,10 @@
 /** Changes apps as a user would, and remembers what the cluster has acknowledged. */
 import assert from 'node:assert/strict';
 import { messageOf } from '../../../src/core/model/errors';
+import type { OperationContext } from '../../../src/core/model/requests';
 import { deploy, folderOf } from '../../cluster/2-apps/apps';
 import { visitRouter } from '../../cluster/rig/visitRouter';
-import { context, type OpenCluster } from '../../cluster/rig/window';
+import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
 
 export const APPS = ['red', 'green', 'blue'];
 
@@ -13,6 +14,9 @@ const sourceOf = (app: string, build: number) =>
     page: `${app} ${build}`,
     Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /www/index.html; exec httpd -f -h /www\n`,
   });
+
+/** A change that takes longer hangs. */
+const CHANGE_MS = 3 * 60_000;
 
 interface Acknowledged {
   build: number;
@@ -37,9 +41,9 @@ export class Ledger {
 
   hostsOf = (app: string): string[] => [`${app}.localhost`, ...this.#of(app).domains];
 
-  async deploy(app: string): Promise<void> {
+  async deploy(app: string, context = quiet): Promise<void> {
     const [known, build] = [this.#of(app), ++this.#number];
-    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build));
+    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build), context);
     assert.ok(release > known.release, `${app} got v${release} after v${known.release}.`);
     Object.assign(known, { build, release });
     this.counts.releases += 1;
@@ -49,8 +53,10 @@ export class Ledger {
   async change(app: string, kind: 'deploy' | 'config' | 'domain', say: (text: string) => void): Promise<void> {
     const { operator, id } = this.#cluster;
     const number = ++this.#number;
+    let step = '';
+    const context: OperationContext = { signal: AbortSignal.timeout(CHANGE_MS), report: (text) => void (step = text) };
     try {
-      if (kind === 'deploy') await this.deploy(app);
+      if (kind === 'deploy') await this.deploy(app, context);
       if (kind === 'config') {
         await operator.apps.setConfig(id, app, { [`K${number}`]: `${number}` }, context);
         this.#of(app).values.push(`K${number}=${number}`);
@@ -63,6 +69,7 @@ export class Ledger {
       }
     } catch (error) {
       if (error instanceof assert.AssertionError) throw error;
+      assert.ok(!context.signal.aborted, `${kind} of ${app} hangs at "${step}".`);
       this.counts.refused += 1;
       say(`${kind} of ${app} failed: ${messageOf(error)}`);
     }
@@ -72,7 +79,7 @@ export class Ledger {
   async check(routers: readonly string[]): Promise<void> {
     const { operator, id } = this.#cluster;
     for (const [app, { build, release, values }] of this.#apps) {
-      const { releases } = await operator.apps.readDetails(id, app, context.signal);
+      const { releases } = await operator.apps.readDetails(id, app, quiet.signal);
       assert.ok((releases[0]?.version ?? 0) >= release, `${app} has lost v${release}.`);
       const hosts = this.hostsOf(app);
       for (const router of routers)

@@ -71,6 +71,8 @@ async function runRound(chosen: readonly Fault[], holdMs: number): Promise<numbe
 }
 
 async function showJournals(): Promise<void> {
+  const tasks = 'docker node ls; docker service ps --no-trunc $(docker service ls --quiet)';
+  say((await docker(['exec', leader.container, 'sh', '-c', tasks]).catch(() => [])).join('\n'));
   for (const { name, container } of nodes) {
     const read = ['journalctl', '--no-pager', '--lines=25', '--unit=deis-agent', '--unit=docker', '--unit=haproxy'];
     say(`\n${name}:\n${(await docker(['exec', container, ...read]).catch(() => [])).join('\n')}`);
@@ -97,14 +99,15 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`,
     kinds: chosen.map(({ kind }) => kind),
   };
+  say(round.name);
   const failedBefore = load.counts.failed;
   try {
     const seconds = await runRound(chosen, holdMs);
     rounds.push({ ...round, seconds });
-    say(`ok     ${round.name}: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
+    say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
   } catch (error) {
     rounds.push({ ...round, problem: messageOf(error) });
-    say(`FAILED ${round.name}\n       ${messageOf(error)}`);
+    say(`       FAILED: ${messageOf(error)}`);
     await showJournals();
     // A further fault could make it more than two.
     break;

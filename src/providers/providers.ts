@@ -24,11 +24,13 @@ import { PracticeCloud } from './practice/practiceCloud';
 import { createPracticeProvider } from './practice/provider';
 import { createComputer } from './local/computer';
 import { createLocal } from './local/local';
+import { createServerLogins } from '../adapters/ssh/login/serverLogins';
+import { createServers } from './servers/servers';
 
 export interface Providers extends Disposable {
   /** Opens a provider with the current settings. Call it for each operation. @throws ClusterError practiceUnavailable */
   open(name: ProviderName): Promise<Provider>;
-  /** The user's Docker is not searched for clusters until the user has chosen it once. */
+  /** The user's Docker is not searched for clusters until the user has chosen it once. Servers can't be searched. */
   mayHaveClusters(name: ProviderName): boolean;
   /** The speed of a practice cloud, which is not opened for it. */
   speedOf(name: ProviderName): SpeedApi | undefined;
@@ -51,6 +53,7 @@ export function createProviders(options: EngineOptions, nodeImage: Readonly<Reco
   const usedFolder = path.join(options.storagePath, 'local');
   const create = (name: ProviderName): Opener => {
     if (name === 'local') return local(options, nodeImage, usedFolder);
+    if (name === 'servers') return ownServers(options);
     return name === 'digitalocean' ? digitalOcean(options) : practice(options, name);
   };
   const openers = new Map<ProviderName, Opener>();
@@ -62,7 +65,7 @@ export function createProviders(options: EngineOptions, nodeImage: Readonly<Reco
   const clock = createClock();
   return {
     open: async (name) => await openerOf(name).open(),
-    mayHaveClusters: (name) => name !== 'local' || existsSync(usedFolder),
+    mayHaveClusters: (name) => (name === 'local' ? existsSync(usedFolder) : name !== 'servers'),
     speedOf: (name) => openerOf(name).speed,
     cloudWithToken: (token) =>
       createCloudApi({ clock, endpoint: async () => await digitalOceanEndpoint(options, token) }),
@@ -130,6 +133,15 @@ function local(options: EngineOptions, nodeImage: Readonly<Record<string, string
   };
 }
 
+/** Servers that the user has, at any vendor. */
+function ownServers(options: EngineOptions): Opener {
+  const clock = createClock();
+  const logins = createServerLogins({ clock, secrets: options.secrets });
+  const { servers, ...parts } = createServers(clock, logins, options.storagePath);
+  const provider = { ...assemble({ clock, logins, ...parts, ...internet(options) }, () => KEEPALIVE_MS), servers };
+  return { open: () => Promise.resolve(provider), dispose: () => provider.nodes.dispose() };
+}
+
 function internet(options: EngineOptions): Pick<Provider, 'discovery' | 'outside'> {
   const mirror = (): string => options.settings().mirrorUrl;
   return {
@@ -139,7 +151,7 @@ function internet(options: EngineOptions): Pick<Provider, 'discovery' | 'outside
 }
 
 /** The extension's own practice cloud, in a process that is started when needed. */
-function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitalocean' | 'local'>): Opener {
+function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitalocean' | 'local' | 'servers'>): Opener {
   const { source, provider } = createPracticeProvider(
     options.log,
     (onOpen) =>

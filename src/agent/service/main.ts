@@ -11,6 +11,7 @@ import { parseInput } from './requests';
 import { serve } from './serve';
 import { open } from '../system/http';
 import { log } from '../system/timing';
+import { uninstall } from '../node/uninstall';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
@@ -41,8 +42,13 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         await serve(...parseInput(NodeWords, words));
         return undefined;
       case 'install':
+        // sudo keeps a stricter mask of the login, which must be able to read the agent.
+        process.umask(0o022);
         await install(program, ...parseInput(NodeWords, words));
         await print({ event: 'done', result: {} });
+        return 0;
+      case 'uninstall':
+        await uninstall();
         return 0;
       case 'firewall':
         await applyFirewall(addressesOf((await readKnown()).members));
@@ -53,7 +59,9 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'terminal':
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       default:
-        throw new Error('Commands: install ADDRESS USER, job, terminal APP COMMAND, serve ADDRESS USER, firewall');
+        throw new Error(
+          'Commands: install ADDRESS USER, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, firewall',
+        );
     }
   } catch (error) {
     if (command === 'job' || command === 'install') await print(errorEvent(error));

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { readMemberStatus } from '../machines/memberStatus';
 import { compareOwner, wrongOwner } from '../machines/owner';
-import { isPublic, isSimulated } from '../model/cluster';
+import { isOnServers, isPublic, isSimulated } from '../model/cluster';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import { journalSchema, type Journal } from '../model/journal';
 import {
@@ -19,6 +19,7 @@ import { parseJson } from '../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { billedFor } from './billed';
 import { mergeRecords } from './mergeRecords';
+import { isClaimed } from '../servers/checkServers';
 
 /** Moves access to another computer: the cluster's journal and keys, encrypted. The token is not included. */
 export interface AccessOperations {
@@ -95,7 +96,8 @@ export function createAccess(
           here === undefined
             ? journal
             : await mergeRecords(here, journal, {
-                exists: (id) => hasDroplet(id, signal),
+                exists: (id) =>
+                  isOnServers(here.spec) ? hasServer([here, journal], id, signal) : hasDroplet(id, signal),
                 isHereComplete: () => hasAllMembers(journal.id, signal),
               });
         signal?.throwIfAborted();
@@ -140,6 +142,15 @@ export function createAccess(
     return (await cloud.getDroplet(id, signal)) !== undefined;
   }
 
+  async function hasServer(
+    [here, file]: readonly [Journal, Journal],
+    id: number,
+    signal = new AbortController().signal,
+  ): Promise<boolean> {
+    const login = [...here.nodes, ...file.nodes].find(({ dropletId }) => dropletId === id)?.login;
+    return await isClaimed(await parts.jobs.open(here.id, signal), login);
+  }
+
   /** Whether the cluster has a quorum, and the records here name all its members. */
   async function hasAllMembers(clusterId: string, signal = new AbortController().signal): Promise<boolean> {
     const { inQuorum, isJournalOutdated } = await readMemberStatus(await parts.jobs.open(clusterId, signal));
@@ -148,7 +159,7 @@ export function createAccess(
 
   /** Accepts the cluster if there is no token or the account can't be read: each change checks the team again. */
   async function refuseOtherTeam(journal: Journal, signal?: AbortSignal): Promise<void> {
-    if ((await deps.secrets.get(tokenSecret('digitalocean'))) === undefined) return;
+    if (isOnServers(journal.spec) || (await deps.secrets.get(tokenSecret('digitalocean'))) === undefined) return;
     const { cloud } = await deps.openProvider('digitalocean');
     const account = await cloud.getAccount?.(signal).catch((error: unknown) => {
       signal?.throwIfAborted();

@@ -6,10 +6,12 @@ import { hostKeyStep } from '../machines/hostKeyStep';
 import { createPortCheck } from '../machines/portCheck';
 import { sshKeyStep } from '../machines/sshKeyStep';
 import { tagStep } from '../machines/tagStep';
-import type { ClusterSpec } from '../model/cluster';
+import { isOnServers, type ClusterSpec } from '../model/cluster';
 import type { Platform } from '../ports/platform';
 import { startAlongside, type Step } from '../ports/step';
 import { nodeImageStep } from '../machines/nodeImageStep';
+import { hostFirewallStep } from '../servers/hostFirewall';
+import { setupSteps } from '../servers/setupSteps';
 
 /** The steps of a setup. The firewall comes before the droplets, the public ports come last. */
 export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[] {
@@ -21,9 +23,7 @@ export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[
     tagStep,
     firewallStep,
     ...(setup.beforeMachines?.(spec) ?? []),
-    dropletsStep(setup),
-    activeStep,
-    hostKeyStep,
+    ...(isOnServers(spec) ? [...setupSteps, hostFirewallStep] : [dropletsStep(setup), activeStep, hostKeyStep]),
     ...setup.form(spec),
     ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),
     // Without the platform, nothing listens on these ports.

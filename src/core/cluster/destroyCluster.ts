@@ -4,12 +4,14 @@ import { ClusterError, DESTROYING } from '../model/errors';
 import { ensureSameAccount } from '../machines/account';
 import { Deletions } from '../machines/deletions';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../machines/owner';
-import { destroyPlan } from '../machines/destroySteps';
+import { deleteSecrets, destroyPlan } from '../machines/destroySteps';
 import { beginDestroy, endFailedDestroy } from '../machines/partlyDeleted';
 import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from './operatorParts';
+import { isOnServers } from '../model/cluster';
+import { undoServersStep } from '../servers/leave';
 
 /** Cancels a running operation, then deletes the cluster's resources in the account and its files on this computer. */
 export async function destroyCluster(
@@ -38,7 +40,10 @@ export async function destroyCluster(
     clusterId,
     activity: 'destroying',
     context,
-    steps: () => destroyPlan(deletions, addresses),
+    steps: ({ data }) =>
+      isOnServers(data.spec)
+        ? [undoServersStep(deletions, context.onLeft), deleteSecrets]
+        : destroyPlan(deletions, addresses),
     async before(run) {
       // Checked before the journal records the destroy: it must not begin with the token of another team.
       await ensureSameAccount(run);

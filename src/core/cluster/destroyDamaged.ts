@@ -13,6 +13,7 @@ import { waitUntil } from '../plan/poll';
 import { clusterSecrets } from '../model/secretKeys';
 import { readByTagAndIds } from '../machines/readDroplets';
 import type { OperatorParts } from './operatorParts';
+import { UNDO_COMMAND } from '../model/servers';
 
 type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 
@@ -36,6 +37,12 @@ export async function destroyDamaged(
 ): Promise<void> {
   const file = clusterStore.folder.fileOf(id);
   const text = await readFile(file, 'utf8').catch(() => '');
+  if (/"provider"\s*:\s*"servers"/.test(text)) {
+    throw new ClusterError(
+      `The journal of cluster ${id} is damaged, so its servers are unknown. Run "${UNDO_COMMAND}" on each of them, then delete the file ${file}.`,
+      { code: 'journalDamaged', cause: damage },
+    );
+  }
   const dropletIds = [...text.matchAll(/"dropletId"\s*:\s*(\d{1,15})\b/g)].map(([, digits]) => Number(digits));
   const lost: Lost = {
     id,

@@ -7,6 +7,8 @@ import type { Jobs } from './jobs';
 import type { DropletAction } from '../model/cloud';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
 import type { Run } from '../ports/step';
+import { canPowerOn } from '../model/cluster';
+import { invalidInput } from '../model/errors';
 
 const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];
 const JUST_NOW_MS = 60_000;
@@ -45,7 +47,8 @@ export class Power {
         nodes.add(nodeName);
       });
     try {
-      await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context);
+      const before = (run: Run): Promise<void> => refuseWithoutPower(run, nodeName, verb);
+      await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context, { before });
     } finally {
       nodes.delete(nodeName);
     }
@@ -56,6 +59,18 @@ export class Power {
     this.#states.set(clusterId, known);
     return known;
   }
+}
+
+/** A node that can't be powered on is not powered off either. */
+function refuseWithoutPower({ journal }: Run, nodeName: string, verb: PowerVerb): Promise<void> {
+  if (verb === 'reboot' || canPowerOn(journal.data.spec)) return Promise.resolve();
+  const advice =
+    verb === 'power_on'
+      ? 'Start it at its vendor.'
+      : 'So it is not powered off either. Run Fault Drill to test its loss.';
+  return Promise.reject(
+    invalidInput(`${nodeName} is a server of your own, and can't be powered on from here. ${advice}`),
+  );
 }
 
 async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readonly string[]): Promise<void> {

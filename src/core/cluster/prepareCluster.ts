@@ -13,6 +13,7 @@ import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
 import { newJournal } from '../model/journal';
 import { bootstrapHostKeySecret, privateKeySecret } from '../model/secretKeys';
+import { withServers } from '../servers/checkServers';
 
 interface ClusterStart {
   readonly deps: { readonly secrets: SecretStore; readonly readOpenSshKey?: OpenSshReader };
@@ -44,8 +45,9 @@ export async function prepareCluster(
   await deps.secrets.store(bootstrapHostKeySecret(id), hostKey.privateFile);
   const facts = { ...owner, createdAt: provider.clock.now() };
   const images = (preflight.survey && known.platform.planning.downloads?.elsewhere(preflight.survey, spec)) ?? {};
+  const journal = newJournal(id, provider.computer === undefined ? spec : { ...spec, domain: LOCAL_DOMAIN }, facts);
   await clusterStore.create({
-    ...newJournal(id, provider.computer === undefined ? spec : { ...spec, domain: LOCAL_DOMAIN }, facts),
+    ...withServers(journal, preflight.servers?.servers ?? []),
     ...(Object.keys(images).length === 0 ? {} : { images }),
     bootstrapHostKey: hostKey.publicLine,
   });

@@ -163,7 +163,7 @@ const deleteNetwork = (deletions: Deletions): Step => ({
     deletions.make(run, async (signal) => await run.provider.computer?.removeAll(clusterTag(run.clusterId), signal)),
 });
 
-const deleteSecrets: Step = {
+export const deleteSecrets: Step = {
   id: 'forgetSecrets',
   title: 'Delete the stored secrets',
   observe: () => Promise.resolve(false),

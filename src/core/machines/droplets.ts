@@ -83,9 +83,8 @@ export async function adoptDroplets(run: Run, byName: ReadonlyMap<string, Drople
       const known: JournalNode = isSame ? node : { name: node.name, hostKeys: [] };
       const { publicAddress = known.publicAddress, privateAddress = known.privateAddress } = droplet;
       return {
-        name: node.name,
+        ...known,
         dropletId: droplet.id,
-        hostKeys: known.hostKeys,
         ...(publicAddress === undefined ? {} : { publicAddress }),
         ...(privateAddress === undefined ? {} : { privateAddress }),
       };

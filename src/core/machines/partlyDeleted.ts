@@ -6,6 +6,7 @@ import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
 import { dropletIds, readDroplets } from './readDroplets';
+import { isOnServers } from '../model/cluster';
 
 /** The API may list a deleted droplet for a moment. */
 const RECHECK_MS = 3_000;
@@ -78,7 +79,8 @@ export async function refusePartlyDeleted(run: Run): Promise<void> {
   const { data } = run.journal;
   const isUsable = async (): Promise<boolean> =>
     (await findDroplets(run)).length >= quorumSize(run.journal.data.nodes.length);
-  if (data.isDestroying && !(await isSeenTwice(run, isUsable))) {
+  // Servers of the user exist whatever was undone on them.
+  if (data.isDestroying && (isOnServers(data.spec) || !(await isSeenTwice(run, isUsable)))) {
     throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
   }
   if (data.isDestroying || data.beforeDestroy !== undefined) {

@@ -1,6 +1,6 @@
 import type { DropletActionType } from '../model/cloud';
-import { canPowerOn, isOnComputer, machineWord } from '../model/cluster';
-import { ClusterError, invalidInput } from '../model/errors';
+import { isOnComputer, machineWord } from '../model/cluster';
+import { ClusterError } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
 import { ensureSameEngine } from './owner';
@@ -74,9 +74,6 @@ const verbOf = (type: DropletActionType): string => type.replaceAll('_', ' ');
 async function performAction(run: Run, nodeName: string, type: DropletActionType): Promise<void> {
   const { cloud, nodes } = run.provider;
   const dropletId = dropletIdOf(run, nodeName);
-  if (type === 'power_on' && !canPowerOn(run.journal.data.spec)) {
-    throw invalidInput(`${nodeName} can't be powered on from here. Start it yourself.`);
-  }
   const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(run, nodeName, error) : error;
   });

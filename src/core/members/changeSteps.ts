@@ -6,7 +6,7 @@ import { refuseOpenDroplet } from '../machines/firewall';
 import { nodeNamed } from '../nodes/nodes';
 import { checkAccount, evaluateLimit } from '../preflight/accountRules';
 import { checkRegion, checkSize } from '../preflight/placeRules';
-import { machineWord, type ClusterSpec } from '../model/cluster';
+import { isOnServers, machineWord, type ClusterSpec } from '../model/cluster';
 import type { Journal, JournalNode, LeavingNode } from '../model/journal';
 import { inScope, unverified, type Run, type Step } from '../ports/step';
 import { describeUnfinished } from '../model/describeChange';
@@ -22,17 +22,29 @@ import { ensureVotes } from './forecastVotes';
 import { deleteDropletStep } from './oldMachine';
 import { offers } from '../ports/cloud';
 import { nodeImageStep } from '../machines/nodeImageStep';
+import { arriveSteps, firewallsFollow, isOtherServer, releaseStep, type ServerChange } from '../servers/changeSteps';
+import { admitServer } from '../servers/checkServers';
 
 const POLL_MS = 2_000;
 
 /** The steps of a node change. An interrupted run continues where it stopped. */
-export function changePlan(wanted: WantedChange, spec: ClusterSpec, platform: Platform): Step[] {
+export function changePlan(
+  wanted: WantedChange,
+  spec: ClusterSpec,
+  platform: Platform,
+  given: ServerChange = {},
+): Step[] {
   const { verb, node } = wanted;
   const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
-  const makeMachine = [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
+  const makeMachine = isOnServers(spec)
+    ? arriveSteps(node)
+    : [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
+  const endMachine = isOnServers(spec)
+    ? [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])]
+    : [deleteDropletStep(node, spec)];
   return [
-    beginStep(wanted, platform),
-    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, deleteDropletStep(node, spec)]),
+    beginStep(wanted, platform, given),
+    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, ...endMachine]),
     ...between,
     ...(verb === 'remove' ? [] : [nodeImageStep, sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
     followNodesStep,
@@ -42,18 +54,21 @@ export function changePlan(wanted: WantedChange, spec: ClusterSpec, platform: Pl
 }
 
 /** Checks everything before the first change, then records the change in the journal. */
-const beginStep = (wanted: WantedChange, platform: Platform): Step => ({
+const beginStep = (wanted: WantedChange, platform: Platform, { server }: ServerChange): Step => ({
   id: `${wanted.node}.begin`,
   title: 'Check that the change is safe',
 
-  observe: (run) => isUnderWay(run, wanted),
+  observe: async (run) => !isOtherServer(run, server) && (await isUnderWay(run, wanted)),
 
   async apply(run) {
+    const earlier = run.journal.data.nodeChange?.arriving?.login;
     await endEarlierChange(run, wanted);
     const node = run.journal.data.nodes.find(({ name }) => name === wanted.node) ?? { name: wanted.node, hostKeys: [] };
     ensureVotes(run, wanted.verb, await platform.members.countVotes(run, node));
     const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
-    if (wanted.verb !== 'remove') {
+    const needsServer = wanted.verb !== 'remove' && (isOnServers(run.journal.data.spec) || server !== undefined);
+    const arriving = needsServer ? await admitServer(run, wanted.node, server ?? earlier) : undefined;
+    if (wanted.verb !== 'remove' && !needsServer) {
       await platform.setup.userData(run);
       await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
       await refuseOpenDroplet(run);
@@ -61,7 +76,11 @@ const beginStep = (wanted: WantedChange, platform: Platform): Step => ({
     const { memberId, maxRouters } = (await platform.members.check?.(run, wanted, node)) ?? {};
     await run.journal.change((journal) => {
       journal.maxRouters = maxRouters;
-      journal.nodeChange = { ...wanted, ...(leaving === undefined ? {} : { leaving: { ...leaving, memberId } }) };
+      journal.nodeChange = {
+        ...wanted,
+        ...(leaving && { leaving: { ...leaving, memberId } }),
+        ...(arriving && { arriving }),
+      };
       if (!journal.nodes.some(({ name }) => name === wanted.node))
         journal.nodes.push({ name: wanted.node, hostKeys: [] });
       journal.spec = { ...journal.spec, instances: journal.nodes.length };

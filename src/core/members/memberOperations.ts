@@ -9,7 +9,7 @@ import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal, NodeChange } from '../model/journal';
 import { nodeName } from '../model/names';
-import type { OperationContext } from '../model/requests';
+import type { OperationContext, PlanPreview } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { nodeNamed } from '../nodes/nodes';
 import { readDomain } from '../nodes/readDomain';
@@ -18,6 +18,9 @@ import type { Platform } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { changePlan, undoEmptyAdd } from './changeSteps';
 import { forecastVotes } from './forecastVotes';
+import type { ServerLogin } from '../model/serverLogin';
+import { renderNewServerPlan } from '../preflight/serversPlan';
+import { checkNewServer } from '../servers/checkServers';
 
 export type NodeVerb = NodeChange['verb'];
 
@@ -41,14 +44,29 @@ export interface NodeChangeResult {
   readonly node: string;
   /** What the user has to do, because DNS names still point to the old address. */
   readonly advice?: MovedNode;
+  /** What is left on the user's server that the node had, with what to do. */
+  readonly notes?: readonly string[];
 }
 
 /** Changes the nodes of a running cluster. An interrupted change is continued by the same call or by `Operator.resume`. */
 export interface MemberOperations {
   forecast(clusterId: string, verb: NodeVerb, nodeName?: string, signal?: AbortSignal): Promise<NodeChangeForecast>;
   /** Replaces a deleted, rebuilt or unreachable node by a new droplet with the same name. The rest of the old one is deleted. */
-  replace(clusterId: string, nodeName: string, context: OperationContext): Promise<NodeChangeResult>;
-  add(clusterId: string, context: OperationContext): Promise<NodeChangeResult>;
+  replace(
+    clusterId: string,
+    nodeName: string,
+    context: OperationContext,
+    server?: ServerLogin,
+  ): Promise<NodeChangeResult>;
+  /** On servers of the user, `replace` and `add` need a `server`, unless they continue an interrupted change. */
+  add(clusterId: string, context: OperationContext, server?: ServerLogin): Promise<NodeChangeResult>;
+  /** Checks such a server, and lists what would be changed on it. */
+  previewServer(
+    clusterId: string,
+    server: ServerLogin,
+    replacedNode: string | undefined,
+    context: OperationContext,
+  ): Promise<Pick<PlanPreview, 'obstacles' | 'markdown'>>;
   remove(clusterId: string, nodeName: string, context: OperationContext): Promise<NodeChangeResult>;
   /** Finishes an interrupted change. Resolves with false if there was none. */
   finish(clusterId: string, context: OperationContext): Promise<boolean>;
@@ -61,7 +79,9 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     clusterId: string,
     choose: (journal: Journal, platform: Platform) => WantedChange,
     context: OperationContext,
+    server?: ServerLogin,
   ): Promise<NodeChangeResult> {
+    const notes: string[] = [];
     let wanted: WantedChange | undefined;
     let oldAddress: string | undefined;
     await jobs.run({
@@ -75,7 +95,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
         const { node } = wanted;
         oldAddress =
           data.nodeChange?.leaving?.publicAddress ?? data.nodes.find(({ name }) => name === node)?.publicAddress;
-        return changePlan(wanted, data.spec, platform);
+        return changePlan(wanted, data.spec, platform, { server, onLeft: (note) => notes.push(note) });
       },
       before: refusePartlyDeleted,
       correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
@@ -89,7 +109,12 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const node = wanted?.node ?? '';
     const run = await jobs.open(clusterId, context.signal);
     const advice = oldAddress === undefined ? undefined : await adviseOnAddress(run, node, oldAddress);
-    return { cluster: parts.snapshotOf(clusterId), node, ...(advice === undefined ? {} : { advice }) };
+    return {
+      cluster: parts.snapshotOf(clusterId),
+      node,
+      ...(advice && { advice }),
+      ...(notes.length > 0 && { notes }),
+    };
   }
 
   return {
@@ -120,17 +145,22 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       };
     },
 
-    replace: (clusterId, nodeName, context) =>
-      change(clusterId, (journal, platform) => checkChange(journal, platform, 'replace', nodeName), context),
-    add: (clusterId, context) =>
-      change(clusterId, (journal, platform) => checkChange(journal, platform, 'add'), context),
+    replace: (clusterId, nodeName, context, server) =>
+      change(clusterId, (journal, platform) => checkChange(journal, platform, 'replace', nodeName), context, server),
+    add: (clusterId, context, server) =>
+      change(clusterId, (journal, platform) => checkChange(journal, platform, 'add'), context, server),
     remove: (clusterId, nodeName, context) =>
       change(clusterId, (journal, platform) => checkChange(journal, platform, 'remove', nodeName), context),
+
+    async previewServer(clusterId, server, replacedNode, { signal }) {
+      const checked = await checkNewServer(await jobs.open(clusterId, signal), server, replacedNode);
+      return { obstacles: checked.obstacles, markdown: renderNewServerPlan(clusterId, checked) };
+    },
 
     async finish(clusterId, context) {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
       if (nodeChange === undefined) return false;
-      await change(clusterId, ({ nodeChange: now = nodeChange }) => now, context);
+      await change(clusterId, ({ nodeChange: { verb, node } = nodeChange }) => ({ verb, node }), context);
       return true;
     },
   };

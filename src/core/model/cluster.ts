@@ -1,10 +1,12 @@
 import type { ImageRef } from './cloud';
+import type { ServerLogin } from './serverLogin';
 
 /**
  * Where droplets are created. `practice` uses the catalogue in the settings (2016 by default); `practice-today` always uses
  * today's, in a separate process, so that both can be used at once. `local`: containers on this computer's Docker.
+ * `servers`: machines that the user has, at any vendor.
  */
-export const PROVIDER_NAMES = ['digitalocean', 'practice', 'practice-today', 'local'] as const;
+export const PROVIDER_NAMES = ['digitalocean', 'practice', 'practice-today', 'local', 'servers'] as const;
 export type ProviderName = (typeof PROVIDER_NAMES)[number];
 
 export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
@@ -20,13 +22,15 @@ export const MAX_NODES = 9;
 export const GUIDE_NODES = 5;
 
 /** Separate facts about a provider. None follows from another. */
-type Fact = 'billed' | 'simulated' | 'disposable' | 'public' | 'controlPanel' | 'powerOn' | 'split' | 'containers';
+type Fact =
+  'billed' | 'simulated' | 'disposable' | 'public' | 'controlPanel' | 'powerOn' | 'split' | 'containers' | 'servers';
 
 const FACTS: Record<ProviderName, readonly Fact[]> = {
   digitalocean: ['billed', 'public', 'controlPanel', 'powerOn'],
   practice: ['simulated', 'disposable', 'powerOn', 'split'],
   'practice-today': ['simulated', 'disposable', 'powerOn', 'split'],
   local: ['powerOn', 'split', 'containers'],
+  servers: ['public', 'servers'],
 };
 
 const has =
@@ -46,6 +50,8 @@ export const canPowerOn = has('powerOn');
 export const canSplitNetwork = has('split');
 
 export const isOnComputer = has('containers');
+/** The machines are the user's own: they are set up and left again, never created or deleted. */
+export const isOnServers = has('servers');
 
 /** The nodes are droplets, real or simulated: they have a region and a size. */
 export const hasDroplets = (spec: { readonly provider: ProviderName }): boolean =>
@@ -53,7 +59,7 @@ export const hasDroplets = (spec: { readonly provider: ProviderName }): boolean 
 
 /** What a node runs on. */
 export const machineWord = (spec: { readonly provider: ProviderName }): string =>
-  isOnComputer(spec) ? 'container' : 'droplet';
+  isOnComputer(spec) ? 'container' : isOnServers(spec) ? 'server' : 'droplet';
 
 /** The end of a sentence that advises to destroy a cluster. */
 export const billedNote = (spec: { readonly provider: ProviderName }): string =>
@@ -78,6 +84,8 @@ export interface ClusterSpec {
   readonly image: ImageRef;
   /** 3 to 9. */
   readonly instances: number;
+  /** On servers of the user: one for each node. The journal keeps them with its nodes. */
+  readonly servers?: readonly ServerLogin[];
   /** Absent: the dashed sslip.io name of the reserved IP, or else of the first node's public address. */
   readonly domain?: string;
   /** One address that moves to a living node, if the provider has such addresses. Absent: false. */

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { nodeNames } from './names';
 import { PLATFORM_NAMES, PROVIDER_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
 import type { StepSnapshot } from './snapshot';
+import { serverLoginSchema } from './serverLogin';
 
 /**
  * The journal records what is about to be done, with which ids and in which account. It is written before each effect,
@@ -40,6 +41,8 @@ const node = v.object({
   privateAddress: v.optional(v.string()),
   /** OpenSSH public key lines. Empty until the node has generated its own key. */
   hostKeys: v.array(v.string()),
+  /** Only for a server of the user. */
+  login: v.optional(serverLoginSchema),
 });
 
 const leaving = v.object({
@@ -50,6 +53,8 @@ const leaving = v.object({
   memberId: v.optional(v.string()),
   /** Other droplets with the node's name and the cluster's tag. They are deleted with it. */
   namesakeIds: v.optional(v.array(v.number())),
+  /** A server of the user has been released: what the user must know of it. */
+  left: v.optional(v.array(v.string())),
 });
 
 const nodeChange = v.object({
@@ -57,6 +62,8 @@ const nodeChange = v.object({
   node: v.string(),
   /** The node's resources when the change began. Absent: it had none. */
   leaving: v.optional(leaving),
+  /** The node with the server of the user that it gets. */
+  arriving: v.optional(node),
 });
 
 const dnsRecord = v.object({

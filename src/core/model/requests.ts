@@ -10,6 +10,8 @@ export interface OperationContext {
   report(message: string, fraction?: number): void;
   /** A create calls it with the id of the new cluster, before there are droplets. */
   readonly onCreated?: (clusterId: string) => void;
+  /** A destroy calls it for each thing that is left on a server of the user, with what to do. */
+  readonly onLeft?: (note: string) => void;
 }
 
 /** What the provider offers for a new cluster, without what the platform can't use. */

@@ -21,6 +21,10 @@ interface NodeContext {
 /** How to log in to a node, and the host keys to accept. */
 export async function endpointOf(run: NodeContext, name: string): Promise<NodeEndpoint> {
   const node = nodeNamed(run, name);
+  const { login, publicAddress: address = '' } = node;
+  if (login !== undefined) {
+    return { clusterId: run.clusterId, name, address, trustedHostKeys: login.hostKeys, privateKey: '', login };
+  }
   const privateKey = await run.secrets.get(privateKeySecret(run.clusterId));
   if (privateKey === undefined) {
     throw new ClusterError(

@@ -30,7 +30,7 @@ export interface Machines {
   getDroplet(id: number, signal?: AbortSignal): Promise<Droplet | undefined>;
   createDroplets(request: DropletRequest, signal?: AbortSignal): Promise<Droplet[]>;
   deleteDroplet(id: number, signal?: AbortSignal): Promise<void>;
-  /** A provider without `actions` resolves when the action is completed. `power_on` needs the fact `canPowerOn`. */
+  /** A provider without `actions` resolves when the action is completed. Without the fact `canPowerOn`, power is that of the node's services. */
   actOnDroplet(id: number, type: DropletActionType, signal?: AbortSignal): Promise<DropletAction>;
 }
 

@@ -2,6 +2,7 @@ import type { Image, ImageRef, Size } from '../model/cloud';
 import type { Bootstrap, ClusterSpec, ProviderName } from '../model/cluster';
 import type { Obstacle, Verdict } from '../model/obstacles';
 import type { Finding } from './outside';
+import type { ServerSoftware } from './servers';
 
 /** The platform's part in the suggestion, the preflight and the plan document. Nothing here makes a request. */
 export interface Planning {
@@ -19,6 +20,8 @@ export interface Planning {
   /** Checks that nodes can run the image. `advice` names one that works. */
   checkImage(image: Image, advice: string): Obstacle[];
   readonly downloads?: Downloads;
+  /** Absent: the platform does not run on servers of the user. */
+  readonly onServers?: ServerSoftware;
 
   describe(spec: ClusterSpec): PlanTexts;
 }

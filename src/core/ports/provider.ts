@@ -9,6 +9,7 @@ import type { OutsideApi } from './outside';
 import type { ServerLogins } from './serverLogins';
 import type { SpeedApi } from './speed';
 import type { Computer } from './computer';
+import type { Servers } from './servers';
 
 /** The services of one provider account, opened once and shared. */
 export interface Provider {
@@ -24,6 +25,7 @@ export interface Provider {
   readonly computer?: Computer;
   /** Only if the nodes are servers of the user. */
   readonly logins?: ServerLogins;
+  readonly servers?: Servers;
   readonly faults?: FaultApi;
   readonly speed?: SpeedApi;
 }

@@ -1,5 +1,5 @@
 import type { Account, Size } from '../model/cloud';
-import { isBilled, reachedFrom, type ClusterSpec } from '../model/cluster';
+import { isBilled, isOnServers, reachedFrom, type ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import { UNCHECKED_SCOPE } from '../model/scopes';
@@ -7,8 +7,9 @@ import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
 import { describeTeam } from './accountRules';
 import type { PlanTexts } from '../ports/planning';
+import { WHEN_A_NODE_DIES } from '../model/servers';
 
-interface PlanFacts {
+export interface PlanFacts {
   readonly spec: ClusterSpec;
   readonly obstacles: readonly Obstacle[];
   readonly verdicts: readonly Verdict[];
@@ -48,9 +49,9 @@ export function renderPlanDocument(facts: PlanFacts): string {
 /** Both keep text from the user or the API from being rendered as markdown. */
 export const plain = (text: string | number): string => `\`${String(text).replaceAll(/[`\r\n|]/g, ' ')}\``;
 const sentence = (text: string): string => text.replaceAll(/[\r\n]+/g, ' ').replaceAll(/[\\`*_[\]<>|]/g, '\\$&');
-const bullets = (items: readonly string[]): string => items.map((item) => `- ${item}`).join('\n');
+export const bullets = (items: readonly string[]): string => items.map((item) => `- ${item}`).join('\n');
 
-function renderObstacles(obstacles: readonly Obstacle[]): string {
+export function renderObstacles(obstacles: readonly Obstacle[]): string {
   const list = (warnings: boolean): string =>
     bullets(obstacles.filter(({ isWarning }) => isWarning === warnings).map(({ message }) => sentence(message)));
   const problems = list(false);
@@ -84,7 +85,7 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
   return `## Resources\n\n| | |\n| --- | --- |\n${rows.map((row) => `| ${row.join(' | ')} |`).join('\n')}`;
 }
 
-function describeDomain({ domain, dnsZone }: ClusterSpec): string {
+export function describeDomain({ domain, dnsZone }: ClusterSpec): string {
   if (domain === undefined) return 'sslip.io name of the first node';
   return dnsZone === undefined
     ? `${plain(domain)}, with DNS records that you create`
@@ -127,7 +128,7 @@ function renderChecks({ spec, verdicts }: PlanFacts): string {
   ].join('\n\n');
 }
 
-function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): string {
+export function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): string {
   const { instances, installPlatform } = spec;
   const tolerance = failureTolerance(instances);
   const failures = tolerance === 1 ? 'any one node fails' : `any ${tolerance} nodes fail at the same time`;
@@ -135,7 +136,11 @@ function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): string {
     spec.dnsZone === undefined
       ? 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.'
       : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.';
-  const reach = onComputer === undefined ? name : 'All nodes stop when this computer or its Docker stops.';
+  const reach = isOnServers(spec)
+    ? WHEN_A_NODE_DIES
+    : onComputer === undefined
+      ? name
+      : 'All nodes stop when this computer or its Docker stops.';
   return [
     '## Fault tolerance',
     `${instances} ${texts.voters} need ${quorumSize(instances)} for a majority: the cluster keeps working when ${failures}. If one more fails, the cluster can't be changed until a node is back.`,
@@ -161,7 +166,7 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
   return `## API calls\n\n${calls.map((call, i) => `${i + 1}. ${call}`).join('\n')}`;
 }
 
-function renderSteps(steps: readonly string[]): string {
+export function renderSteps(steps: readonly string[]): string {
   return steps.length === 0 ? '' : `## Steps\n\n${steps.map((step, i) => `${i + 1}. ${sentence(step)}`).join('\n')}`;
 }
 

@@ -14,6 +14,8 @@ import { checkRegion, checkSize } from './placeRules';
 import { checkSpec } from './specRules';
 import { takeSurvey, type Survey } from './survey';
 import { evaluate, lacksToken } from './verdict';
+import type { ServerCheck } from '../ports/servers';
+import { checkServers } from '../servers/checkServers';
 
 /** Local facts for the preflight. */
 export interface Known {
@@ -25,6 +27,7 @@ export interface Known {
 export interface Preflight {
   /** Absent for nodes on this computer, which has no account and no catalogue. */
   readonly survey?: Survey;
+  readonly servers?: ServerCheck;
   readonly verdicts: readonly Verdict[];
   /** Problems first, then warnings, without duplicates. */
   readonly obstacles: readonly Obstacle[];
@@ -37,6 +40,12 @@ export async function runPreflight(
   known: Known,
   context: OperationContext,
 ): Promise<Preflight> {
+  if (provider.servers !== undefined) {
+    context.report('Checking the servers');
+    const servers = await checkServers(provider, known.platform.planning, spec, context.signal);
+    const verdict: Verdict = { subject: 'Servers', name: '', state: 'available', obstacles: servers.obstacles };
+    return { servers, ...conclude([verdict, evaluateNames({ value: [] }, spec, known)], spec, known) };
+  }
   if (provider.computer === undefined) {
     return evaluateSurvey(await takeSurvey(provider, known.platform.planning, spec, context), spec, known);
   }

@@ -6,6 +6,7 @@ import { offers } from '../ports/cloud';
 import type { Provider } from '../ports/provider';
 import { renderPlanDocument } from './planDocument';
 import { runPreflight, type Known } from './preflight';
+import { renderServersPlan } from './serversPlan';
 
 /** Runs the preflight and renders the plan document from its results. */
 export async function previewPlan(
@@ -14,12 +15,12 @@ export async function previewPlan(
   known: Known & { readonly steps?: readonly string[] },
   context: OperationContext,
 ): Promise<PlanPreview> {
-  const { survey, verdicts, obstacles } = await runPreflight(provider, spec, known, context);
+  const { survey, servers, verdicts, obstacles } = await runPreflight(provider, spec, known, context);
   const { account, sizes } = survey ?? {};
   const size = sizes && 'value' in sizes ? sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;
   const texts = known.platform.planning.describe(spec);
   const ports = listPorts(known.platform.ports.public);
-  const markdown = renderPlanDocument({
+  const facts = {
     spec,
     obstacles,
     verdicts,
@@ -29,7 +30,8 @@ export async function previewPlan(
     account: account && 'value' in account ? account.value : undefined,
     onComputer: provider.computer?.describe(spec.instances),
     steps: known.steps ?? [],
-  });
+  };
+  const markdown = servers === undefined ? renderPlanDocument(facts) : renderServersPlan(facts, servers);
   const canClosePorts = spec.installPlatform && offers(provider.cloud, 'firewalls');
   return {
     obstacles,

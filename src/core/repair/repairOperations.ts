@@ -16,6 +16,7 @@ import type { Platform, PlatformRun } from '../ports/platform';
 import type { PlatformSetup } from '../ports/platformSetup';
 import type { Findings, Part } from '../ports/repairs';
 import type { Run, Step } from '../ports/step';
+import { hostFirewallPart } from '../servers/hostFirewall';
 
 const tagPart: Part = {
   id: 'tag',
@@ -70,7 +71,7 @@ export interface RepairOperations {
   keepRouters(clusterId: string, context: OperationContext): Promise<void>;
 }
 
-const partsOf = ({ repairs }: Platform): Part[] => [tagPart, firewallPart, ...repairs.parts];
+const partsOf = ({ repairs }: Platform): Part[] => [tagPart, firewallPart, hostFirewallPart, ...repairs.parts];
 
 export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs' | 'deps'>): RepairOperations {
   const work = async (clusterId: string, context: OperationContext, restores: boolean): Promise<Findings> => {

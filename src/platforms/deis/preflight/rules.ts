@@ -1,5 +1,5 @@
 import type { Image, Size } from '../../../core/model/cloud';
-import { isPublic, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
+import { isOnServers, isPublic, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
 import { obstacle, warning, type Obstacle } from '../../../core/model/obstacles';
 import { isSwapSize } from '../../../core/preflight/specRules';
 import { DEBIAN_IMAGE } from '../bases/base';
@@ -10,9 +10,11 @@ const RECOMMENDED_MEMORY_MB = 4096;
 const FIRST_WITHOUT_FLEET = 1675;
 
 export const checkValues = (spec: ClusterSpec): Obstacle[] =>
-  isSimulated(spec) || isPublic(spec)
-    ? [...checkRouters(spec), ...checkRelease(spec)]
-    : [obstacle("Deis V1 does not run on this computer's Docker. Choose the platform swarm, or the practice cloud.")];
+  isOnServers(spec)
+    ? [obstacle('Deis V1 does not run on servers of your own. Choose the platform swarm.')]
+    : isSimulated(spec) || isPublic(spec)
+      ? [...checkRouters(spec), ...checkRelease(spec)]
+      : [obstacle("Deis V1 does not run on this computer's Docker. Choose the platform swarm, or the practice cloud.")];
 
 function checkRouters({ routerMeshSize, instances, installPlatform }: ClusterSpec): Obstacle[] {
   if (!installPlatform) {

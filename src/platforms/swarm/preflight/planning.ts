@@ -1,8 +1,9 @@
 import type { Image, Size } from '../../../core/model/cloud';
-import { isOnComputer, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
+import { hasDroplets, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
 import { obstacle, type Obstacle } from '../../../core/model/obstacles';
 import type { Planning, PlanTexts } from '../../../core/ports/planning';
 import { swapSizeMbFor } from '../setup/userData';
+import { SERVER_SOFTWARE } from '../setup/serverSoftware';
 
 /** The size of a new cluster's droplets: $4 a month. */
 const DEFAULT_SIZE = 's-1vcpu-512mb-10gb';
@@ -20,8 +21,8 @@ export const swarmPlanning: Planning = {
   suggest: (provider, _image, size) => ({
     baseTitle: BASE_TITLE,
     bootstrap: 'static',
-    // Containers use the swap of the computer.
-    swapSizeMb: isOnComputer({ provider }) ? 0 : swapSizeMbFor(size?.diskGb ?? MIN_DISK_GB),
+    // Containers use the swap of the computer, and a server keeps its own.
+    swapSizeMb: hasDroplets({ provider }) ? swapSizeMbFor(size?.diskGb ?? MIN_DISK_GB) : 0,
   }),
   checkValues: (spec) =>
     isSimulated(spec)
@@ -29,6 +30,7 @@ export const swarmPlanning: Planning = {
       : [],
   checkSize,
   checkImage,
+  onServers: SERVER_SOFTWARE,
   describe,
 };
 
@@ -51,7 +53,7 @@ function describe(spec: ClusterSpec): PlanTexts {
     diskUse: 'the system, swap and the images',
     resources: [
       ['Platform', "Docker Swarm, HAProxy and a registry on every node, all from Debian's packages"],
-      ...(isOnComputer(spec) ? [] : [['Swap', swap] as const]),
+      ...(hasDroplets(spec) ? [['Swap', swap] as const] : []),
     ],
     voters: 'managers',
     failures: [

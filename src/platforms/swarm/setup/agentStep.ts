@@ -28,8 +28,9 @@ export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
 /** Installs or updates the agent, and starts the parts of the node that are stopped. Ends when they all answer. */
 export async function installAgent(run: Run, name: string): Promise<void> {
   const { signal } = run;
+  const { privateAddress = '', login } = nodeNamed(run, name);
   // The install of a window that was closed may still run.
-  const command = ['flock', '/run/lock/deis-install', ...installCommand(nodeNamed(run, name).privateAddress ?? '')];
+  const command = ['flock', '/run/lock/deis-install', ...installCommand(privateAddress, login?.user)];
   await withNode(run, name, async (node) => {
     await runCommand(node, UPLOAD_COMMAND, { stdin: await readAgent(), signal, timeoutMs: UPLOAD_MS });
     await runProgram(node, command, v.unknown(), { signal, timeoutMs: INSTALL_MS });

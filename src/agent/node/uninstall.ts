@@ -1,0 +1,31 @@
+import { readFile, rm, rmdir } from 'node:fs/promises';
+import path from 'node:path';
+import { AGENT_PATH } from '../protocol';
+import { mustRun, runProgram } from '../system/program';
+import { DAEMON_JSON, JOURNAL_UNIT, nodeFiles } from './nodeFiles';
+
+const OWN_UNIT = /^\/etc\/systemd\/system\/(deis[^/]*)$/;
+
+/**
+ * Undoes `install` on a server of the user, where the parts are stopped. It can be repeated. The folders of the agent, Docker's
+ * daemon.json and the rules of the firewall are left to the caller, which knows how they were before.
+ */
+export async function uninstall(): Promise<void> {
+  const files = nodeFiles({ address: '', user: '', docker: {}, relaysNames: false })
+    .map((file) => file.path)
+    .filter((file) => file !== DAEMON_JSON);
+  // One at a time: after an install that was cut off, some are missing.
+  for (const unit of files.flatMap((file) => OWN_UNIT.exec(file)?.[1] ?? [])) {
+    await runProgram(['systemctl', '--no-reload', 'disable', '--now', unit]);
+  }
+  for (const file of files) {
+    for (const name of [file, `${file}.next`]) await rm(name, { force: true });
+    if (/\.(?:service|conf)\.d$/.test(path.dirname(file))) await rmdir(path.dirname(file)).catch(() => undefined);
+  }
+  await mustRun(['systemctl', 'daemon-reload']);
+  await runProgram(['systemctl', 'try-restart', JOURNAL_UNIT]);
+  for (const user of (await readFile('/etc/passwd', 'utf8')).match(/^deis-[\w-]+(?=:)/gm) ?? []) {
+    await mustRun(['userdel', '--force', user]);
+  }
+  await rm(AGENT_PATH, { force: true });
+}

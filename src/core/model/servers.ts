@@ -1,0 +1,10 @@
+/** On each server of the user. It keeps the firewall, and undoes the cluster's changes without the extension. */
+export const SERVER_TOOL = '/usr/local/sbin/deis-server';
+export const UNDO_COMMAND = 'sudo deis-server undo';
+
+/** After this time a timer on the node starts the services that a drill has stopped. */
+export const DRILL_TIMER_MINUTES = 5;
+
+/** A cluster on servers has no address that could move to another node. */
+export const WHEN_A_NODE_DIES =
+  "No address moves when a node dies. With one record, such as the sslip.io name, visitors get no answer until that node is back. With a record for each node, a visitor who is sent to the dead one waits until the browser tries another, for up to three minutes. Delete the dead node's record to end that.";

@@ -1,0 +1,87 @@
+import type { PlatformPorts } from '../model/exposure';
+import type { Obstacle } from '../model/obstacles';
+import type { ServerLogin } from '../model/serverLogin';
+import type { NodeConnection } from './nodeConnection';
+
+/** What a platform puts on a server of the user. */
+export interface ServerSoftware {
+  /** Debian packages. Those that a server has already are left as they are. */
+  readonly packages: readonly string[];
+  /** A bash script that installs the packages in its arguments. */
+  readonly setup: string;
+  /** The file that the script leaves when it is done. */
+  readonly readyFile: string;
+  /** The units of these packages that the platform runs. Its own units are named `deis-*`. */
+  readonly units: readonly string[];
+  /** Where they keep their data. A server must have none there, because all of it is deleted at the end. */
+  readonly dataFolders: readonly string[];
+  /** Removes what the platform has added after the packages. Not run if `program` is missing. */
+  readonly uninstall: { readonly program: string; readonly command: readonly string[] };
+  /** The folders of the platform's own files. */
+  readonly ownFolders: readonly string[];
+  readonly ports: PlatformPorts & {
+    readonly privateUdp: readonly number[];
+    readonly loopback: readonly number[];
+    /** Public ports that the cluster can do without, and what it lacks then. */
+    readonly optional: Readonly<Record<number, string>>;
+  };
+  /** What the platform changes besides the packages, in markdown. */
+  readonly changes: readonly string[];
+}
+
+export interface Member {
+  readonly login: ServerLogin;
+  readonly privateAddress: string;
+}
+
+/** A server that has passed the checks. */
+export interface FitServer extends Member {
+  readonly publicAddress: string;
+}
+
+export interface WantedServers {
+  readonly logins: readonly ServerLogin[];
+  readonly software: ServerSoftware;
+  /** The cluster that one server is to join. It may be the server of the node that is `leaving`. */
+  readonly cluster?: { readonly id: string; readonly members: readonly Member[]; readonly leaving?: Member };
+}
+
+export interface ServerCheck {
+  readonly obstacles: readonly Obstacle[];
+  /** In the order of the logins. Empty unless all obstacles are warnings. */
+  readonly servers: readonly FitServer[];
+  /** In markdown: a table of the servers, and every change that will be made to them. */
+  readonly table: string;
+  readonly changes: readonly string[];
+}
+
+/** The private addresses of this node and of all that may reach the cluster's ports. */
+export interface Admitted {
+  readonly own: string;
+  readonly members: readonly string[];
+}
+
+/** One server, for one cluster. Each call can be cut off and repeated. */
+export interface Server {
+  /** `claimed`: it belongs to the cluster, and has a record of what was there before. */
+  readStage(): Promise<'free' | 'claimed' | 'installed'>;
+  /** Rejects if it belongs to another cluster. */
+  claim(privateAddress: string): Promise<void>;
+  install(): Promise<void>;
+  isProtected(admitted: Admitted): Promise<boolean>;
+  /** Keeps the new firewall only if a new login succeeds. Otherwise a timer on the server undoes it. */
+  protect(admitted: Admitted): Promise<void>;
+  /** Undoes all changes of this cluster, if it has made any. Resolves with what the user must know, a sentence each. */
+  undo(): Promise<string[]>;
+}
+
+/** Servers that the user has. Nothing creates or deletes them. */
+export interface Servers {
+  /** Changes nothing. Reports all problems of all servers at once. */
+  check(wanted: WantedServers, signal: AbortSignal): Promise<ServerCheck>;
+  open(
+    node: NodeConnection,
+    use: { readonly clusterId: string; readonly login: ServerLogin; readonly software: ServerSoftware },
+    signal: AbortSignal,
+  ): Server;
+}

@@ -1,0 +1,31 @@
+import { AGENT_PATH, PORTS, UNITS } from '../../../agent/protocol';
+import type { ServerSoftware } from '../../../core/ports/servers';
+import { NODE_PACKAGES } from './nodePackages';
+import { SWARM_PORTS } from './setup';
+import setup from './setup.sh';
+
+const VXLAN_PORT = 4789;
+
+/** What a Swarm node has on a server of the user. The agent keeps to these folders, and to names that begin with `deis`. */
+export const SERVER_SOFTWARE: ServerSoftware = {
+  packages: NODE_PACKAGES,
+  setup,
+  readyFile: '/var/lib/deis-base-ready',
+  units: ['docker.socket', UNITS.docker, 'containerd.service', UNITS.router, UNITS.registry],
+  dataFolders: ['/var/lib/docker', '/var/lib/containerd', '/var/lib/docker-registry'],
+  uninstall: { program: AGENT_PATH, command: ['node', AGENT_PATH, 'uninstall'] },
+  ownFolders: ['/etc/deis', '/usr/local/lib/deis', '/var/lib/deis', '/run/deis'],
+  ports: {
+    ...SWARM_PORTS,
+    privateUdp: [PORTS.gossip, VXLAN_PORT],
+    loopback: [PORTS.registry],
+    optional: { [PORTS.git]: 'git push' },
+  },
+  changes: [
+    "Docker, HAProxy and the registry are configured and started, by drop-ins named `deis.conf` and Docker's `/etc/docker/daemon.json`. Docker turns on IP forwarding and adds its bridges and firewall rules.",
+    'The agent is installed, with units named `deis-*`, and with firewall rules that keep apps away from the server.',
+    "The user `deis-git` and a second SSH server are added for `git push`. They don't use the configuration or the keys of yours.",
+    "The system's journal is limited to 100 MB, which drops its older entries.",
+    'Security updates of all packages are installed, on one node at a time. Only Update Nodes reboots.',
+  ],
+};

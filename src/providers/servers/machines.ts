@@ -1,0 +1,91 @@
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { Droplet, DropletActionType } from '../../core/model/cloud';
+import { clusterTag } from '../../core/model/cluster';
+import { ClusterError, invalidInput } from '../../core/model/errors';
+import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/servers';
+import type { Machines } from '../../core/ports/cloud';
+import type { ServerLogins } from '../../core/ports/serverLogins';
+import type { KnownServer, KnownServers } from './knownServers';
+import { runAsRoot } from './tool';
+
+const TIMER_MS = DRILL_TIMER_MINUTES * 60_000;
+/** Docker may need that long to start. */
+const COMMAND_MS = 3 * 60_000;
+
+const refuse = (): Promise<never> => Promise.reject(invalidInput('Servers of your own are never created or deleted.'));
+
+/**
+ * Servers as core knows machines. "Off" is a server whose services a drill has stopped. All windows know that by a file in `folder`,
+ * because a question to a dead server would take long.
+ */
+export function createMachines(known: KnownServers, logins: Pick<ServerLogins, 'connect'>, folder: string): Machines {
+  const fileOf = (id: number): string => path.join(folder, `stopped-${id}`);
+  const find = async (id: number): Promise<KnownServer | undefined> => (await known()).find((each) => each.id === id);
+
+  async function show({
+    id,
+    name,
+    clusterId,
+    createdAt,
+    publicAddress,
+    privateAddress,
+  }: KnownServer): Promise<Droplet> {
+    const stoppedAt = Number(await readFile(fileOf(id), 'utf8').catch(() => '0'));
+    return {
+      ...{ id, name, publicAddress, privateAddress, tags: [clusterTag(clusterId)] },
+      status: Date.now() - stoppedAt < TIMER_MS ? 'off' : 'active',
+      createdAt: new Date(createdAt).toISOString(),
+      ...{ isLocked: false, regionSlug: 'local', sizeSlug: 'local', priceHourly: 0, priceMonthly: 0 },
+    };
+  }
+
+  async function act(
+    { id, login, clusterId }: KnownServer,
+    type: DropletActionType,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const node = await logins.connect(login, signal);
+    const run = (...command: string[]): Promise<unknown> =>
+      runAsRoot(node, login, command, { signal, timeoutMs: COMMAND_MS });
+    try {
+      if (type === 'power_off') {
+        // First, so that the services are started again even if the reply is lost.
+        await mkdir(folder, { recursive: true });
+        await writeFile(fileOf(id), String(Date.now()));
+        await run(SERVER_TOOL, 'pause', clusterId, String(TIMER_MS / 1000)).catch((error: unknown) => {
+          // A second attempt would find the node "off".
+          if (!ClusterError.is(error)) throw error;
+          throw new ClusterError(error.message, { code: 'commandFailed', remedy: 'refresh', cause: error });
+        });
+        return;
+      }
+      // The delay lets the command answer before sshd stops.
+      await (type === 'power_on'
+        ? run(SERVER_TOOL, 'resume')
+        : run('systemd-run', '--on-active=1', '--timer-property=AccuracySec=100ms', 'systemctl', 'reboot'));
+      await rm(fileOf(id), { force: true });
+    } finally {
+      node.dispose();
+    }
+  }
+
+  return {
+    listDropletsByTag: async (tag) =>
+      await Promise.all((await known()).filter(({ clusterId }) => clusterTag(clusterId) === tag).map(show)),
+    async getDroplet(id) {
+      const server = await find(id);
+      return server && (await show(server));
+    },
+    createDroplets: refuse,
+    deleteDroplet: refuse,
+    async actOnDroplet(id, type, signal = new AbortController().signal) {
+      const server = await find(id);
+      if (server === undefined) throw new ClusterError('The server has left its cluster.', { code: 'notFound' });
+      if (type === 'shutdown') throw invalidInput('A server of your own is never shut down.');
+      await act(server, type, signal);
+      const now = Date.now();
+      return { id: now, type, status: 'completed', completedAt: now, dropletId: id };
+    },
+  };
+}

@@ -1,0 +1,50 @@
+import { quote } from '../../adapters/ssh/quote';
+import { ClusterError } from '../../core/model/errors';
+import type { ServerLogin } from '../../core/model/serverLogin';
+import { SERVER_TOOL } from '../../core/model/servers';
+import { splitLines } from '../../core/parse/lines';
+import { excerpt } from '../../core/parse/reply';
+import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
+import type { ServerSoftware } from '../../core/ports/servers';
+import { asRoot } from './facts';
+import { privateTcp } from './rules';
+import script from './server.sh';
+
+/** The text of `deis-server`: `server.sh` with the platform's values. */
+export function renderTool(software: ServerSoftware): string {
+  const list = (words: readonly (string | number)[]): string =>
+    `(${words.map((word) => quote(String(word))).join(' ')})`;
+  const values = {
+    TOOL: quote(SERVER_TOOL),
+    PACKAGES: list(software.packages),
+    SETUP: quote(software.setup),
+    READY_FILE: quote(software.readyFile),
+    UNITS: list(software.units),
+    DATA_FOLDERS: list(software.dataFolders),
+    OWN_FOLDERS: list(software.ownFolders),
+    UNINSTALL_PROGRAM: quote(software.uninstall.program),
+    UNINSTALL: list(software.uninstall.command),
+    PRIVATE_TCP: list(privateTcp(software)),
+    PRIVATE_UDP: list(software.ports.privateUdp),
+  };
+  return ['#!/bin/bash', ...Object.entries(values).map(([name, value]) => `${name}=${value}`), '', script].join('\n');
+}
+
+/** Runs the text on stdin, which need not be on the server and can read itself. */
+export const FROM_STDIN: readonly string[] = ['bash', '-c', 'exec bash -c "$(cat)" deis-server "$@"', 'bash'];
+
+/** Resolves with the lines of its output. @throws ClusterError commandFailed, with the reason that it gives */
+export async function runAsRoot(
+  node: NodeConnection,
+  login: ServerLogin,
+  command: readonly string[],
+  options: ExecOptions,
+): Promise<string[]> {
+  const { exitCode, stdout, stderr } = await node.exec([...asRoot(login), ...command], options);
+  if (exitCode === 0) return splitLines(stdout);
+  const reason = excerpt(splitLines(stderr).at(-1) ?? `exit code ${exitCode ?? 'unknown'}`, 400);
+  throw new ClusterError(`A command on ${login.name} failed: ${reason}.`, {
+    code: 'commandFailed',
+    remedy: 'resumeSetup',
+  });
+}

@@ -23,6 +23,12 @@ const IMAGES = {
   'public/library/busybox:latest': { layers: ['busybox'], Cmd: ['sh'] },
   'public/library/node:20': { layers: ['busybox', 'node'], Cmd: ['node'] },
   'public/library/python:3.13': { layers: ['busybox', 'python'], Cmd: ['python3'] },
+  // What the Dockerfiles of Deploy App start from.
+  'public/library/busybox:stable': { layers: ['busybox'], Cmd: ['sh'] },
+  'public/library/alpine:3': { layers: ['busybox'], Cmd: ['sh'] },
+  'public/library/node:20-slim': { layers: ['busybox', 'node', 'npm'], Cmd: ['node'] },
+  'public/library/python:3.13-slim': { layers: ['busybox', 'python', 'pip'], Cmd: ['python3'] },
+  'public/library/golang:1-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
   'public/library/httpd:latest': { layers: ['busybox'], Cmd: HTTPD, ExposedPorts: { '80/tcp': {} } },
   'private/team/site:1': {
     layers: ['busybox'],
@@ -32,14 +38,16 @@ const IMAGES = {
 };
 
 /** Gives a folder with `public` and `private`, `key.pem`, and `trust`: a layer that makes Docker accept both registries. */
-export function prepareImages({ minimal, node, droplet }) {
+export function prepareImages({ minimal, node, droplet, languages }) {
   const typescript = path.join(ROOT, 'node_modules', 'typescript');
+  const npm = path.join(path.dirname(process.execPath), '../lib/node_modules/npm');
   const script = source(new URL('images.sh', import.meta.url));
-  const inputs = [...droplet, script, source(import.meta.url), fs.readFileSync(path.join(typescript, 'package.json'))];
+  const versions = [typescript, npm].map((folder) => fs.readFileSync(path.join(folder, 'package.json')));
+  const inputs = [...droplet, ...languages, script, source(import.meta.url), ...versions];
   return cached('images', inputs, (folder) => {
     console.log('Making base images (once) …');
     const names = Object.values(REGISTRIES).flatMap((registry) => registry.names.map((name) => `DNS:${name}`));
-    runContained(folder, script, droplet.join(':'), node[0], minimal[0], typescript, names.join(','));
+    runContained(folder, script, droplet.join(':'), node[0], minimal[0], typescript, names.join(','), languages.join(':'), npm);
     for (const [name, image] of Object.entries(IMAGES)) store(folder, name, image);
     for (const file of fs.readdirSync(folder).filter((name) => name.endsWith('.tar')))
       fs.rmSync(path.join(folder, file));

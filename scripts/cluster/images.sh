@@ -1,5 +1,6 @@
 # Makes the certificate of the rig's registries and the layers of their images, as tar files in the current folder.
-# Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries.
+# Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries,
+# the layers with Go and pip, npm's package.
 mkdir root; mount -t overlay overlay -o "lowerdir=$1" root; mount -t proc proc root/proc; mount --rbind /dev root/dev
 mkdir -p files trust/etc/ssl/certs; mount -t tmpfs tmpfs files; mount --bind . root/mnt
 chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=rig \
@@ -35,3 +36,18 @@ pack node files/node
 take python /usr/bin/python3 /usr/lib/python3.13
 ln -s python3 files/python/usr/bin/python
 pack python files/python
+
+mkdir -p files/npm/usr/{bin,lib} files/npm/root; cp -r "$7" files/npm/usr/lib/npm; rm -rf files/npm/usr/lib/npm/{docs,man}
+ln -s ../lib/npm/bin/npm-cli.js files/npm/usr/bin/npm
+printf 'audit=false\nupdate-notifier=false\n' > files/npm/usr/lib/npm/npmrc
+pack npm files/npm
+
+mount -t overlay overlay -o "lowerdir=$6" root
+take pip /usr/bin/{pip,gunicorn,uvicorn} /usr/lib/python3/dist-packages /usr/lib/python3.13
+find files/pip -name locale -path '*/django/contrib/*' -prune -exec rm -r {} +
+pack pip files/pip
+# Go's programs are static. Its cache is valid for this folder only.
+mkdir -p files/golang/usr/bin
+chroot root tar -C / -ch --exclude={test,testdata,api,'*_test.go',src/cmd} usr/lib/golang root/.cache | tar -C files/golang -x
+ln -s ../lib/golang/bin/go files/golang/usr/bin/go
+pack golang files/golang

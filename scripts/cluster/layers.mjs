@@ -24,6 +24,13 @@ chroot . systemctl enable systemd-networkd
 chroot . systemctl mask systemd-modules-load.service apt-daily.timer apt-daily-upgrade.timer fstrim.timer console-getty.service
 echo 'datasource_list: [NoCloud]' > etc/cloud/cloud.cfg.d/90-source.cfg; : > etc/hostname`;
 
+/** For the base images of the Dockerfiles that Deploy App writes. No index of packages can be reached, so frameworks come with pip. */
+const LANGUAGES = ['golang-go', 'python3-pip', 'python3-flask', 'python3-django', 'python3-fastapi', 'gunicorn', 'uvicorn'];
+/** Go would compile its library in each build, for half a minute. */
+const FOR_LANGUAGES = `rm usr/lib/python3*/EXTERNALLY-MANAGED
+ln -s "$(basename usr/lib/go-1.*)" usr/lib/golang
+chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build net/http time/tzdata`;
+
 /** Gives the layers of each kind of machine, the top one first. */
 export function prepareLayers(nodePackages) {
   const minimal = [minimalTree()];
@@ -31,7 +38,8 @@ export function prepareLayers(nodePackages) {
   const droplet = addLayer('droplet', node, ['cloud-init'], FOR_DROPLETS);
   // The rig's own computer also has a certificate authority.
   const [pebble] = addLayer('pebble', minimal, ['pebble'], '');
-  return { minimal, node, droplet, computer: [...node.slice(0, -1), pebble, ...minimal] };
+  const languages = addLayer('languages', minimal, LANGUAGES, FOR_LANGUAGES);
+  return { minimal, node, droplet, languages, computer: [...node.slice(0, -1), pebble, ...minimal] };
 }
 
 function addLayer(name, lower, packages, finish) {

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
 import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
+import { showDeployTo } from './ui/apps/lastDeploys';
 import type { Services } from './ui/calls/services';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { followSpeedSetting } from './ui/practice/speedSetting';
@@ -42,6 +43,7 @@ function start(context: vscode.ExtensionContext): Api {
     operator.onDidChange(() => showNotices(services)),
     statusBar,
   );
+  showDeployTo(services);
   // Not awaited: reading the journals must not delay the activation.
   void statusBar.remind().catch((error: unknown) => log.error('Could not read the clusters', error));
   void openGuideOnce(services).catch((error: unknown) => log.error('Could not open the guide', error));

@@ -39,13 +39,16 @@ export const nodeTarget = ({ id }: { readonly id: string }, { name, dropletId }:
  * pick is stored as the target, so that remedies offered later apply to it.
  */
 export type Call =
-  | { readonly by: 'user'; target?: Target; readonly faultId?: string | undefined }
+  | { readonly by: 'user'; target?: Target; readonly faultId?: string | undefined; readonly resource?: vscode.Uri }
   | { readonly by: 'program'; readonly args: Arguments };
 
-/** Tree rows have a target. Any other argument must be an argument object from a program. */
+/** Tree rows have a target, the Explorer and editors a resource. Any other argument must be an argument object from a program. */
 export function readCall(argument: unknown): Call {
   if (argument === undefined || argument === null) {
     return { by: 'user' };
+  }
+  if (argument instanceof vscode.Uri) {
+    return { by: 'user', resource: argument };
   }
   if (isTarget(argument)) {
     return { by: 'user', target: argument };

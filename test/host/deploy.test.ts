@@ -8,32 +8,19 @@ import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';
 import { deployApp } from '../../src/ui/apps/deploy';
 import { settlePort } from '../../src/ui/apps/deployPort';
-import { askForDeploy } from '../../src/ui/apps/deployQuestions';
+import { planDeploy, type DeployPlan } from '../../src/ui/apps/planDeploy';
 import { Target } from '../../src/ui/target';
 import { activate, call, rejection } from './deis';
-import { answerBoxes } from './window';
+import { answerBoxes, choosing } from './window';
 
 const SAMPLE = path.join(path.sep, 'extension', 'media', 'sample');
-
-/** Chooses the item whose label contains the next text. Returns the labels of each list. */
-function choosing(...texts: string[]): { lists: string[][]; restore(): void } {
-  const { showQuickPick } = vscode.window;
-  const lists: string[][] = [];
-  const choose = (items: readonly vscode.QuickPickItem[]): Promise<vscode.QuickPickItem | undefined> => {
-    lists.push(items.map(({ label }) => label));
-    const text = texts.shift() ?? '';
-    return Promise.resolve(items.find(({ label }) => text !== '' && label.includes(text)));
-  };
-  Object.assign(vscode.window, { showQuickPick: choose });
-  return { lists, restore: () => Object.assign(vscode.window, { showQuickPick }) };
-}
 
 function servicesWith(apps: readonly string[]): Services {
   const deploys: Partial<Operator['deploys']> = {
     canPush: () => Promise.resolve(false),
     hasDockerfile: () => Promise.resolve(false),
   };
-  const context = { asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name) };
+  const context = { asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name), workspaceState: { get: () => undefined } };
   const listed = { list: () => Promise.resolve(apps.map((id) => ({ id }))), rulesOf: () => deisApps.rules };
   return { operator: { get: () => Promise.resolve({ deploys, apps: listed }) }, context } as unknown as Services;
 }
@@ -41,11 +28,19 @@ function servicesWith(apps: readonly string[]): Services {
 describe('Deploy App', () => {
   const cluster = { id: 'deis-1', name: 'deis' } as ClusterSnapshot;
 
+  async function askForDeploy(apps: readonly string[], app?: string): Promise<Omit<DeployPlan, 'cluster'> | undefined> {
+    const services = servicesWith(apps);
+    Object.assign(services.operator, { find: () => cluster, snapshots: () => [cluster] });
+    const target = new Target(cluster.id, undefined, undefined, app === undefined ? undefined : { name: app });
+    const plan = await planDeploy(services, { by: 'user', target });
+    return plan && { app: plan.app, source: plan.source };
+  }
+
   it('the first deploy needs no project: the sample app and a name are two answers', async () => {
     const list = choosing('sample');
     const boxes = answerBoxes('my-first-app');
     try {
-      const answer = await askForDeploy(servicesWith([]), cluster, undefined);
+      const answer = await askForDeploy([]);
       assert.deepEqual(answer, { app: 'my-first-app', source: { kind: 'docker', folder: SAMPLE } });
     } finally {
       boxes.restore();
@@ -56,7 +51,7 @@ describe('Deploy App', () => {
   it('an app that exists already is offered first for the next release', async () => {
     const list = choosing('sample', 'sample');
     try {
-      const answer = await askForDeploy(servicesWith(['blog', 'sample']), cluster, undefined);
+      const answer = await askForDeploy(['blog', 'sample']);
       assert.equal(answer?.app, 'sample');
       assert.deepEqual(list.lists[1], ['sample', 'blog', '$(add) New app…']);
     } finally {
@@ -68,7 +63,7 @@ describe('Deploy App', () => {
     const list = choosing('image');
     const boxes = answerBoxes('nginx:1.17');
     try {
-      const answer = await askForDeploy(servicesWith(['blog']), cluster, 'blog');
+      const answer = await askForDeploy(['blog'], 'blog');
       assert.deepEqual(answer, { app: 'blog', source: { kind: 'image', image: 'nginx:1.17' } });
     } finally {
       boxes.restore();

@@ -26,6 +26,7 @@ const STEPS: Readonly<Record<LessonStep, true>> = {
   split: true,
   drill: true,
   destroy: true,
+  own: true,
 };
 
 describe('The lesson, called by a program', () => {

@@ -108,3 +108,16 @@ export async function tabOpened(title: RegExp): Promise<void> {
     check();
   });
 }
+
+/** Chooses the item whose label contains the next text. Returns the labels of each list. */
+export function choosing(...texts: string[]): { lists: string[][]; restore(): void } {
+  const { showQuickPick } = vscode.window;
+  const lists: string[][] = [];
+  const choose = (items: readonly vscode.QuickPickItem[]): Promise<vscode.QuickPickItem | undefined> => {
+    lists.push(items.map(({ label }) => label));
+    const text = texts.shift() ?? '';
+    return Promise.resolve(items.find(({ label }) => text !== '' && label.includes(text)));
+  };
+  Object.assign(vscode.window, { showQuickPick: choose });
+  return { lists, restore: () => Object.assign(vscode.window, { showQuickPick }) };
+}

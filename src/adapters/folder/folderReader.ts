@@ -29,13 +29,17 @@ async function readTextFile(folder: string, wanted: string): Promise<TextFile | 
 
 /** From the listing, because Windows and macOS open a file by any spelling. */
 async function listDockerfiles(folder: string): Promise<string[]> {
+  return (await listNames(folder))
+    .filter((name) => name.toLowerCase() === 'dockerfile')
+    .sort((a, b) => Number(b === DOCKERFILE) - Number(a === DOCKERFILE));
+}
+
+async function listNames(folder: string): Promise<string[]> {
   const names = await readdir(folder).catch((error: unknown) => {
     if (isMissing(error)) return [];
     throw unreadable(folder, error);
   });
-  return names
-    .filter((name) => name.toLowerCase() === 'dockerfile')
-    .sort((a, b) => Number(b === DOCKERFILE) - Number(a === DOCKERFILE));
+  return names.sort();
 }
 
 async function read(file: string): Promise<Buffer | undefined> {
@@ -57,7 +61,22 @@ const DOCKERIGNORE = '.dockerignore';
 /** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
 const MAX_ENTRIES = 200_000;
 
-export const folderReader: FolderReader = { readText, locate, pack };
+function createReader(dockerfile = DOCKERFILE): FolderReader {
+  const nameOf = (name: string): string => (name === DOCKERFILE ? dockerfile : name);
+  return {
+    readText: (folder, name) => readText(folder, nameOf(name)),
+    locate: (folder, name) => locate(folder, nameOf(name)),
+    pack: (folder, signal) => pack(folder, dockerfile, signal),
+    list: (folder, name) => listNames(path.join(folder, name)),
+    async selectSent(folder, names) {
+      const { rules } = await readIgnoreFile(folder, dockerfile);
+      return names.filter((name) => !name.split('/').reduce((verdict, part) => verdict.of(part), rules).isIgnored);
+    },
+    withDockerfile: createReader,
+  };
+}
+
+export const folderReader = createReader();
 
 async function readText(folder: string, name: string): Promise<string | undefined> {
   return (await readTextFile(folder, name))?.content.toString();
@@ -72,19 +91,24 @@ async function locate(folder: string, name: string): Promise<string | undefined>
   return isOutside(inside) ? realFile : path.join(folder, inside);
 }
 
-async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> {
-  const dockerfile = await readTextFile(folder, DOCKERFILE);
-  // As in Docker, the Dockerfile's own list comes first.
-  const ignoreFile =
-    (await readTextFile(folder, `${dockerfile?.name ?? DOCKERFILE}${DOCKERIGNORE}`)) ??
-    (await readTextFile(folder, DOCKERIGNORE));
+/** As in Docker, the Dockerfile's own list comes first. */
+async function readIgnoreFile(folder: string, dockerfile: string): Promise<{ file: TextFile | undefined; rules: Verdict }> {
+  const file = (await readTextFile(folder, `${dockerfile}${DOCKERIGNORE}`)) ?? (await readTextFile(folder, DOCKERIGNORE));
+  return { file, rules: parseDockerignore(file?.content.toString() ?? '', file?.name ?? DOCKERIGNORE) };
+}
+
+async function pack(folder: string, wanted: string, signal: AbortSignal): Promise<PackedFolder> {
+  const dockerfile = await readTextFile(folder, wanted);
+  const { file: ignoreFile, rules } = await readIgnoreFile(folder, dockerfile?.name ?? DOCKERFILE);
   const ignoreName = ignoreFile?.name ?? DOCKERIGNORE;
-  const rules = parseDockerignore(ignoreFile?.content.toString() ?? '', ignoreName);
-  const skipped = new Set(['.git', DOCKERFILE, dockerfile?.name, ignoreFile?.name]);
+  // The Dockerfile's own list is sent under its usual name too, where the node looks for it.
+  const ownList = `${DOCKERFILE}${DOCKERIGNORE}`;
+  const sentName = ignoreName === DOCKERIGNORE ? DOCKERIGNORE : ownList;
+  const skipped = new Set(['.git', DOCKERFILE, ownList, dockerfile?.name, ignoreFile?.name]);
   // docker recognizes an archive by its first entry, which must have a short name.
   const entries: ArchiveEntry[] = [];
   if (dockerfile !== undefined) entries.push({ ...entryOf(dockerfile), name: DOCKERFILE });
-  if (ignoreFile !== undefined) entries.push(entryOf(ignoreFile));
+  if (ignoreFile !== undefined) entries.push({ ...entryOf(ignoreFile), name: sentName });
 
   function entryOf({ name, content }: TextFile): ArchiveEntry {
     return { name, type: 'file', file: path.join(folder, name), content };
@@ -126,7 +150,7 @@ async function pack(folder: string, signal: AbortSignal): Promise<PackedFolder> 
     // A Dockerfile is sent under its usual name.
     ignored: [
       ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
-      ...(rules.of(ignoreName).isIgnored ? [ignoreName] : []),
+      ...(rules.of(ignoreName).isIgnored ? [sentName] : []),
     ],
     open: (text) => createArchive(text === undefined ? entries : withDockerfile(text)),
   };

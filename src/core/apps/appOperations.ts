@@ -10,6 +10,7 @@ import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
 import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
+import { compareConfig, type ConfigComparison } from './compareConfig';
 
 /** The platform has answered, so that no other cause needs to be looked for. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -27,6 +28,7 @@ export interface AppOperations extends Disposable {
   list(clusterId: string, signal: AbortSignal): Promise<App[]>;
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
   readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
+  compareConfig(id: string, app: string, values: Readonly<Record<string, string>>, signal: AbortSignal): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
   /** Call the result again whenever it has ended. */
   followLogs(
@@ -138,6 +140,8 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     readDetails: (id, app, signal) =>
       read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),
     readProcessTypes: (id, app, signal) => read(id, signal, (apps, run) => apps.readProcessTypes(run, app)),
+    compareConfig: async (id, app, values, signal) =>
+      compareConfig(await read(id, signal, (apps, run) => apps.readConfig(run, app)).catch(explain(id, app, signal)), values),
     readLogs: async (id, app, lines, signal) => await appsOn(id).readLogs(await jobs.open(id, signal), app, lines),
 
     followLogs(id, app, lines) {

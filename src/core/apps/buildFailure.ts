@@ -6,6 +6,8 @@ export class BuildFailure extends ClusterError {
   constructor(
     message: string,
     readonly line?: number,
+    /** What the platform can't build, found before any build. */
+    readonly problems: readonly DockerfileProblem[] = [],
   ) {
     super(message, { code: 'buildFailed' });
   }

@@ -7,6 +7,7 @@ import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
 import type { GitState } from '../ports/deployTools';
 import { localAddressOf, publicAddressOf } from './appAddresses';
+import { draftDockerfiles, type NewFiles } from '../templates/draftDockerfiles';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 
@@ -22,10 +23,12 @@ export interface DeployOperations {
   /** Whether the platform accepts git push now. Undefined: it never does. */
   canPush(clusterId: string, signal: AbortSignal): Promise<boolean | undefined>;
   hasDockerfile(folder: string): Promise<boolean>;
-  /** The file that is built, which may be named `dockerfile` or be the target of a link. */
-  locateDockerfile(folder: string): Promise<string | undefined>;
+  /** The file that is built, which may be named `dockerfile` or be the target of a link. `name`: see `DeploySource`. */
+  locateDockerfile(folder: string, name?: string): Promise<string | undefined>;
+  /** For a folder without a Dockerfile. Writes nothing. */
+  draftDockerfiles(folder: string): Promise<NewFiles[]>;
   /** Undefined if the folder has no Dockerfile. */
-  readPorts(folder: string, rules: AppRules): Promise<ExposedPorts | undefined>;
+  readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
@@ -45,9 +48,10 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       return await run.platform.deployer.canPush?.(run);
     },
     hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile')) !== undefined,
-    locateDockerfile: (folder) => tools.folders.locate(folder, 'Dockerfile'),
-    async readPorts(folder, rules) {
-      const dockerfile = await tools.folders.readText(folder, 'Dockerfile');
+    locateDockerfile: (folder, name) => tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
+    draftDockerfiles: (folder) => draftDockerfiles(tools.folders, folder),
+    async readPorts(folder, rules, name) {
+      const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');
       return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
     readGit: (folder, signal) => tools.git.read(folder, signal),
@@ -64,7 +68,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const run = await jobs.open(clusterId, signal);
           const { apps, deployer } = run.platform;
           refuse(apps.rules.appNameProblem(app));
-          const deploy = { ...tools, readOpenSsh: deps.readOpenSshKey, app, source, context };
+          const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
+          const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
           const deployed = await findAnswer(run, app, await deployer.deploy(run, deploy), context);
           parts.changed();
           return deployed;

@@ -22,6 +22,12 @@ export interface FolderReader {
    * @throws ClusterError invalidInput if the folder is too large or has a link that leaves it
    */
   pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
+  /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
+  list(folder: string, name: string): Promise<string[]>;
+  /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
+  selectSent(folder: string, names: readonly string[]): Promise<string[]>;
+  /** A reader that takes this file, such as `Dockerfile.prod`, for the Dockerfile. */
+  withDockerfile(name: string | undefined): FolderReader;
 }
 
 /** What `git push` would send from a folder. */

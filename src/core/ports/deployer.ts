@@ -17,10 +17,10 @@ export interface DeployContext extends OperationContext {
 
 /**
  * `docker`: built on a node from its Dockerfile. `git`: pushed to the platform, which builds it. `image`: from a registry. `port` takes the place of
- * each EXPOSE.
+ * each EXPOSE, and `dockerfile` names another file of the folder.
  */
 export type DeploySource =
-  | { readonly kind: 'docker'; readonly folder: string; readonly port?: number }
+  | { readonly kind: 'docker'; readonly folder: string; readonly port?: number; readonly dockerfile?: string }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
   | { readonly kind: 'image'; readonly image: string; readonly port?: number; readonly login?: RegistryLogin };
 

@@ -16,6 +16,8 @@ export interface PlatformApps {
   readDetails(run: Run, app: string): Promise<AppDetails>;
   /** The process types that can be scaled. None: the app was never deployed. */
   readProcessTypes(run: Run, app: string): Promise<readonly string[]>;
+  /** The values may be secrets. */
+  readConfig(run: Run, app: string): Promise<Readonly<Record<string, string>>>;
   readLogs(run: Run, app: string, lines: number): Promise<string>;
   /** Begins with the last `lines`. */
   followLogs(app: string, lines: number): LogFollower;

@@ -1,6 +1,6 @@
 import type { Command } from '../calls/services';
 import { createApp } from './create';
-import { deployApp } from './deploy';
+import { deployApp, deployAppTo } from './deploy';
 import { destroyApp } from './destroy';
 import { addDomain, removeDomain } from './domains';
 import { disableHttps, enableHttps, showCertificates } from './https';
@@ -13,6 +13,7 @@ import { showLogs } from './showLogs';
 
 export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.deploy': deployApp,
+  'deis.app.deployTo': deployAppTo,
   'deis.app.create': createApp,
   'deis.app.open': openApp,
   'deis.app.scale': scaleApp,

@@ -1,49 +1,63 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/apps/deployOperations';
+import { isSimulated } from '../../core/model/cluster';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isPlatformInstalled } from '../../core/model/units';
 import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
-import { appTarget, resolveTarget, type Target } from '../target';
-import { readDeployArguments } from './deployArguments';
+import { appTarget, type Target } from '../target';
+import { findDockerfile, withBuildProblems } from './buildProblems';
+import { readDeployArguments, samplePath } from './deployArguments';
+import { findCluster } from './deployCluster';
 import { deployOutput } from './deployOutput';
 import { settlePort } from './deployPort';
-import { askForDeploy, askForLogin } from './deployQuestions';
+import { askForLogin } from './deployQuestions';
+import { lastDeploys, rememberDeploy } from './lastDeploys';
+import { saveEditors } from './localFiles';
+import { planDeploy, type DeployPlan } from './planDeploy';
 
-/** Deploys the open folder, the sample app or an image. */
-export const deployApp: Command = async (services, call) => {
-  const given = call.by === 'program' ? readDeployArguments(services, call.args) : undefined;
-  const found = await resolveTarget(services.operator, call, {
-    question: 'Where do you want to deploy the app?',
-    cluster: isPlatformInstalled,
-    needsController: true,
-    none: 'No platform is installed. Run Start Platform, which installs it.',
-  });
-  if (found === undefined) return undefined;
-  const { cluster } = found;
-  if (given !== undefined) return await deploy(services, cluster, given.app, await given.source());
-  const app = call.by === 'user' ? call.target?.app?.name : undefined;
-  const answer = await askForDeploy(services, cluster, app);
-  if (answer === undefined) return undefined;
-  const target = appTarget(cluster, { name: answer.app });
-  if (call.by === 'user') call.target = target;
+const deployCommand =
+  (options: { readonly asksWhere: boolean }): Command =>
+  async (services, call) => {
+    if (call.by === 'program') {
+      const given = readDeployArguments(services, call.args);
+      const cluster = await findCluster(services, call);
+      return cluster && (await deploy(services, cluster, given.app, await given.source()));
+    }
+    const plan = await planDeploy(services, call, options);
+    if (plan === undefined) return undefined;
+    call.target = appTarget(plan.cluster, { name: plan.app });
+    await deployForUser(services, plan, call.target);
+    return undefined;
+  };
+
+/** Deploys a folder, the sample app or an image. A folder from the Explorer or an editor goes where it went before. */
+export const deployApp = deployCommand({ asksWhere: false });
+export const deployAppTo = deployCommand({ asksWhere: true });
+
+async function deployForUser(services: Services, { cluster, app, source }: DeployPlan, target: Target): Promise<void> {
+  const isSample = source.kind !== 'image' && source.folder === samplePath(services);
+  const remember = async (isReleased: boolean): Promise<void> => {
+    if (source.kind === 'image' || isSample) return;
+    const dockerfile = source.kind === 'docker' ? source.dockerfile : undefined;
+    const deploy = { kind: source.kind, folder: source.folder, dockerfile, clusterId: cluster.id, app };
+    const wasReleased = lastDeploys(services).some((last) => last.isReleased && last.clusterId === cluster.id && last.app === app);
+    await rememberDeploy(services, { ...deploy, isReleased: isReleased || wasReleased });
+  };
   try {
+    await remember(false);
+    const deployed = await deploy(services, cluster, app, source, { askForLogin });
+    await remember(true);
+    if (deployed.isAnswering && !isSample && !isSimulated(cluster)) (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
-    void reportResult(
-      services,
-      await deploy(services, cluster, answer.app, answer.source, { askForLogin }),
-      answer.source,
-      target,
-    );
+    void reportResult(services, deployed, source, target);
   } catch (error) {
     if (!ClusterError.is(error, 'buildFailed')) throw error;
-    void reportFailedBuild(services, error, answer.source, target);
+    void reportFailedBuild(services, error, source, target);
   }
-  return undefined;
-};
+}
 
 async function deploy(
   services: Services,
@@ -58,7 +72,7 @@ async function deploy(
   return await withProgress(`Deploying ${app}`, async (context) => {
     const steps = { ...context, ...questions, write: output.write, report: output.reportTo(context) };
     try {
-      const deployed = await core.deploys.deploy(cluster.id, app, source, steps);
+      const deployed = await withBuildProblems(services, source, () => core.deploys.deploy(cluster.id, app, source, steps));
       const address = await findAddress(cluster.id, deployed);
       output.end(`${deployed.app} is deployed: ${address}`);
       return { ...deployed, address };
@@ -108,7 +122,7 @@ async function reportResult(
     return;
   }
   const [logs, change] = ['Show Logs', 'Change Port…'];
-  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, target, source.folder));
+  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, target, source));
   const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
   const message = `${what} is released, but does not answer yet at ${address}. Check its logs, and ${check}.`;
   const chosen = await vscode.window.showWarningMessage(message, logs, ...(isAsked ? [change] : []));
@@ -117,9 +131,9 @@ async function reportResult(
 }
 
 /** Whether the Dockerfile leaves the port to the user. */
-async function hasOpenPort({ operator }: Services, { clusterId }: Target, folder: string): Promise<boolean> {
+async function hasOpenPort({ operator }: Services, { clusterId }: Target, { folder, dockerfile }: Extract<DeploySource, { kind: 'docker' }>): Promise<boolean> {
   const { apps, deploys } = await operator.get();
-  const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId)).catch(() => undefined);
+  const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId), dockerfile).catch(() => undefined);
   return ports !== undefined && ports.port === undefined;
 }
 
@@ -132,10 +146,9 @@ async function reportFailedBuild(
 ): Promise<void> {
   services.log.error('A build failed', error);
   const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
-  if (line !== undefined && source.kind !== 'image') {
+  if (line !== undefined) {
     const start = new vscode.Position(line - 1, 0);
-    const { deploys } = await services.operator.get();
-    const file = await deploys.locateDockerfile(source.folder).catch(() => undefined);
+    const file = await findDockerfile(services, source);
     if (file !== undefined) {
       await vscode.window
         .showTextDocument(vscode.Uri.file(file), { selection: new vscode.Range(start, start) })
@@ -158,20 +171,18 @@ async function deployAgain(
 ): Promise<void> {
   let source = before;
   try {
+    if (before.kind !== 'image') await saveEditors(before.folder);
     if (before.kind === 'docker') {
       const { apps } = await services.operator.get();
-      const port = await settlePort(services, apps.rulesOf(target.clusterId), before.folder, options);
+      const { folder, dockerfile } = before;
+      const port = await settlePort(services, apps.rulesOf(target.clusterId), folder, { ...options, dockerfile });
       if (port === undefined) return;
-      source = { kind: 'docker', folder: before.folder, ...port };
+      source = { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...port };
     }
     const cluster = services.operator.find(target.clusterId);
     if (cluster === undefined) throw new ClusterError('The cluster no longer exists.', { code: 'notFound' });
-    const deployed = await deploy(services, cluster, target.app?.name ?? '', source, {
-      askForLogin,
-    });
-    void reportResult(services, deployed, source, target);
+    await deployForUser(services, { cluster, app: target.app?.name ?? '', source }, target);
   } catch (error) {
-    if (ClusterError.is(error, 'buildFailed')) void reportFailedBuild(services, error, source, target);
-    else void reportError(error, services.log, target);
+    void reportError(error, services.log, target);
   }
 }

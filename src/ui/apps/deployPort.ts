@@ -19,12 +19,12 @@ export async function settlePort(
   services: Services,
   rules: AppRules,
   folder: string,
-  { asksAgain = false } = {},
+  { asksAgain = false, dockerfile }: { readonly asksAgain?: boolean; readonly dockerfile?: string | undefined } = {},
 ): Promise<{ readonly port?: number } | undefined> {
-  const ports = await (await services.operator.get()).deploys.readPorts(folder, rules);
+  const ports = await (await services.operator.get()).deploys.readPorts(folder, rules, dockerfile);
   if (ports === undefined || ports.port !== undefined) return {};
   const { workspaceState } = services.context;
-  const key = `deploy.port:${folder}`;
+  const key = `deploy.port:${folder}${dockerfile === undefined ? '' : `/${dockerfile}`}`;
   const exposed = ports.exposed.join(' ');
   const stored = workspaceState.get<Answer>(key);
   const known = stored?.exposed === exposed ? stored : undefined;

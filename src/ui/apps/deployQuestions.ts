@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { suggestAppName, type AppRules } from '../../core/model/appRules';
+import type { AppRules } from '../../core/model/appRules';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
@@ -11,103 +11,25 @@ import { count, list } from '../words';
 import { askForAppName } from './askForAppName';
 import { requireTrust, samplePath } from './deployArguments';
 import { settlePort } from './deployPort';
-
-export interface DeployAnswer {
-  readonly app: string;
-  readonly source: DeploySource;
-}
-
-type Way =
-  { readonly kind: 'docker' | 'git'; readonly folder: string; readonly name: string } | { readonly kind: 'image' };
-type WayItem = vscode.QuickPickItem & { readonly way: Way };
+import type { Way } from './ways';
 
 const MAX_NAMED = 5;
 
-/** Asks what to deploy, and as which app. `app` is known if the command was called on its row. Undefined: cancelled. */
-export async function askForDeploy(
+/** Asks what the way leaves open. Undefined: cancelled. */
+export async function askForSource(
   services: Services,
-  cluster: ClusterSnapshot,
-  app: string | undefined,
-): Promise<DeployAnswer | undefined> {
-  const core = await services.operator.get();
-  const rules = core.apps.rulesOf(cluster.id);
-  const [apps, canPush] = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
-    Promise.all([core.apps.list(cluster.id, signal), core.deploys.canPush(cluster.id, signal)]),
-  );
-  const items = await listWays(services, core, canPush === true);
-  const way = (
-    await choose(items, {
-      title: app === undefined ? 'What do you want to deploy?' : `What do you want to deploy as ${app}?`,
-      placeHolder: describeMissing(items, canPush) ?? `To ${cluster.name}`,
-      matchOnDescription: true,
-    })
-  )?.way;
-  if (way === undefined) return undefined;
-  const source = await askForSource(services, core, rules, way);
-  if (source === undefined) return undefined;
-  const names = apps.map(({ id }) => id);
-  const name = app ?? (await askForApp(rules, names, way.kind === 'image' ? nameOfImage(source) : way.name));
-  return name === undefined ? undefined : { app: name, source };
-}
-
-/** The best way is first. Without an open folder that is the sample app. */
-async function listWays(services: Services, core: Operator, canPush: boolean): Promise<WayItem[]> {
-  const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
-  const items: WayItem[] = [];
-  for (const { name, uri } of folders) {
-    const folder = uri.fsPath;
-    const build: WayItem = {
-      label: `$(folder) ${name}`,
-      description: 'with its Dockerfile',
-      detail: 'Uploads the folder and builds it on a node',
-      way: { kind: 'docker', folder, name },
-    };
-    const push: WayItem = {
-      label: `$(git-commit) ${name}`,
-      description: 'with git push',
-      detail: 'deis-builder chooses a buildpack, or uses the Dockerfile',
-      way: { kind: 'git', folder, name },
-    };
-    if (await core.deploys.hasDockerfile(folder)) items.push(build);
-    if (canPush) items.push(push);
-  }
-  const image: WayItem = {
-    label: '$(package) An image…',
-    description: 'by name',
-    detail: 'From Docker Hub or another registry',
-    way: { kind: 'image' },
-  };
-  const sample: WayItem = {
-    label: '$(beaker) The sample app',
-    description: 'a small web page',
-    detail: 'Shows which process answers',
-    way: { kind: 'docker', folder: samplePath(services), name: 'sample' },
-  };
-  return folders.length === 0 ? [sample, image] : [...items, image, sample];
-}
-
-/** Why the open folder is not offered. */
-function describeMissing(items: readonly WayItem[], canPush: boolean | undefined): string | undefined {
-  const folder = vscode.workspace.workspaceFolders?.[0]?.name;
-  const isOffered = items.some(({ way }) => way.kind !== 'image' && way.name === folder);
-  if (folder === undefined || isOffered || canPush === true) return undefined;
-  const noPush = canPush === false ? ', and deis-builder is not running' : '';
-  return `${folder} has no Dockerfile${noPush}. Add a Dockerfile to deploy the folder.`;
-}
-
-async function askForSource(
-  services: Services,
-  core: Operator,
   rules: AppRules,
   way: Way,
 ): Promise<DeploySource | undefined> {
   switch (way.kind) {
+    case 'bare':
     case 'docker': {
-      const port = way.folder === samplePath(services) ? {} : await settlePort(services, rules, way.folder);
-      return port === undefined ? undefined : { kind: 'docker', folder: way.folder, ...port };
+      const { folder, dockerfile } = way;
+      const port = folder === samplePath(services) ? {} : await settlePort(services, rules, folder, { dockerfile });
+      return port && { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...port };
     }
     case 'git':
-      return await askForChanges(core, way.folder);
+      return await askForChanges(await services.operator.get(), way.folder);
     case 'image': {
       const image = await vscode.window.showInputBox({
         title: 'Deploy an Image',
@@ -142,8 +64,17 @@ async function askForChanges(core: Operator, folder: string): Promise<DeploySour
   return chosen === undefined ? undefined : { kind: 'git', folder, withChanges: chosen.withChanges };
 }
 
-async function askForApp(rules: AppRules, apps: readonly string[], folderName: string): Promise<string | undefined> {
-  const suggested = suggestAppName(rules, folderName) ?? 'app';
+interface AppQuestion {
+  readonly rules: AppRules;
+  readonly cluster: ClusterSnapshot;
+  readonly apps: readonly string[];
+  readonly suggested: string;
+  /** The app of the folder's last deploy, if it has been destroyed since. */
+  readonly gone: string | undefined;
+}
+
+export async function askForApp({ rules, cluster, apps, suggested, gone }: AppQuestion): Promise<string | undefined> {
+  const note = gone === undefined ? undefined : `${gone} no longer exists on ${cluster.name}`;
   const isNew = 'new';
   if (apps.length > 0) {
     const items = [
@@ -154,11 +85,11 @@ async function askForApp(rules: AppRules, apps: readonly string[], folderName: s
       { label: '$(add) New app…', kindOf: isNew },
     ];
     if (!apps.includes(suggested)) items.unshift(...items.splice(-1));
-    const chosen = await choose(items, { title: 'As which app?', placeHolder: 'App' });
+    const chosen = await choose(items, { title: 'As which app?', placeHolder: note ?? `App on ${cluster.name}` });
     if (chosen === undefined) return undefined;
     if (!('kindOf' in chosen)) return chosen.label;
   }
-  return await askForAppName({ rules, title: 'New App', value: freeName(suggested, apps), taken: apps });
+  return await askForAppName({ rules, title: note === undefined ? 'New App' : `New App: ${note}`, value: freeName(suggested, apps), taken: apps });
 }
 
 function freeName(name: string, apps: readonly string[]): string {
@@ -169,8 +100,8 @@ function freeName(name: string, apps: readonly string[]): string {
 }
 
 /** `team/web:2` suggests `web`. */
-const nameOfImage = (source: DeploySource): string =>
-  source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '') : '';
+export const nameOf = (source: DeploySource): string =>
+  source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '') : path.basename(source.folder);
 
 /** Undefined: the user cancelled. */
 export async function askForLogin(registry: string, image: string): Promise<RegistryLogin | undefined> {

@@ -5,22 +5,36 @@ import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
-import { list } from '../words';
+import type { Call } from '../target';
+import { count, list } from '../words';
 import { askForConfigLines, askForValue } from './configInput';
+import { confirmEnvFile } from './confirmEnvFile';
 import { findApp, type FoundApp } from './findApp';
+import { pathOf } from './localFiles';
 
 type Values = Readonly<Record<string, string | null>>;
 
+const MAX_NAMED = 5;
+
 /** Sets or removes values of the app's configuration, its environment variables. */
 export const setConfig: Command = async (services, call) => {
+  if (call.by === 'user' && call.resource !== undefined) {
+    const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));
+    if (confirmed !== undefined) await change(call, confirmed.found, confirmed.values);
+    return;
+  }
   const given = call.by === 'program' ? readValues(call.args) : undefined;
   const found = await findApp(services, call, 'configure', 'values');
   if (found === undefined) return;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
   const values = given ?? (await askForValues(found, name));
-  if (values === undefined) return;
+  if (values !== undefined) await change(call, found, values);
+};
+
+async function change(call: Call, found: FoundApp, values: Values): Promise<void> {
   // The names only: the values may be secrets.
-  const names = list(Object.keys(values).slice(0, 5));
+  const keys = Object.keys(values);
+  const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
   const problem = await withProgress(`Setting ${names} in ${found.app}`, (context) =>
     found.core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
@@ -28,7 +42,7 @@ export const setConfig: Command = async (services, call) => {
   const changed = `Changed ${names} in ${found.app}.`;
   if (problem === undefined) void vscode.window.showInformationMessage(changed);
   else void vscode.window.showWarningMessage(`${changed} ${problem}`);
-};
+}
 
 function readValues(args: Arguments): Values {
   const value = args.allow('cluster', 'app', 'values').value('values');

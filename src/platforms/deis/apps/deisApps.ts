@@ -24,6 +24,7 @@ export const deisApps: PlatformApps = {
   list: (run) => withController(run, (controller) => controller.listApps()),
   readDetails: (run, app) => withController(run, (controller) => readDetails(controller, app)),
   readProcessTypes: (run, app) => withController(run, (controller) => readProcessTypes(controller, app)),
+  readConfig: (run, app) => withController(run, (controller) => controller.getConfig(app)),
   readLogs,
   followLogs,
   // The controller answers before its database does.

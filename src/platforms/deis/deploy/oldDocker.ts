@@ -79,9 +79,13 @@ export async function checkDockerfile(run: Run, dockerfile: string): Promise<voi
     .slice(0, MAX_LISTED)
     .map(({ line, message }, index) => `Line ${line}${index === 0 ? ' of the Dockerfile' : ''}: ${message}.`);
   if (problems.length > MAX_LISTED) listed.push(`And ${problems.length - MAX_LISTED} more.`);
+  const advised = problems.slice(0, MAX_LISTED).map((problem) => ({
+    line: problem.line,
+    message: `${problem.message}. ${missing.includes(problem) ? NO_SUCH_IMAGE : TOO_OLD}`,
+  }));
   throw problems.length === missing.length
-    ? new BuildFailure(`${listed.join(' ')} ${NO_SUCH_IMAGE}`, first.line)
-    : new NeedsDebian(`${listed.join(' ')} ${TOO_OLD}`, first.line);
+    ? new BuildFailure(`${listed.join(' ')} ${NO_SUCH_IMAGE}`, first.line, advised)
+    : new NeedsDebian(`${listed.join(' ')} ${TOO_OLD}`, first.line, advised);
 }
 
 /** For CoreOS. Docker has let every user listen on every port since 20.10, and `rails new` counts on that. */

@@ -28,6 +28,7 @@ export const swarmApps: PlatformApps = {
   list: async (run) => (await readApps(run)).map(({ name, scale }) => appOf(name, scale)),
   readDetails: async (run, app) => detailsOf(await readApp(run, app)),
   readProcessTypes: async (run, app) => Object.keys((await readApp(run, app)).scale),
+  readConfig: async (run, app) => (await withQuorum(run, () => callCluster(run, 'config', { app }))).values,
   readLogs,
   followLogs,
 

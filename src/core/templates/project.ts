@@ -1,0 +1,59 @@
+/** The files of a folder, by their paths with slashes. */
+export interface Project {
+  /** The names at its top. */
+  readonly names: ReadonlySet<string>;
+  /** Empty if there is no such folder. */
+  list(folder: string): Promise<readonly string[]>;
+  /** Empty if the file is missing, too large or can't be read. */
+  read(file: string): Promise<string>;
+}
+
+/** A Dockerfile for a folder that has none. */
+export interface Draft {
+  /** The kind of app, such as `Node` or `Python with Flask`. */
+  readonly kind: string;
+  readonly dockerfile: string;
+  /** Lines for `.dockerignore`, beside those of every app. */
+  readonly ignored: readonly string[];
+  /** What the user must see to, as markdown. */
+  readonly notes: readonly string[];
+}
+
+/** Undefined: the folder is not of this kind, or nothing in it says how the app starts. */
+export type Template = (project: Project) => Promise<Draft | undefined>;
+
+/** Only such names from the folder get into a Dockerfile: they need no quotes. */
+export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
+
+export const textOf = (...lines: readonly (string | false)[]): string =>
+  `${lines.filter((line) => line !== false).join('\n')}\n`;
+
+export const command = (...words: readonly string[]): string =>
+  `CMD [${words.map((word) => JSON.stringify(word)).join(', ')}]`;
+
+/** For a command with `$PORT`. */
+export const shellCommand = (line: string): string => command('sh', '-c', line);
+
+/** Deis V1 sets no PORT, and reads no Procfile. */
+export const portLines = (port: number): string[] => [`ENV PORT=${port}`, `EXPOSE ${port}`];
+
+export const readWebCommand = async (project: Project): Promise<string | undefined> =>
+  /^web:[ \t]*(\S.*)$/m.exec(await project.read('Procfile'))?.[1]?.trim();
+
+/** `listen(3000)`, `ListenAndServe(":8080"`, `--port 80`, `port = process.env.PORT || 3000`. Not `DB_PORT`, nor `{ port: 5432 }`. */
+const PORTS = [
+  /\b(?:listen|listenAndServe|run|start)\(\s*(?:["'][\w.]*:|)(\d{2,5})\b/i,
+  /(?:--port[= ]|\s-p |\bPORT=|0\.0\.0\.0:)(\d{2,5})\b/,
+  /\b(?:listen|run|serve)\([^()]{0,80}\bport\s*[:=]\s*(\d{2,5})\b/i,
+  /\b(?:port|addr)\s*:?=[^\n\d]{0,60}(\d{2,5})\b/i,
+  /\bAddr:\s*":(\d{2,5})"/,
+];
+
+/** The port that the app's own text names. An app that reads PORT works with any. */
+export function findPort(texts: readonly string[], usual: number): number {
+  const found = texts.flatMap((text) => PORTS.map((pattern) => Number(pattern.exec(text)?.[1])));
+  return found.find((port) => port >= 80 && port <= 65_535) ?? usual;
+}
+
+export const listenNote = (port: number): string =>
+  `The app must listen at \`0.0.0.0\`, on the port in the variable \`PORT\` or on ${port}.`;

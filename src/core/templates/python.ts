@@ -1,0 +1,170 @@
+import {
+  command,
+  findPort,
+  isPlain,
+  listenNote,
+  portLines,
+  readWebCommand,
+  shellCommand,
+  textOf,
+  type Project,
+  type Template,
+} from './project';
+import { chooseVersion } from './versions';
+
+const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
+const PORT = 8000;
+const SCRIPTS = ['wsgi.py', 'asgi.py', 'main.py', 'app.py', 'server.py', 'run.py', 'api.py', '__init__.py'];
+const NOT_THE_APP = /^(?:tests?|venv|env|docs|examples?|migrations|scripts|node_modules)$/;
+const MAX_FOLDERS = 30;
+const MAX_FILES = 200;
+
+interface Start {
+  readonly framework?: string;
+  readonly cmd: string;
+  /** The package that `cmd` runs, which the app need not list. */
+  readonly server?: string | undefined;
+  readonly port?: number;
+  readonly note?: string;
+}
+
+export const python: Template = async (project) => {
+  const { names } = project;
+  const isListed = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => names.has(name));
+  if (!isListed && ![...names].some((name) => SCRIPTS.includes(name))) return undefined;
+  const start = await findStart(project);
+  if (start === undefined) return undefined;
+  const pyproject = await project.read('pyproject.toml');
+  const pinned = /\b3\.\d+/.exec((await project.read('.python-version')) || (await project.read('runtime.txt')))?.[0];
+  const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(pyproject + (await project.read('Pipfile')));
+  const version = pinned ?? chooseVersion(VERSIONS, range?.[1] ?? '') ?? '3.13';
+  const dockerfile = textOf(
+    `FROM python:${version}-slim`,
+    'ENV PYTHONUNBUFFERED=1 PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1',
+    'WORKDIR /app',
+    ...(await installLines(project, pyproject, version, start.server)),
+    ...portLines(start.port ?? PORT),
+    start.cmd,
+  );
+  return {
+    kind: start.framework === undefined ? 'Python' : `Python with ${start.framework}`,
+    dockerfile,
+    ignored: ['.venv', 'venv', '**/__pycache__'],
+    notes: [
+      ...(start.note === undefined ? [] : [start.note]),
+      ...(isListed ? [] : ['The folder has no `requirements.txt`. If the app imports packages, add one first.']),
+    ],
+  };
+};
+
+async function installLines(project: Project, pyproject: string, version: string, server?: string): Promise<string[]> {
+  const { names } = project;
+  const withServer = (pip = 'pip'): string[] => (server === undefined ? [] : [`RUN ${pip} install ${server}`]);
+  const inVenv = (tool: string, install: string): string[] => [
+    `RUN pip install ${tool}`,
+    'COPY . .',
+    `RUN ${install}`,
+    ...withServer('pip --python .venv/bin/python'),
+    'ENV PATH=/app/.venv/bin:$PATH',
+  ];
+  if (names.has('uv.lock')) return inVenv('uv', 'uv sync --frozen --no-dev --no-cache');
+  if (names.has('requirements.txt')) {
+    const install = ['RUN pip install -r requirements.txt', ...withServer()];
+    // Before the rest is copied, so that the next build keeps the packages, unless the list names other files.
+    const needsRest = /^\s*(?:-[rce]|--(?:requirement|constraint|editable)|\.)|file:|\.whl\b/m.test(await project.read('requirements.txt'));
+    return needsRest ? ['COPY . .', ...install] : ['COPY requirements.txt ./', ...install, 'COPY . .'];
+  }
+  if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
+    return inVenv('poetry', 'POETRY_VIRTUALENVS_IN_PROJECT=true poetry install --only main --no-root');
+  if (names.has('Pipfile')) return inVenv('pipenv', 'PIPENV_VENV_IN_PROJECT=1 pipenv install');
+  if (!/^\[project\]/m.test(pyproject)) return [...withServer(), 'COPY . .'];
+  // Most apps are no package that pip could install. tomllib came with Python 3.11.
+  if (Number(version.slice(2)) < 11) return ['COPY . .', 'RUN pip install .', ...withServer()];
+  return [
+    'COPY pyproject.toml ./',
+    `RUN python -c "import tomllib; print(*tomllib.load(open('pyproject.toml', 'rb'))['project'].get('dependencies', []), sep='\\n')" > /tmp/requirements.txt \\`,
+    '  && pip install -r /tmp/requirements.txt',
+    ...withServer(),
+    'COPY . .',
+  ];
+}
+
+async function findStart(project: Project): Promise<Start | undefined> {
+  const web = await readWebCommand(project);
+  if (web !== undefined) {
+    const port = findPort([web], PORT);
+    return { cmd: shellCommand(web), server: /\b(?:gunicorn|uvicorn)\b/.exec(web)?.[0], port, note: listenNote(port) };
+  }
+  const files = await readSources(project);
+  for (const [file, text] of files) {
+    const start = file.endsWith('manage.py') ? startDjango(file, text) : undefined;
+    if (start !== undefined) return start;
+  }
+  for (const [file, text] of files) {
+    const start = startFramework(file, text);
+    if (start !== undefined) return start;
+  }
+  const script = SCRIPTS.slice(2, -1).find((name) => files.has(name));
+  if (script === undefined) return undefined;
+  const port = findPort([files.get(script) ?? ''], PORT);
+  return { cmd: command('python', script), port, note: listenNote(port) };
+}
+
+const gunicorn = (folder: string, app: string): Pick<Start, 'cmd' | 'server'> => ({
+  cmd: shellCommand(`exec gunicorn --bind 0.0.0.0:$PORT --threads 4${folder === '' ? '' : ` --chdir ${folder}`} ${app}`),
+  server: 'gunicorn',
+});
+
+function startDjango(file: string, text: string): Start | undefined {
+  const settings = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)["']/.exec(text)?.[1];
+  if (settings === undefined) return undefined;
+  return {
+    framework: 'Django',
+    ...gunicorn(file.split('/').slice(0, -1).join('/'), `${settings.replace(/\.settings\b.*|\.\w+$/, '')}.wsgi`),
+    note: "Django answers only for the names in `ALLOWED_HOSTS`: add the app's address. gunicorn serves no static files: use WhiteNoise.",
+  };
+}
+
+function startFramework(file: string, text: string): Start | undefined {
+  if (/^(?:import|from) streamlit\b/m.test(text)) {
+    const cmd = shellCommand(`exec streamlit run ${file} --server.port $PORT --server.address 0.0.0.0`);
+    return { framework: 'Streamlit', cmd, server: 'streamlit' };
+  }
+  const [, variable, made] = /^(\w+)(?::[ \w.]+|) *= *(?:\w+\.|)(Flask|FastAPI)\(/m.exec(text) ?? [];
+  const framework = made ?? /\b(Flask|FastAPI)\(/.exec(text)?.[1];
+  const factory = /^def (create_app|make_app)\(/m.exec(text)?.[1];
+  const name = variable ?? /^(app|application) *= *\w+\(/m.exec(text)?.[1];
+  if (framework === undefined || (name ?? factory) === undefined) return undefined;
+  const folder = isBelowSrc(file, text) ? 'src' : '';
+  const module = file.slice(folder === '' ? 0 : 'src/'.length).replace(/(?:\/__init__|)\.py$/, '').replaceAll('/', '.');
+  if (framework === 'Flask')
+    return { framework, ...gunicorn(folder, name === undefined ? `'${module}:${factory ?? ''}()'` : `${module}:${name}`) };
+  const app = name === undefined ? `--factory ${module}:${factory ?? ''}` : `${module}:${name}`;
+  const cmd = shellCommand(`exec uvicorn --host 0.0.0.0 --port $PORT${folder === '' ? '' : ` --app-dir ${folder}`} ${app}`);
+  return { framework, cmd, server: 'uvicorn' };
+}
+
+/** `src` is no part of a module's name, unless the app imports it as a package. */
+function isBelowSrc(file: string, text: string): boolean {
+  const isPackage =
+    /^(?:from|import) src\b/m.test(text) || file === 'src/__init__.py' || (/^src\/[^/]+$/.test(file) && /^from \./m.test(text));
+  return file.startsWith('src/') && !isPackage;
+}
+
+/** The texts of the files that may start the app, the likeliest first: any at the top, and the usual names below it. */
+async function readSources(project: Project): Promise<ReadonlyMap<string, string>> {
+  const foldersIn = (names: Iterable<string>): string[] =>
+    [...names].filter((name) => /^[a-z]\w*$/i.test(name) && !NOT_THE_APP.test(name)).slice(0, MAX_FOLDERS);
+  const folders = [...foldersIn(project.names), ...foldersIn(await project.list('src')).map((name) => `src/${name}`)];
+  const files = [
+    ...SCRIPTS.slice(0, -1),
+    ...[...project.names].filter((name) => name.endsWith('.py') && !/^(?:test|conftest|__init__)/.test(name)).slice(0, MAX_FILES),
+    ...folders.flatMap((folder) => ['manage.py', ...SCRIPTS].map((name) => `${folder}/${name}`)),
+  ];
+  const sources = new Map<string, string>();
+  for (const file of new Set(files.filter(isPlain))) {
+    const text = await project.read(file);
+    if (text !== '') sources.set(file, text);
+  }
+  return sources;
+}

@@ -1,0 +1,88 @@
+import { isCancelled, messageOf } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPlatformInstalled } from '../../core/model/units';
+import type { Services } from '../calls/services';
+import { createForUser } from '../commands/createCluster';
+import type { Place } from '../create/places';
+import { choose } from '../dialogs';
+import { withProgress } from '../progress';
+import { clusterItem, resolveTarget, Target, type Call } from '../target';
+import type { LastDeploy } from './lastDeploys';
+
+const QUESTION = 'Where do you want to deploy the app?';
+const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Place;
+
+/** The cluster of the row or the arguments, or one that the user chooses. Undefined: cancelled. */
+export async function findCluster({ operator }: Services, call: Call): Promise<ClusterSnapshot | undefined> {
+  const isUnfinished = operator.snapshots().some(({ state }) => state === 'creating' || state === 'setupStopped');
+  const found = await resolveTarget(operator, call, {
+    question: QUESTION,
+    cluster: isPlatformInstalled,
+    needsController: true,
+    none: isUnfinished
+      ? 'The setup of the cluster has not finished. Wait for it or run Resume Setup, then deploy again.'
+      : 'No platform is installed. Run Start Platform, which installs it.',
+  });
+  return found?.cluster;
+}
+
+/** Takes the cluster of the last deploy without a question. `new`: one has to be created. Undefined: cancelled. */
+export async function chooseCluster(
+  services: Services,
+  call: Extract<Call, { by: 'user' }>,
+  { last, asksWhere }: { readonly last: LastDeploy | undefined; readonly asksWhere: boolean },
+): Promise<ClusterSnapshot | 'new' | undefined> {
+  const { operator } = services;
+  const core = await operator.get();
+  if (call.target !== undefined) return await findCluster(services, call);
+  const living = (): ClusterSnapshot[] => operator.snapshots().filter(({ state }) => state !== 'destroying');
+  const findLast = (): ClusterSnapshot | undefined => living().find(({ id }) => id === last?.clusterId);
+  // Another window may have created it.
+  if (living().length === 0 || (last !== undefined && findLast() === undefined))
+    await withProgress('Checking the clusters', () => core.refresh());
+  if (living().length === 0) return 'new';
+  let cluster = findLast();
+  if (asksWhere || (last !== undefined && cluster === undefined)) {
+    const items = [
+      ...living().map((each) => ({ ...clusterItem(each), cluster: each })),
+      { label: '$(add) A new cluster…', cluster: undefined },
+    ];
+    const placeHolder = last === undefined ? 'Cluster' : `The cluster of ${last.app} no longer exists`;
+    const chosen = await choose(items, { title: QUESTION, placeHolder });
+    if (chosen?.cluster === undefined) return chosen && 'new';
+    ({ cluster } = chosen);
+  }
+  if (cluster !== undefined) call.target = new Target(cluster.id);
+  return await findCluster(services, call);
+}
+
+/** The plan and its price are confirmed as in Create Cheap Cluster. Undefined: cancelled, or it failed and the user has been told. */
+export async function offerCluster(services: Services, name: string): Promise<ClusterSnapshot | undefined> {
+  const { clusters } = await services.operator.get();
+  const problem = await withProgress('Checking Docker', ({ signal }) =>
+    clusters.choices(HERE.provider, signal, HERE.platform),
+  ).then(
+    () => undefined,
+    (error: unknown) => {
+      if (isCancelled(error)) throw error;
+      return messageOf(error);
+    },
+  );
+  const here = {
+    label: '$(vm) On this computer',
+    description: problem === undefined ? 'free' : 'not available',
+    detail: problem === undefined ? 'Your code runs on five Docker Swarm nodes in containers.' : `$(warning) ${problem}`,
+    start: { place: HERE, skipsList: true },
+  };
+  const elsewhere = {
+    label: '$(cloud) Choose where…',
+    description: 'as in Create Cheap Cluster',
+    detail: 'You see the plan and any price before anything is created.',
+    start: {},
+  };
+  const chosen = await choose(problem === undefined ? [here, elsewhere] : [elsewhere, here], {
+    title: `Create a cluster for ${name}?`,
+    placeHolder: 'The deploy goes on when the cluster is up',
+  });
+  return chosen && (await createForUser(services, { ...chosen.start, goesOn: true }));
+}

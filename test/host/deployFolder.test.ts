@@ -1,0 +1,207 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import * as vscode from 'vscode';
+import { folderReader } from '../../src/adapters/folder/folderReader';
+import { BuildFailure } from '../../src/core/apps/buildFailure';
+import { compareConfig } from '../../src/core/apps/compareConfig';
+import { createDeployOperations } from '../../src/core/apps/deployOperations';
+import type { OperatorParts } from '../../src/core/cluster/operatorParts';
+import { ClusterError } from '../../src/core/model/errors';
+import type { DeploySource } from '../../src/core/ports/deployer';
+import { deisApps } from '../../src/platforms/deis/apps/deisApps';
+import { deployApp, deployAppTo } from '../../src/ui/apps/deploy';
+import { setConfig } from '../../src/ui/apps/setConfig';
+import type { Command, Services } from '../../src/ui/calls/services';
+import { readCall } from '../../src/ui/target';
+import { DEIS } from '../software';
+import { answerBoxes, choosing } from './window';
+
+const DOCKERFILE = 'FROM busybox\nRUN --mount=type=cache,target=/a true\nCOPY --link . .\nEXPOSE 80\n';
+
+describe('From the Explorer', () => {
+  const home = mkdtempSync(path.join(os.tmpdir(), 'deis-explorer-'));
+  let folder: string;
+  /** The apps of each cluster. */
+  let clusters: Record<string, string[]>;
+  /** What was deployed, configured and shown. */
+  let done: unknown[];
+  let failure: Error | undefined;
+  let services: Services;
+
+  const file = (name: string): string => path.join(folder, name);
+  const write = (name: string, text: string): void => writeFileSync(file(name), text);
+
+  beforeEach(() => {
+    folder = path.join(mkdtempSync(path.join(home, 'a-')), 'shop');
+    mkdirSync(folder);
+    [clusters, done, failure] = [{ one: [] }, [], undefined];
+    const snapshots = () =>
+      Object.keys(clusters).map((id) => ({
+        ...{ id, name: id, provider: 'practice', state: 'healthy', software: DEIS },
+        ...{ nodes: [], units: [], platform: { state: 'complete' } },
+      }));
+    const parts = { deps: { deployTools: { folders: folderReader } } } as unknown as OperatorParts;
+    const deploys = {
+      ...createDeployOperations(parts),
+      canPush: () => Promise.resolve(undefined),
+      deploy(id: string, app: string, source: Extract<DeploySource, { kind: 'docker' }>) {
+        if (failure !== undefined) return Promise.reject(failure);
+        done.push(`${source.dockerfile ?? 'Dockerfile'} as ${app} on ${id}`);
+        clusters[id] = [...new Set([...(clusters[id] ?? []), app])];
+        return Promise.resolve({ app, address: '', isAnswering: true });
+      },
+    };
+    const apps = {
+      rulesOf: () => deisApps.rules,
+      list: (id: string) => Promise.resolve(clusters[id]?.map((app) => ({ id: app, structure: {} }))),
+      compareConfig: (id: string, app: string, values: Record<string, string>) =>
+        clusters[id]?.includes(app) === true
+          ? Promise.resolve(compareConfig({ SAME: 'secret-1', OLD: 'secret-2', OTHER: 'secret-3' }, values))
+          : Promise.reject(new ClusterError('No such app.', { code: 'notFound' })),
+      setConfig: (_id: string, app: string, values: object) => Promise.resolve(void done.push([app, values])),
+    };
+    const stored = new Map<string, unknown>();
+    services = {
+      operator: {
+        get: () => Promise.resolve({ deploys, apps, refresh: () => Promise.resolve() }),
+        find: (id: string) => snapshots().find((cluster) => cluster.id === id),
+        snapshots,
+      },
+      documents: { showWhile: (_title: string, text: string, ask: () => unknown) => (done.push(text), ask()) },
+      log: { error: () => undefined },
+      context: {
+        subscriptions: [],
+        asAbsolutePath: (name: string) => name,
+        workspaceState: { get: (key: string) => stored.get(key), update: stored.set.bind(stored) },
+      },
+    } as unknown as Services; // Only what the commands use.
+  });
+  after(async () => {
+    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  /** Runs a command on a file. Gives the labels of each list, and the text of each box but the result. */
+  async function click(command: Command, name: string, picks: string[] = [], typed: string[] = []): Promise<string[]> {
+    const [lists, boxes] = [choosing(...picks), answerBoxes(...typed)];
+    try {
+      await command(services, readCall(vscode.Uri.file(file(name))));
+      const asked = boxes.shown.map(({ text }) => text).filter((text) => !/is running at|^Changed/.test(text));
+      return [...lists.lists.map((labels) => labels.join()), ...asked];
+    } finally {
+      lists.restore();
+      boxes.restore();
+    }
+  }
+
+  async function edit(name: string, range: vscode.Range, text: string): Promise<vscode.TextDocument> {
+    const document = await vscode.workspace.openTextDocument(file(name));
+    const change = new vscode.WorkspaceEdit();
+    change.replace(document.uri, range, text);
+    assert.ok(await vscode.workspace.applyEdit(change));
+    return document;
+  }
+
+  const problemLines = (): number[] =>
+    vscode.languages.getDiagnostics(vscode.Uri.file(file('Dockerfile'))).map(({ range }) => range.start.line + 1);
+
+  async function problemsAt(...lines: number[]): Promise<void> {
+    while (problemLines().join() !== lines.join()) {
+      await new Promise((resolve) => {
+        const subscription = vscode.languages.onDidChangeDiagnostics(() => resolve(subscription.dispose()));
+      });
+    }
+  }
+
+  it('the second deploy asks nothing, saves the editors, and leaves nothing in the folder', async () => {
+    write('Dockerfile', DOCKERFILE);
+    await click(deployApp, '.', [], ['store']);
+    clusters['two'] = [];
+    await edit('Dockerfile', new vscode.Range(0, 0, 0, 0), '# unsaved\n');
+    assert.deepEqual(await click(deployApp, 'Dockerfile'), []);
+    assert.deepEqual(done, ['Dockerfile as store on one', 'Dockerfile as store on one']);
+    assert.match(readFileSync(file('Dockerfile'), 'utf8'), /^# unsaved/);
+    assert.deepEqual(readdirSync(folder), ['Dockerfile']);
+  });
+
+  it('each Dockerfile of a folder has its own app, and Deploy App Elsewhere changes it', async () => {
+    for (const name of ['dockerfile', 'Dockerfile.prod']) write(name, DOCKERFILE);
+    await click(deployApp, 'dockerfile', [], ['test']);
+    await click(deployApp, 'Dockerfile.prod', ['New app'], ['live']);
+    clusters['two'] = [];
+    await click(deployAppTo, 'Dockerfile.prod', ['two'], ['live']);
+    for (const name of ['.', 'Dockerfile.prod']) assert.deepEqual(await click(deployApp, name), []);
+    assert.deepEqual(done.slice(-2), ['Dockerfile as test on one', 'Dockerfile.prod as live on two']);
+  });
+
+  it('a remembered app or cluster that is gone is asked for again', async () => {
+    write('Dockerfile', DOCKERFILE);
+    await click(deployApp, '.', [], ['store']);
+    clusters = { one: [] };
+    assert.match((await click(deployApp, '.')).join(), /store no longer exists on one/);
+    clusters = { two: ['store'] };
+    assert.deepEqual(await click(deployApp, '.'), ['two,$(add) A new cluster…']);
+    assert.equal(done.length, 1);
+  });
+
+  it('a Dockerfile is shown before it is written, and nothing is overwritten', async () => {
+    write('index.html', '');
+    await click(deployApp, '.');
+    assert.match(String(done[0]), /FROM busybox[^]*\.env\*/);
+    assert.deepEqual(readdirSync(folder), ['index.html']);
+
+    write('.dockerignore', 'mine\n');
+    await click(deployApp, '.', ['Write and Deploy'], ['shop']);
+    assert.match(String(done[1]), /lets \.env into the image/);
+    assert.ok(String(done[1]).includes(readFileSync(file('Dockerfile'), 'utf8')));
+    assert.deepEqual([readFileSync(file('.dockerignore'), 'utf8'), done[2]], ['mine\n', 'Dockerfile as shop on one']);
+  });
+
+  it('a folder without an app is told what it lacks', async () => {
+    await assert.rejects(click(deployApp, '.'), /shop has no Dockerfile, and no app was found/);
+    assert.equal(existsSync(file('.dockerignore')), false);
+  });
+
+  it("what a platform can't build moves with its line and ends with it", async () => {
+    write('Dockerfile', DOCKERFILE);
+    failure = new BuildFailure('Too old', 2, [2, 3].map((line) => ({ line, message: 'Too old' })));
+    await click(deployApp, '.', [], ['shop']);
+    assert.deepEqual(problemLines(), [2, 3]);
+    const document = await edit('Dockerfile', new vscode.Range(1, 0, 2, 0), '');
+    await problemsAt(2);
+    await document.save();
+    failure = undefined;
+    assert.deepEqual(await click(deployApp, '.'), [], 'the failed deploy is remembered');
+    assert.deepEqual(problemLines(), []);
+  });
+
+  it('the line of a failed build is outdated by any change', async () => {
+    write('Dockerfile', DOCKERFILE);
+    failure = new BuildFailure('The build failed', 3);
+    await click(deployApp, '.', [], ['shop']);
+    assert.deepEqual(problemLines(), [3]);
+    const document = await edit('Dockerfile', new vscode.Range(0, 12, 0, 12), ':stable');
+    await problemsAt();
+    await document.save();
+  });
+
+  it("an .env file is listed by names, and goes to its folder's app in one change", async () => {
+    write('Dockerfile', DOCKERFILE);
+    await click(deployApp, '.', [], ['shop']);
+    clusters = { one: ['blog', 'shop'], two: [] };
+    write('.env', 'NEW=secret-4\nSAME=secret-1\nexport OLD="secret-5"\n');
+    const [question = '', ...more] = await click(setConfig, '.env', [], ['Set and Release']);
+    assert.match(question, /shop on one with \.env\?\nAdded: NEW\n+Changed: OLD\n+Kept: OTHER, SAME\n/);
+    assert.doesNotMatch(question, /secret/);
+    assert.deepEqual([more, done.slice(1)], [[], [['shop', { NEW: 'secret-4', OLD: 'secret-5' }]]]);
+
+    clusters = { one: ['blog'] };
+    write('.env', 'SAME=secret-1\n');
+    assert.match((await click(setConfig, '.env')).join(), /blog on one has all values of \.env already/);
+    write('.env', 'A=1\nsecret-6\n');
+    await assert.rejects(click(setConfig, '.env'), /^ClusterError: Nothing of \.env was set\. Line 2 has no "="/);
+    assert.equal(done.length, 2);
+  });
+});

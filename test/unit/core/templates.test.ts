@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { after, describe, it } from 'node:test';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { findProblem, parseDockerfile } from '../../../src/core/apps/dockerfile';
+import { readPorts } from '../../../src/core/apps/exposedPorts';
+import { draftDockerfiles, type NewFiles } from '../../../src/core/templates/draftDockerfiles';
+import { chooseVersion } from '../../../src/core/templates/versions';
+
+type Files = Readonly<Record<string, string | object>>;
+
+describe('A Dockerfile for a folder without one', () => {
+  const home = mkdtempSync(path.join(os.tmpdir(), 'deis-templates-'));
+  after(() => rmSync(home, { recursive: true }));
+
+  function folderOf(files: Files): string {
+    const folder = mkdtempSync(path.join(home, 'app-'));
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+      writeFileSync(path.join(folder, name), typeof content === 'string' ? content : JSON.stringify(content));
+    }
+    return folder;
+  }
+  const draft = (files: Files): Promise<NewFiles[]> => draftDockerfiles(folderReader, folderOf(files));
+
+  const scripts = (all: object, rest = {}): Files => ({ 'package.json': { scripts: all, ...rest } });
+  const START = scripts({ start: 'node server.js' });
+  const FLASK = 'from flask import Flask\napp = Flask(__name__)\n';
+  const MAIN = 'package main\n';
+
+  /** The Dockerfile has each text, in this order. */
+  const CASES: Readonly<Record<string, readonly [Files, ...string[]]>> = {
+    'npm with a lock file': [
+      { ...START, 'package-lock.json': {}, 'server.js': 'const db = { port: 5432 };\napp.listen(4000);' },
+      ...['node:24-slim', 'COPY package.json package-lock.json ./\nRUN npm ci\nCOPY . .', 'EXPOSE 4000'],
+      'CMD ["node", "server.js"]',
+    ],
+    'npm with engines, a build and a hook': [
+      scripts({ build: 'next build', start: 'next start -p 8081', postinstall: 'x' }, { engines: { node: '>=18 <21' } }),
+      ...['node:20-slim', 'COPY . .\nRUN npm install\nRUN npm run build', 'EXPOSE 8081', '["npm", "run", "start"]'],
+    ],
+    'pnpm by its lock file': [
+      { ...START, 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n", '.nvmrc': 'v22.3.0\n' },
+      ...['node:22-slim', 'pnpm@8\n', 'pnpm install --frozen-lockfile'],
+    ],
+    'Yarn 1': [{ ...START, 'yarn.lock': '' }, 'yarn@1', 'yarn install --frozen-lockfile'],
+    'Yarn 4': [
+      { ...scripts({ start: 'node a.js' }, { packageManager: 'yarn@4.5.0' }), 'yarn.lock': '', '.yarnrc.yml': '' },
+      ...['corepack', 'COPY . .\nRUN yarn install --immutable'],
+    ],
+    'Node without a start script': [{ 'package.json': { main: './lib/web.js' }, 'lib/web.js': 'x' }, '"lib/web.js"]'],
+    'a page that Vite builds': [
+      { ...scripts({ start: 'vite', build: 'vite build' }), 'index.html': '', 'src/main.js': 'x' },
+      ...['RUN npm run build', 'FROM busybox', 'httpd'],
+    ],
+    'Flask beside a package.json': [
+      { 'requirements.txt': 'flask', 'app.py': FLASK, ...scripts({ build: 'tailwindcss' }) },
+      ...['python:3.13-slim', 'pip install -r requirements.txt', 'pip install gunicorn', ' app:app"]'],
+    ],
+    'a factory of Flask': [
+      { 'requirements.txt': '-e .', 'blog/__init__.py': 'def create_app():\n    app = Flask(__name__)\n' },
+      ...['COPY . .\nRUN pip install -r', `'blog:create_app()'`],
+    ],
+    Django: [
+      {
+        'requirements.txt': 'django',
+        'runtime.txt': 'python-3.11.9',
+        'manage.py': `os.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings.dev")`,
+      },
+      ...['python:3.11-slim', ' shop.wsgi"]'],
+    ],
+    'FastAPI with uv': [
+      { 'pyproject.toml': '[project]\nrequires-python = "~=3.12.1"', 'uv.lock': '', 'app/main.py': 'api = FastAPI()' },
+      ...['python:3.12-slim', 'uv sync --frozen', 'install uvicorn', ' app.main:api"]'],
+    ],
+    'FastAPI with Poetry, in src': [
+      { 'pyproject.toml': '[tool.poetry.dependencies]\npython = "^3.10"', 'src/shop/main.py': 'app = FastAPI()' },
+      ...['python:3.13-slim', 'poetry install', '--app-dir src shop.main:app"]'],
+    ],
+    'a Procfile': [
+      { 'requirements.txt': '', Procfile: 'worker: x\r\nweb: gunicorn "a:b" --bind 0.0.0.0:$PORT\r\n' },
+      ...['pip install gunicorn', 'CMD ["sh", "-c", "gunicorn \\"a:b\\" --bind 0.0.0.0:$PORT"]'],
+    ],
+    'Go with programs in cmd': [
+      {
+        ...{ 'go.mod': 'module a', 'go.sum': '', 'lib.go': 'package a', 'cmd/admin/main.go': MAIN },
+        'cmd/shop/main.go': `${MAIN}http.ListenAndServe(":9090", nil)`,
+      },
+      ...['go mod download', '-o bin/server ./cmd/shop', 'EXPOSE 9090'],
+    ],
+    'static files in public': [{ 'public/index.html': '', 'package.json': {} }, 'COPY public /www'],
+  };
+  for (const [name, [files, ...texts]] of Object.entries(CASES)) {
+    it(name, async () => {
+      const dockerfile = (await draft(files))[0]?.dockerfile ?? '';
+      texts.reduce((from, text) => {
+        assert.ok(dockerfile.includes(text, from), `${text} is missing in:\n${dockerfile}`);
+        return dockerfile.indexOf(text, from);
+      }, 0);
+      assert.equal(findProblem(parseDockerfile(dockerfile)), undefined);
+      assert.notEqual(readPorts(dockerfile).port, undefined, 'no platform has to ask for the port');
+    });
+  }
+
+  it('none is offered for a folder that has no app', async () => {
+    for (const files of [{}, { 'package.json': '{' }, { 'go.mod': 'module a', 'a.go': 'package a' }, { 'requirements.txt': '' }])
+      assert.deepEqual(await draft(files), []);
+  });
+
+  it('its .dockerignore keeps .env files, .git and node_modules out, at every depth', async () => {
+    const [{ dockerignore = '' } = {}] = await draft(START);
+    const names = ['.env', '.env.local', 'a/.env', 'prod.env', 'a/.git/config', 'node_modules/a', 'a/node_modules/b', 'a.js'];
+    assert.deepEqual(await folderReader.selectSent(folderOf({ '.dockerignore': dockerignore }), names), ['a.js']);
+  });
+
+  it("the folder's own .dockerignore stays, and what it lets in is named", async () => {
+    const secrets = { '.env.local': '', '.env.example': '', 'api/.env': '', 'node_modules/a': '' };
+    const [files] = await draft({ ...START, ...secrets, '.dockerignore': '.env\nnode_modules\n' });
+    assert.deepEqual([files?.dockerignore, files?.letIn], [undefined, ['.env.local', 'api/.env']]);
+  });
+
+  it('the version is the first that a range allows', () => {
+    const ranges = { '': '24', '*': '24', '>=18': '24', '^20.11.0': '20', '18.x || 22.x': '22', '18 - 20': '20', '>24': '26', '4': undefined };
+    for (const [range, version] of Object.entries(ranges))
+      assert.equal(chooseVersion(['24', '22', '26', '20', '18'], range), version, range);
+    assert.equal(chooseVersion(['3.13', '3.12'], '>=3.9,<3.13'), '3.12');
+    assert.equal(chooseVersion(['3.13', '3.12'], '>=3.9,<4'), '3.13');
+  });
+});

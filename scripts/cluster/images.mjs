@@ -47,7 +47,17 @@ export function prepareImages({ minimal, node, droplet, languages }) {
   return cached('images', inputs, (folder) => {
     console.log('Making base images (once) …');
     const names = Object.values(REGISTRIES).flatMap((registry) => registry.names.map((name) => `DNS:${name}`));
-    runContained(folder, script, droplet.join(':'), node[0], minimal[0], typescript, names.join(','), languages.join(':'), npm);
+    runContained(
+      folder,
+      script,
+      droplet.join(':'),
+      node[0],
+      minimal[0],
+      typescript,
+      names.join(','),
+      languages.join(':'),
+      npm,
+    );
     for (const [name, image] of Object.entries(IMAGES)) store(folder, name, image);
     for (const file of fs.readdirSync(folder).filter((name) => name.endsWith('.tar')))
       fs.rmSync(path.join(folder, file));

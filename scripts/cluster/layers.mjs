@@ -25,7 +25,15 @@ chroot . systemctl mask systemd-modules-load.service apt-daily.timer apt-daily-u
 echo 'datasource_list: [NoCloud]' > etc/cloud/cloud.cfg.d/90-source.cfg; : > etc/hostname`;
 
 /** For the base images of the Dockerfiles that Deploy App writes. No index of packages can be reached, so frameworks come with pip. */
-const LANGUAGES = ['golang-go', 'python3-pip', 'python3-flask', 'python3-django', 'python3-fastapi', 'gunicorn', 'uvicorn'];
+const LANGUAGES = [
+  'golang-go',
+  'python3-pip',
+  'python3-flask',
+  'python3-django',
+  'python3-fastapi',
+  'gunicorn',
+  'uvicorn',
+];
 /** Go would compile its library in each build, for half a minute. */
 const FOR_LANGUAGES = `rm usr/lib/python3*/EXTERNALLY-MANAGED
 ln -s "$(basename usr/lib/go-1.*)" usr/lib/golang

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -20,7 +19,10 @@ function servicesWith(apps: readonly string[]): Services {
     canPush: () => Promise.resolve(false),
     hasDockerfile: () => Promise.resolve(false),
   };
-  const context = { asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name), workspaceState: { get: () => undefined } };
+  const context = {
+    asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name),
+    workspaceState: { get: () => undefined },
+  };
   const listed = { list: () => Promise.resolve(apps.map((id) => ({ id }))), rulesOf: () => deisApps.rules };
   return { operator: { get: () => Promise.resolve({ deploys, apps: listed }) }, context } as unknown as Services;
 }

@@ -166,7 +166,11 @@ describe('From the Explorer', () => {
 
   it("what a platform can't build moves with its line and ends with it", async () => {
     write('Dockerfile', DOCKERFILE);
-    failure = new BuildFailure('Too old', 2, [2, 3].map((line) => ({ line, message: 'Too old' })));
+    failure = new BuildFailure(
+      'Too old',
+      2,
+      [2, 3].map((line) => ({ line, message: 'Too old' })),
+    );
     await click(deployApp, '.', [], ['shop']);
     assert.deepEqual(problemLines(), [2, 3]);
     const document = await edit('Dockerfile', new vscode.Range(1, 0, 2, 0), '');

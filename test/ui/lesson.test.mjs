@@ -197,18 +197,21 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await guideHasTicked(page, 'real');
   });
 
-  storyStep('destroy: when the cluster is gone, every step of the guide is done but the one on real nodes', async () => {
-    await command(page, 'Deis: Destroy Cluster');
-    const title = page.locator('.quick-input-widget .quick-input-title').filter({ hasText: 'Destroy Cluster deis' });
-    const name = (await title.innerText()).replace('Destroy Cluster ', '').trim();
-    await type(page, 'Destroy Cluster', name);
-    await ui.notification(page, 'is destroyed');
-    await page.getByText('No cluster yet.').waitFor();
-    await guideHasTicked(page, 'destroy');
-    const { all, done } = await readGuide(page);
-    assert.deepEqual([...done, 'own'], all);
-    await savePictures(page, 'destroy', SIDEBAR);
-  });
+  storyStep(
+    'destroy: when the cluster is gone, every step of the guide is done but the one on real nodes',
+    async () => {
+      await command(page, 'Deis: Destroy Cluster');
+      const title = page.locator('.quick-input-widget .quick-input-title').filter({ hasText: 'Destroy Cluster deis' });
+      const name = (await title.innerText()).replace('Destroy Cluster ', '').trim();
+      await type(page, 'Destroy Cluster', name);
+      await ui.notification(page, 'is destroyed');
+      await page.getByText('No cluster yet.').waitFor();
+      await guideHasTicked(page, 'destroy');
+      const { all, done } = await readGuide(page);
+      assert.deepEqual([...done, 'own'], all);
+      await savePictures(page, 'destroy', SIDEBAR);
+    },
+  );
 
   storyStep('Start Over creates a cluster without a question', async () => {
     await command(page, 'Practice: Start Over');

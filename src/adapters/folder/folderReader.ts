@@ -92,8 +92,12 @@ async function locate(folder: string, name: string): Promise<string | undefined>
 }
 
 /** As in Docker, the Dockerfile's own list comes first. */
-async function readIgnoreFile(folder: string, dockerfile: string): Promise<{ file: TextFile | undefined; rules: Verdict }> {
-  const file = (await readTextFile(folder, `${dockerfile}${DOCKERIGNORE}`)) ?? (await readTextFile(folder, DOCKERIGNORE));
+async function readIgnoreFile(
+  folder: string,
+  dockerfile: string,
+): Promise<{ file: TextFile | undefined; rules: Verdict }> {
+  const file =
+    (await readTextFile(folder, `${dockerfile}${DOCKERIGNORE}`)) ?? (await readTextFile(folder, DOCKERIGNORE));
   return { file, rules: parseDockerignore(file?.content.toString() ?? '', file?.name ?? DOCKERIGNORE) };
 }
 

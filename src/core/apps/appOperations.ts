@@ -28,7 +28,12 @@ export interface AppOperations extends Disposable {
   list(clusterId: string, signal: AbortSignal): Promise<App[]>;
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
   readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
-  compareConfig(id: string, app: string, values: Readonly<Record<string, string>>, signal: AbortSignal): Promise<ConfigComparison>;
+  compareConfig(
+    id: string,
+    app: string,
+    values: Readonly<Record<string, string>>,
+    signal: AbortSignal,
+  ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
   /** Call the result again whenever it has ended. */
   followLogs(
@@ -141,7 +146,10 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),
     readProcessTypes: (id, app, signal) => read(id, signal, (apps, run) => apps.readProcessTypes(run, app)),
     compareConfig: async (id, app, values, signal) =>
-      compareConfig(await read(id, signal, (apps, run) => apps.readConfig(run, app)).catch(explain(id, app, signal)), values),
+      compareConfig(
+        await read(id, signal, (apps, run) => apps.readConfig(run, app)).catch(explain(id, app, signal)),
+        values,
+      ),
     readLogs: async (id, app, lines, signal) => await appsOn(id).readLogs(await jobs.open(id, signal), app, lines),
 
     followLogs(id, app, lines) {

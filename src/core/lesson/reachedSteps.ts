@@ -10,7 +10,17 @@ import { isRunning } from '../model/unitHealth';
  * `deis.lesson.deploy` is set, and stores ticks by these ids: never change them.
  */
 export type LessonStep =
-  'create' | 'look' | 'terminal' | 'deploy' | 'powerOff' | 'thirdOff' | 'repair' | 'split' | 'drill' | 'destroy' | 'own';
+  | 'create'
+  | 'look'
+  | 'terminal'
+  | 'deploy'
+  | 'powerOff'
+  | 'thirdOff'
+  | 'repair'
+  | 'split'
+  | 'drill'
+  | 'destroy'
+  | 'own';
 
 /**
  * `unsettled`: nodes are off, boot or get their quorum back, which looks like a split network for a moment. It ends when the cluster

@@ -42,6 +42,7 @@ async function listUnwanted(project: Project): Promise<string[]> {
   const inner = [...project.names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
   const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
   return [...new Set(['.env', ...project.names, ...below.flat()])].filter(
-    (name) => /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
+    (name) =>
+      /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
   );
 }

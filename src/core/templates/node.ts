@@ -32,12 +32,19 @@ const Manifest = v.object({
 type Manifest = v.InferOutput<typeof Manifest>;
 
 const ENTRIES = ['', 'src/'].flatMap((folder) =>
-  ['server', 'index', 'app', 'main'].flatMap((name) => ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`)),
+  ['server', 'index', 'app', 'main'].flatMap((name) =>
+    ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`),
+  ),
 );
 /** A start script that is for development: the build makes static files. */
-const DEV_SERVER = /^(?:react-scripts start|ng serve|vite|astro dev|parcel|vue-cli-service serve|gatsby develop|webpack)\b/;
+const DEV_SERVER =
+  /^(?:react-scripts start|ng serve|vite|astro dev|parcel|vue-cli-service serve|gatsby develop|webpack)\b/;
 /** Frameworks whose build makes a server, but that have no start script. */
-const BUILT_SERVERS = { nuxt: '.output/server/index.mjs', '@sveltejs/adapter-node': 'build/index.js', '@astrojs/node': 'dist/server/entry.mjs' };
+const BUILT_SERVERS = {
+  nuxt: '.output/server/index.mjs',
+  '@sveltejs/adapter-node': 'build/index.js',
+  '@astrojs/node': 'dist/server/entry.mjs',
+};
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepare'];
 
 interface Manager {
@@ -80,23 +87,37 @@ export const node: Template = async (project) => {
   }
 
   const file = /^node ([\w./-]+)$/.exec(start.line)?.[1];
-  const sources = [file, manifest.main, ...ENTRIES].filter((name) => name !== undefined).map((name) => path.posix.normalize(name));
-  const port = findPort([start.line, ...(await Promise.all(sources.filter(isPlain).map((name) => project.read(name))))], 3000);
+  const sources = [file, manifest.main, ...ENTRIES]
+    .filter((name) => name !== undefined)
+    .map((name) => path.posix.normalize(name));
+  const port = findPort(
+    [start.line, ...(await Promise.all(sources.filter(isPlain).map((name) => project.read(name))))],
+    3000,
+  );
   // Without npm between them, the app gets the signal to stop, and needs less memory.
   const isDirect = file !== undefined && manifest.scripts[`pre${start.script ?? ''}`] === undefined;
   const dockerfile = textOf(
     ...build,
     // Any other command may be a tool for development, such as tsx.
-    isDirect && manager.name === 'npm' && Object.keys(manifest.devDependencies).length > 0 && 'RUN npm prune --omit=dev',
+    isDirect &&
+      manager.name === 'npm' &&
+      Object.keys(manifest.devDependencies).length > 0 &&
+      'RUN npm prune --omit=dev',
     '',
     `FROM node:${version}-slim`,
-    ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${await project.read('Procfile')}`) ? manager.setup : []),
+    ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${await project.read('Procfile')}`)
+      ? manager.setup
+      : []),
     'COPY --from=build --chown=node:node /app /app',
     'WORKDIR /app',
     'USER node',
     'ENV NODE_ENV=production HOST=0.0.0.0',
     ...portLines(port),
-    isDirect ? command('node', file) : start.script === undefined ? shellCommand(start.line) : command('npm', 'run', start.script),
+    isDirect
+      ? command('node', file)
+      : start.script === undefined
+        ? shellCommand(start.line)
+        : command('npm', 'run', start.script),
   );
   return { kind: 'Node', dockerfile, ignored, notes: [listenNote(port)] };
 };
@@ -117,7 +138,9 @@ async function findStart(
   if (built !== undefined && hasBuild) return { line: `node ${built[1]}` };
   // Beside a page or a build, such a file may be for the browser.
   const mustListen = hasBuild || project.names.has('index.html');
-  for (const file of [path.posix.normalize(main), ...ENTRIES].filter((name) => isPlain(name) && !name.endsWith('.ts'))) {
+  for (const file of [path.posix.normalize(main), ...ENTRIES].filter(
+    (name) => isPlain(name) && !name.endsWith('.ts'),
+  )) {
     const text = await project.read(file);
     if (mustListen ? text.includes('.listen(') : text !== '') return { line: `node ${file}` };
   }
@@ -152,8 +175,18 @@ function installLines({ names }: Project, manifest: Manifest, { install }: Manag
     manifest.workspaces !== undefined ||
     INSTALL_SCRIPTS.some((name) => name in manifest.scripts) ||
     ['pnpm-workspace.yaml', '.yarnrc.yml', 'patches', 'prisma'].some((name) => names.has(name)) ||
-    Object.values({ ...manifest.dependencies, ...manifest.devDependencies }).some((from) => /^(?:file:|link:|\.)/.test(from));
+    Object.values({ ...manifest.dependencies, ...manifest.devDependencies }).some((from) =>
+      /^(?:file:|link:|\.)/.test(from),
+    );
   if (needsRest) return ['COPY . .', `RUN ${install}`];
-  const files = ['package.json', 'package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml', 'yarn.lock', '.npmrc', '.yarnrc'];
+  const files = [
+    'package.json',
+    'package-lock.json',
+    'npm-shrinkwrap.json',
+    'pnpm-lock.yaml',
+    'yarn.lock',
+    '.npmrc',
+    '.yarnrc',
+  ];
   return [`COPY ${files.filter((name) => names.has(name)).join(' ')} ./`, `RUN ${install}`, 'COPY . .'];
 }

@@ -36,7 +36,9 @@ export const python: Template = async (project) => {
   if (start === undefined) return undefined;
   const pyproject = await project.read('pyproject.toml');
   const pinned = /\b3\.\d+/.exec((await project.read('.python-version')) || (await project.read('runtime.txt')))?.[0];
-  const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(pyproject + (await project.read('Pipfile')));
+  const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(
+    pyproject + (await project.read('Pipfile')),
+  );
   const version = pinned ?? chooseVersion(VERSIONS, range?.[1] ?? '') ?? '3.13';
   const dockerfile = textOf(
     `FROM python:${version}-slim`,
@@ -71,7 +73,9 @@ async function installLines(project: Project, pyproject: string, version: string
   if (names.has('requirements.txt')) {
     const install = ['RUN pip install -r requirements.txt', ...withServer()];
     // Before the rest is copied, so that the next build keeps the packages, unless the list names other files.
-    const needsRest = /^\s*(?:-[rce]|--(?:requirement|constraint|editable)|\.)|file:|\.whl\b/m.test(await project.read('requirements.txt'));
+    const needsRest = /^\s*(?:-[rce]|--(?:requirement|constraint|editable)|\.)|file:|\.whl\b/m.test(
+      await project.read('requirements.txt'),
+    );
     return needsRest ? ['COPY . .', ...install] : ['COPY requirements.txt ./', ...install, 'COPY . .'];
   }
   if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
@@ -111,7 +115,9 @@ async function findStart(project: Project): Promise<Start | undefined> {
 }
 
 const gunicorn = (folder: string, app: string): Pick<Start, 'cmd' | 'server'> => ({
-  cmd: shellCommand(`exec gunicorn --bind 0.0.0.0:$PORT --threads 4${folder === '' ? '' : ` --chdir ${folder}`} ${app}`),
+  cmd: shellCommand(
+    `exec gunicorn --bind 0.0.0.0:$PORT --threads 4${folder === '' ? '' : ` --chdir ${folder}`} ${app}`,
+  ),
   server: 'gunicorn',
 });
 
@@ -136,18 +142,28 @@ function startFramework(file: string, text: string): Start | undefined {
   const name = variable ?? /^(app|application) *= *\w+\(/m.exec(text)?.[1];
   if (framework === undefined || (name ?? factory) === undefined) return undefined;
   const folder = isBelowSrc(file, text) ? 'src' : '';
-  const module = file.slice(folder === '' ? 0 : 'src/'.length).replace(/(?:\/__init__|)\.py$/, '').replaceAll('/', '.');
+  const module = file
+    .slice(folder === '' ? 0 : 'src/'.length)
+    .replace(/(?:\/__init__|)\.py$/, '')
+    .replaceAll('/', '.');
   if (framework === 'Flask')
-    return { framework, ...gunicorn(folder, name === undefined ? `'${module}:${factory ?? ''}()'` : `${module}:${name}`) };
+    return {
+      framework,
+      ...gunicorn(folder, name === undefined ? `'${module}:${factory ?? ''}()'` : `${module}:${name}`),
+    };
   const app = name === undefined ? `--factory ${module}:${factory ?? ''}` : `${module}:${name}`;
-  const cmd = shellCommand(`exec uvicorn --host 0.0.0.0 --port $PORT${folder === '' ? '' : ` --app-dir ${folder}`} ${app}`);
+  const cmd = shellCommand(
+    `exec uvicorn --host 0.0.0.0 --port $PORT${folder === '' ? '' : ` --app-dir ${folder}`} ${app}`,
+  );
   return { framework, cmd, server: 'uvicorn' };
 }
 
 /** `src` is no part of a module's name, unless the app imports it as a package. */
 function isBelowSrc(file: string, text: string): boolean {
   const isPackage =
-    /^(?:from|import) src\b/m.test(text) || file === 'src/__init__.py' || (/^src\/[^/]+$/.test(file) && /^from \./m.test(text));
+    /^(?:from|import) src\b/m.test(text) ||
+    file === 'src/__init__.py' ||
+    (/^src\/[^/]+$/.test(file) && /^from \./m.test(text));
   return file.startsWith('src/') && !isPackage;
 }
 
@@ -158,7 +174,9 @@ async function readSources(project: Project): Promise<ReadonlyMap<string, string
   const folders = [...foldersIn(project.names), ...foldersIn(await project.list('src')).map((name) => `src/${name}`)];
   const files = [
     ...SCRIPTS.slice(0, -1),
-    ...[...project.names].filter((name) => name.endsWith('.py') && !/^(?:test|conftest|__init__)/.test(name)).slice(0, MAX_FILES),
+    ...[...project.names]
+      .filter((name) => name.endsWith('.py') && !/^(?:test|conftest|__init__)/.test(name))
+      .slice(0, MAX_FILES),
     ...folders.flatMap((folder) => ['manage.py', ...SCRIPTS].map((name) => `${folder}/${name}`)),
   ];
   const sources = new Map<string, string>();

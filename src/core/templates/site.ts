@@ -34,7 +34,9 @@ export const site: Template = async (project) => {
       kind: 'static files',
       dockerfile: textOf(...serverLines(`COPY ${root} /www`, names.includes('404.html') ? '404.html' : undefined)),
       ignored: [],
-      notes: [`Every file in ${root === '.' ? 'the folder' : `\`${root}\``} becomes public, except hidden files and the Dockerfile.`],
+      notes: [
+        `Every file in ${root === '.' ? 'the folder' : `\`${root}\``} becomes public, except hidden files and the Dockerfile.`,
+      ],
     };
   }
   return undefined;

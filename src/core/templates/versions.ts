@@ -11,7 +11,8 @@ const compare = (a: Version, b: Version): number =>
 function allows(version: Version, sign: string, bound: Version): boolean {
   const order = compare(version, bound);
   const isFiner = bound.length > version.length;
-  if (sign === '>=' || sign === '^' || (sign === '~=' && !isFiner)) return order >= 0 && (sign === '>=' || version[0] === bound[0]);
+  if (sign === '>=' || sign === '^' || (sign === '~=' && !isFiner))
+    return order >= 0 && (sign === '>=' || version[0] === bound[0]);
   if (sign === '>') return order > 0 || (order === 0 && isFiner);
   if (sign === '<') return order < 0;
   if (sign === '<=') return order <= 0;

@@ -20,7 +20,11 @@ export async function findDockerfile({ operator }: Services, source: DeploySourc
 }
 
 /** Clears the Dockerfile's entries in Problems. If `build` fails at its lines, they get new ones. */
-export async function withBuildProblems<T>(services: Services, source: DeploySource, build: () => Promise<T>): Promise<T> {
+export async function withBuildProblems<T>(
+  services: Services,
+  source: DeploySource,
+  build: () => Promise<T>,
+): Promise<T> {
   const file = await findDockerfile(services, source);
   if (file === undefined) return await build();
   following.get(file)?.dispose();
@@ -69,7 +73,11 @@ async function follow(
     if (following.get(file) !== subscription) return;
     const problems = find(lines);
     if (problems.length === 0) subscription.dispose();
-    else collection?.set(uri, problems.map((problem) => toDiagnostic(problem, lines)));
+    else
+      collection?.set(
+        uri,
+        problems.map((problem) => toDiagnostic(problem, lines)),
+      );
   };
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(path.dirname(file), '*'));
   const onChange = (changed: vscode.Uri): void => void (isIt(changed) && update());

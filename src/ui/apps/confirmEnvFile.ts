@@ -50,11 +50,17 @@ export async function confirmEnvFile(
         names.length === 0
           ? `${app} on ${cluster.name} has all values of ${name} already.`
           : `Configure ${app} on ${cluster.name} with ${name}?`,
-        { modal: true, detail: [...lists, ...(names.length === 0 ? [] : ['This makes one release. All processes restart.'])].join('\n\n') },
+        {
+          modal: true,
+          detail: [...lists, ...(names.length === 0 ? [] : ['This makes one release. All processes restart.'])].join(
+            '\n\n',
+          ),
+        },
         ...(names.length === 0 ? [] : [SET]),
         ...(remembered === undefined ? [] : [OTHER]),
       );
-      if (chosen === SET) return { found, values: Object.fromEntries(Object.entries(values).filter(([key]) => names.includes(key))) };
+      if (chosen === SET)
+        return { found, values: Object.fromEntries(Object.entries(values).filter(([key]) => names.includes(key))) };
       if (chosen !== OTHER) return undefined;
     }
     remembered = undefined;
@@ -78,7 +84,9 @@ async function findRemembered(services: Services, file: string): Promise<Target 
 
 /** As its editor shows it. */
 async function readText(file: string): Promise<string> {
-  const edited = vscode.workspace.textDocuments.find(({ uri, isDirty }) => isDirty && uri.scheme === 'file' && uri.fsPath === file);
+  const edited = vscode.workspace.textDocuments.find(
+    ({ uri, isDirty }) => isDirty && uri.scheme === 'file' && uri.fsPath === file,
+  );
   if (edited !== undefined) return edited.getText();
   const unreadable = (): never => {
     throw invalidInput(`Can't read ${file}. Check that it is a file, and its permissions.`);

@@ -43,14 +43,17 @@ async function deployForUser(services: Services, { cluster, app, source }: Deplo
     if (source.kind === 'image' || isSample) return;
     const dockerfile = source.kind === 'docker' ? source.dockerfile : undefined;
     const deploy = { kind: source.kind, folder: source.folder, dockerfile, clusterId: cluster.id, app };
-    const wasReleased = lastDeploys(services).some((last) => last.isReleased && last.clusterId === cluster.id && last.app === app);
+    const wasReleased = lastDeploys(services).some(
+      (last) => last.isReleased && last.clusterId === cluster.id && last.app === app,
+    );
     await rememberDeploy(services, { ...deploy, isReleased: isReleased || wasReleased });
   };
   try {
     await remember(false);
     const deployed = await deploy(services, cluster, app, source, { askForLogin });
     await remember(true);
-    if (deployed.isAnswering && !isSample && !isSimulated(cluster)) (await services.operator.get()).lessons.reach('own');
+    if (deployed.isAnswering && !isSample && !isSimulated(cluster))
+      (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
     void reportResult(services, deployed, source, target);
   } catch (error) {
@@ -72,7 +75,9 @@ async function deploy(
   return await withProgress(`Deploying ${app}`, async (context) => {
     const steps = { ...context, ...questions, write: output.write, report: output.reportTo(context) };
     try {
-      const deployed = await withBuildProblems(services, source, () => core.deploys.deploy(cluster.id, app, source, steps));
+      const deployed = await withBuildProblems(services, source, () =>
+        core.deploys.deploy(cluster.id, app, source, steps),
+      );
       const address = await findAddress(cluster.id, deployed);
       output.end(`${deployed.app} is deployed: ${address}`);
       return { ...deployed, address };
@@ -131,7 +136,11 @@ async function reportResult(
 }
 
 /** Whether the Dockerfile leaves the port to the user. */
-async function hasOpenPort({ operator }: Services, { clusterId }: Target, { folder, dockerfile }: Extract<DeploySource, { kind: 'docker' }>): Promise<boolean> {
+async function hasOpenPort(
+  { operator }: Services,
+  { clusterId }: Target,
+  { folder, dockerfile }: Extract<DeploySource, { kind: 'docker' }>,
+): Promise<boolean> {
   const { apps, deploys } = await operator.get();
   const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId), dockerfile).catch(() => undefined);
   return ports !== undefined && ports.port === undefined;

@@ -71,7 +71,8 @@ export async function offerCluster(services: Services, name: string): Promise<Cl
   const here = {
     label: '$(vm) On this computer',
     description: problem === undefined ? 'free' : 'not available',
-    detail: problem === undefined ? 'Your code runs on five Docker Swarm nodes in containers.' : `$(warning) ${problem}`,
+    detail:
+      problem === undefined ? 'Your code runs on five Docker Swarm nodes in containers.' : `$(warning) ${problem}`,
     start: { place: HERE, skipsList: true },
   };
   const elsewhere = {

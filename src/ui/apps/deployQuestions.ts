@@ -16,11 +16,7 @@ import type { Way } from './ways';
 const MAX_NAMED = 5;
 
 /** Asks what the way leaves open. Undefined: cancelled. */
-export async function askForSource(
-  services: Services,
-  rules: AppRules,
-  way: Way,
-): Promise<DeploySource | undefined> {
+export async function askForSource(services: Services, rules: AppRules, way: Way): Promise<DeploySource | undefined> {
   switch (way.kind) {
     case 'bare':
     case 'docker': {
@@ -89,7 +85,12 @@ export async function askForApp({ rules, cluster, apps, suggested, gone }: AppQu
     if (chosen === undefined) return undefined;
     if (!('kindOf' in chosen)) return chosen.label;
   }
-  return await askForAppName({ rules, title: note === undefined ? 'New App' : `New App: ${note}`, value: freeName(suggested, apps), taken: apps });
+  return await askForAppName({
+    rules,
+    title: note === undefined ? 'New App' : `New App: ${note}`,
+    value: freeName(suggested, apps),
+    taken: apps,
+  });
 }
 
 function freeName(name: string, apps: readonly string[]): string {
@@ -101,7 +102,9 @@ function freeName(name: string, apps: readonly string[]): string {
 
 /** `team/web:2` suggests `web`. */
 export const nameOf = (source: DeploySource): string =>
-  source.kind === 'image' ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '') : path.basename(source.folder);
+  source.kind === 'image'
+    ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '')
+    : path.basename(source.folder);
 
 /** Undefined: the user cancelled. */
 export async function askForLogin(registry: string, image: string): Promise<RegistryLogin | undefined> {

@@ -20,7 +20,9 @@ export async function saveEditors(folder: string): Promise<void> {
     if (uri.scheme !== 'file' || !isInside(folder, uri.fsPath)) continue;
     // save() also gives false if something else was faster.
     if (hasChanges(document) && !(await document.save()) && hasChanges(document)) {
-      throw invalidInput(`${path.relative(folder, uri.fsPath)} could not be saved. Save or revert it, then deploy again.`);
+      throw invalidInput(
+        `${path.relative(folder, uri.fsPath)} could not be saved. Save or revert it, then deploy again.`,
+      );
     }
   }
 }

@@ -22,7 +22,11 @@ const MAX_NAMED = 10;
  * For a folder without a Dockerfile: shows one, and writes it if the user agrees. Undefined: there is nothing to deploy yet.
  * @throws ClusterError invalidInput
  */
-export async function offerDockerfile(services: Services, folder: string, canPush: boolean): Promise<FolderWay | undefined> {
+export async function offerDockerfile(
+  services: Services,
+  folder: string,
+  canPush: boolean,
+): Promise<FolderWay | undefined> {
   const name = path.basename(folder);
   const drafts = await (await services.operator.get()).deploys.draftDockerfiles(folder);
   const named: Item[] = (await readdir(folder))
@@ -73,7 +77,9 @@ const describe = ({ dockerfile, dockerignore, letIn, notes }: NewFiles): string 
   [
     ...(letIn.length === 0
       ? []
-      : [`**Warning:** \`${describeLetIn(letIn)}\` It is not changed: add \`**/.env*\` and \`**/node_modules\` to it.`]),
+      : [
+          `**Warning:** \`${describeLetIn(letIn)}\` It is not changed: add \`**/.env*\` and \`**/node_modules\` to it.`,
+        ]),
     ...notes,
     '## Dockerfile',
     `\`\`\`dockerfile\n${dockerfile}\`\`\``,
@@ -94,6 +100,8 @@ async function write(folder: string, { dockerfile, dockerignore }: NewFiles): Pr
     });
   }
   const { tabGroups } = vscode.window;
-  await tabGroups.close(tabGroups.all.flatMap(({ tabs }) => tabs.filter(({ label }) => label.endsWith('New Dockerfile.md'))));
+  await tabGroups.close(
+    tabGroups.all.flatMap(({ tabs }) => tabs.filter(({ label }) => label.endsWith('New Dockerfile.md'))),
+  );
   await vscode.window.showTextDocument(vscode.Uri.file(path.join(folder, 'Dockerfile')), { preview: false });
 }

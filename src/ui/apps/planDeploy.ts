@@ -39,12 +39,14 @@ export async function planDeploy(
   if (way === undefined) return undefined;
   const last = way.kind === 'image' || asksWhere ? undefined : way.last;
   if (way.kind !== 'image') await saveEditors(way.folder);
-  if (way.kind === 'git' && !canPush) way = { kind: (await core.deploys.hasDockerfile(way.folder)) ? 'docker' : 'bare', folder: way.folder };
+  if (way.kind === 'git' && !canPush)
+    way = { kind: (await core.deploys.hasDockerfile(way.folder)) ? 'docker' : 'bare', folder: way.folder };
   // Before a cluster is created for a folder that can't be deployed.
   if (way.kind === 'bare') way = await offerDockerfile(services, way.folder, canPush);
   if (way === undefined) return undefined;
 
-  const cluster = existing ?? (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder)));
+  const cluster =
+    existing ?? (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder)));
   if (cluster === undefined) return undefined;
   const rules = core.apps.rulesOf(cluster.id);
   const source = await askForSource(services, rules, way);
@@ -62,7 +64,11 @@ export async function planDeploy(
 }
 
 /** The names of its apps, and whether git push is a choice. */
-async function readCluster({ operator }: Services, { id, name }: ClusterSnapshot, given: Way | undefined): Promise<[string[], boolean]> {
+async function readCluster(
+  { operator }: Services,
+  { id, name }: ClusterSnapshot,
+  given: Way | undefined,
+): Promise<[string[], boolean]> {
   const core = await operator.get();
   const [apps, canPush] = await withProgress(`Reading the apps of ${name}`, ({ signal }) =>
     Promise.all([core.apps.list(id, signal), given?.kind !== 'docker' && core.deploys.canPush(id, signal)]),

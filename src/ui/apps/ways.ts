@@ -56,7 +56,10 @@ interface Question {
 }
 
 /** The best way is first. Without an open folder that is the sample app. Undefined: cancelled. */
-export async function askForWay(services: Services, { cluster, app, canPush, offersLast }: Question): Promise<Way | undefined> {
+export async function askForWay(
+  services: Services,
+  { cluster, app, canPush, offersLast }: Question,
+): Promise<Way | undefined> {
   const { deploys } = await services.operator.get();
   const items: WayItem[] = [];
   for (const last of offersLast ? lastDeploys(services) : []) {

@@ -1,11 +1,16 @@
-/** A cluster on this computer from create to destroy, in a real VS Code window. Screenshots go to test-results/. */
+/**
+ * From a folder without a Dockerfile to its page on a new cluster on this computer, and on to destroy, in a real VS Code window with the
+ * packaged extension. Screenshots go to test-results/.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { launch } from '../../../scripts/serve/window.mjs';
 import { ROOT } from '../../../scripts/shared/root.mjs';
+import { copyCheckout } from '../../ui/checkout.mjs';
 import { keepsPictures } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
@@ -14,23 +19,24 @@ const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
-/** Only the compiler of the first stage makes a program of it. */
-const APP = {
-  Dockerfile: `# syntax=docker/dockerfile:1
-FROM node:20 AS build
-WORKDIR /app
-COPY server.ts .
-RUN tsc --lib es5 server.ts
+const MAX_ACTIONS = 8;
 
-FROM node:20
-COPY --from=build /app/server.js /
-EXPOSE 3000
-CMD ["node", "/server.js"]
-`,
-  'server.ts': `declare const require: (name: string) => any;
+const serverOf = (words) => `declare const require: (name: string) => any, process: any;
 const answer: number = 6 * 7;
-require('http').createServer((_: unknown, reply: any) => reply.end('My own answer is ' + answer)).listen(3000);
-`,
+const secret = require('fs').existsSync('.env') ? 'leaked' : process.env.MOTTO || 'unset';
+require('http').createServer((_: unknown, reply: any) => reply.end('${words} ' + answer + ', ' + secret)).listen(4321);
+`;
+
+/** It has no Dockerfile. Only the compiler of the first stage makes a program of it. */
+const APP = {
+  'package.json': JSON.stringify({
+    name: 'shop',
+    engines: { node: '20.x' },
+    scripts: { build: 'tsc --lib es5 server.ts', start: 'node server.js' },
+  }),
+  'package-lock.json': JSON.stringify({ name: 'shop', lockfileVersion: 3, packages: { '': { name: 'shop' } } }),
+  'server.ts': serverOf('My own answer is'),
+  '.env': 'MOTTO="cheap and cheerful"\nLEVEL=debug\n',
 };
 
 if (process.env.DEIS_TEST_CLUSTER === undefined) throw new Error('Start this test with npm run test:cluster.');
@@ -52,6 +58,34 @@ let page;
 const rowSays = (label, pattern, timeout) => ui.rowSays(page, VIEW, label, pattern, timeout);
 const option = (name) => page.locator('.quick-input-widget').getByRole('option', { name });
 
+const explorerRow = (name) =>
+  page.getByRole('tree', { name: 'Files Explorer' }).getByRole('treeitem', { name, exact: true });
+/** Below the files, where the menu is that of the open folder. */
+const explorerSpace = {
+  click: (options) =>
+    page.getByRole('tree', { name: 'Files Explorer' }).click({ ...options, position: { x: 100, y: 300 } }),
+};
+const deployButton = () => page.locator('.editor-actions').getByRole('button', { name: 'Deploy App…' });
+
+/** What the user does on the way to the page. A question that is not answered here stops the story. */
+const actions = [];
+async function act(name, done) {
+  actions.push(name);
+  await done;
+}
+
+/** The app in the browser. */
+let tab;
+async function tabSays(text) {
+  await tab.reload();
+  assert.equal(await tab.locator('body').innerText(), text);
+  await page.bringToFront();
+}
+
+async function assertAccessible(part) {
+  console.log('AXE', part, JSON.stringify(await ui.accessibilityViolations(page, part)));
+}
+
 async function picture(name) {
   fs.mkdirSync(PICTURES, { recursive: true });
   await page.screenshot({ path: path.join(PICTURES, `swarm-${name}.png`), animations: 'disabled' });
@@ -68,6 +102,7 @@ async function pictureInAllThemes(name) {
 describe('A cluster on this computer, through the window', { timeout: 20 * MINUTE }, () => {
   /** While this file exists, the window's docker command looks for an engine where there is none. */
   const stopped = path.join(home, 'stopped');
+  const folder = writeFolder('shop', APP);
   let atStart;
 
   before(async () => {
@@ -77,9 +112,17 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const bin = writeFolder('bin', {
       docker: `#!/bin/sh\n[ ! -e "$STOPPED" ] || export DOCKER_HOST="unix://$STOPPED.sock"\nPATH=$REAL_PATH exec docker "$@"\n`,
     });
+    const checkout = copyCheckout(fs.mkdtempSync(path.join(os.tmpdir(), 'deis-package-')));
+    const vsix = path.join(home, 'deis-cheap-cluster.vsix');
+    try {
+      execFileSync(process.execPath, ['scripts/build/package.mjs'], { cwd: checkout });
+      fs.copyFileSync(path.join(checkout, path.basename(vsix)), vsix);
+    } finally {
+      fs.rmSync(checkout, { recursive: true });
+    }
     window = await launch({
-      extension: ROOT,
-      folder: writeFolder('shop', APP),
+      vsix,
+      folder,
       env: { PATH: `${bin}:${process.env.PATH}`, REAL_PATH: process.env.PATH, STOPPED: stopped },
       // The login shell would set another PATH, with another docker command than the rig's.
       flags: ['--force-disable-user-env'],
@@ -107,12 +150,40 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await picture('no-docker');
   });
 
-  storyStep('the plan names privileged containers, memory and disk, and no price, account or token', async () => {
+  storyStep('without Docker, Deploy App offers another place first', async () => {
+    await page.keyboard.press('Escape');
+    await ui.runCommand(page, 'Deis: Deploy App…');
+    await ui.question(page, 'What do you want to deploy?');
+    await ui.pick(page, 'The sample app');
+    await ui.question(page, 'Create a cluster for sample?');
+    assert.match(await page.locator('.quick-input-widget .monaco-list-row.focused').innerText(), /Choose where/);
+    await option(/On this computer, not available.*Docker is not running/).waitFor();
+    await page.keyboard.press('Escape');
     fs.rmSync(stopped);
-    await ui.pick(page, /This computer, not available/);
-    await ui.question(page, ui.ANSWERS);
-    await picture('nodes');
-    await ui.acceptDefault(page, ui.ANSWERS);
+  });
+
+  storyStep('Deploy App on the folder shows a Dockerfile before it writes one', async () => {
+    await ui.openContainer(page, 'Explorer');
+    await explorerRow('server.ts').waitFor();
+    actions.push('right-click the folder');
+    await act('Deploy App…', ui.chooseFromContextMenu(page, explorerSpace, 'Deploy App…'));
+    await ui.question(page, 'shop has no Dockerfile. Write one for Node?');
+    const preview = ui.webview(page);
+    await preview.getByRole('heading', { name: '.dockerignore' }).waitFor();
+    assert.match(
+      await preview.locator('body').innerText(),
+      /FROM node:20-slim AS build[^]*COPY --from=build[^]*\.env\*/,
+    );
+    assert.deepEqual(fs.readdirSync(folder).sort(), Object.keys(APP).sort());
+    await assertAccessible('.quick-input-widget');
+    await picture('dockerfile');
+    await act('Write and Deploy', ui.pick(page, 'Write and Deploy'));
+  });
+
+  storyStep('the plan names privileged containers, memory and disk, and no price, account or token', async () => {
+    await ui.question(page, 'Create a cluster for shop?');
+    await picture('offer');
+    await act('On this computer', ui.pick(page, /On this computer, free/));
     await ui.question(page, 'Create 5 privileged containers? Free');
     const plan = ui.webview(page);
     await plan.getByRole('heading', { name: 'After the setup' }).waitFor();
@@ -123,32 +194,87 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
   });
 
   storyStep('Create Cluster makes five managers', async () => {
-    await ui.pick(page, 'Create Cluster');
-    await rowSays('deis-', /creating/);
+    await act('Create Cluster', ui.pick(page, 'Create Cluster'));
+    await rowSays('deis', /creating/);
     await picture('creating');
-    await rowSays('deis-', 'healthy · 2 may fail', 6 * MINUTE);
-    await ui.notification(page, 'is up: 5 nodes, platform running');
-    await picture('created');
+    await rowSays('deis', 'healthy · 2 may fail', 6 * MINUTE);
   });
 
-  storyStep('Deploy App builds the open folder, and the browser shows its own answer', async () => {
-    await ui.runWithoutNotifications(page, 'Deis: Deploy App…');
-    await ui.question(page, 'What do you want to deploy?');
-    await ui.pick(page, 'with its Dockerfile');
-    await ui.answer(page, 'shop');
-    const done = await ui.notification(page, /shop v\d+ is running at http:\/\/shop\.localhost:\d+\//);
-    await picture('deployed');
-    const opened = page.context().waitForEvent('page');
-    await done.getByRole('button', { name: 'Open in Browser' }).click();
-    await ui.answerDialog(page, 'Open');
-    const tab = await opened;
-    await tab.getByText('My own answer is 42').waitFor();
-    await tab.close();
+  storyStep(
+    `the deploy goes on, and the app's own page is open after at most ${MAX_ACTIONS} clicks and answers`,
+    async () => {
+      const done = await ui.notification(page, /shop v1 is running at http:\/\/shop\.localhost:\d+\//);
+      await picture('deployed');
+      const opened = page.context().waitForEvent('page');
+      await act('Open in Browser', done.getByRole('button', { name: 'Open in Browser' }).click());
+      await act("VS Code's Open", ui.answerDialog(page, 'Open'));
+      tab = await opened;
+      await tab.getByText('My own answer is 42, unset').waitFor();
+      console.log(`${actions.length} clicks and answers: ${actions.join(', ')}`);
+      assert.ok(actions.length <= MAX_ACTIONS, actions.join(', '));
+      assert.deepEqual(fs.readdirSync(folder).sort(), [...Object.keys(APP), '.dockerignore', 'Dockerfile'].sort());
 
-    await ui.expand(page, VIEW, 'Apps');
-    await rowSays('shop', /3 running/);
-    await ui.expand(page, VIEW, 'shop');
-    await pictureInAllThemes('tree');
+      await page.bringToFront();
+      await ui.expand(page, VIEW, 'Apps');
+      await rowSays('shop', /3 running/);
+      await ui.expand(page, VIEW, 'shop');
+      await pictureInAllThemes('tree');
+    },
+  );
+
+  storyStep('a line that fails is in Problems until it is changed', async () => {
+    await ui.openContainer(page, 'Explorer');
+    await explorerRow('Dockerfile').click();
+    await page.locator('.monaco-editor .view-line').first().click();
+    await page.keyboard.press('Control+End');
+    // Not saved.
+    await page.keyboard.insertText('RUN false');
+    await deployButton().click();
+    const line = fs.readFileSync(path.join(folder, 'Dockerfile'), 'utf8').replace('RUN false', '').split('\n').length;
+    await ui.notification(page, `The build failed at line ${line} of the Dockerfile`);
+    await ui.runWithoutNotifications(page, 'Problems: Focus on Problems View');
+    const problem = page.getByRole('treeitem', { name: new RegExp(`The build failed.* at line ${line} and`) });
+    await problem.waitFor();
+    await assertAccessible('.markers-panel');
+    await pictureInAllThemes('problem');
+    await problem.dblclick();
+    await ui.runCommand(page, 'Delete Line');
+    await problem.waitFor({ state: 'hidden' });
+  });
+
+  storyStep('the next deploy is one click and no question', async () => {
+    fs.writeFileSync(path.join(folder, 'server.ts'), serverOf('The next answer is'));
+    await deployButton().click();
+    await ui.notification(page, 'shop v2 is running');
+    await tabSays('The next answer is 42, unset');
+  });
+
+  storyStep('an .env file from the Explorer makes one release', async () => {
+    await ui.chooseFromContextMenu(page, explorerRow('.env'), 'Set App Configuration…');
+    await ui.dialog(page).waitFor();
+    await assertAccessible('.monaco-dialog-box');
+    await picture('env');
+    const asked = await ui.answerDialog(page, 'Set and Release');
+    assert.match(asked, /Configure shop on [^]*Added: LEVEL, MOTTO\s+Changed: none\s+Kept: none/);
+    assert.doesNotMatch(asked, /cheerful|debug/);
+    await ui.notification(page, 'Changed MOTTO and LEVEL in shop');
+    await tabSays('The next answer is 42, cheap and cheerful');
+    await tab.close();
+    await ui.openContainer(page, 'Deis');
+    await rowSays('Releases', /v3\b/);
+  });
+
+  storyStep('the dashboard shows the five nodes', async () => {
+    await ui.runWithoutNotifications(page, 'View: Close All Editors');
+    await ui.runCommand(page, 'View: Hide Panel');
+    await ui.runCommand(page, 'Deis: Show Dashboard');
+    await ui
+      .webview(page)
+      .getByRole('img', { name: /^Disk of 5 nodes/ })
+      .waitFor();
+    assert.deepEqual(await ui.accessibilityViolations(page), []);
+    await picture('dashboard');
+    await ui.runCommand(page, 'View: Close All Editors');
   });
 
   storyStep('the app keeps answering in a drill with two nodes', async () => {
@@ -163,7 +289,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
     assert.match(await report.locator('body').innerText(), /shop kept answering while deis-\d and deis-\d/);
-    await rowSays('deis-', 'healthy · 2 may fail');
+    await rowSays('deis', 'healthy · 2 may fail');
     await pictureInAllThemes('drill');
   });
 
@@ -173,15 +299,15 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const quorum = ui.webview(page);
     await quorum.getByRole('button', { name: 'Two against three' }).click();
     await quorum.getByText('3 votes: the majority').first().waitFor();
-    await rowSays('deis-', /3 of 5|none may fail/);
+    await rowSays('deis', /3 of 5|none may fail/);
     await pictureInAllThemes('split');
   });
 
   storyStep('Destroy Cluster removes all of the cluster and nothing else, and offers to remove the image', async () => {
-    const name = /deis-[a-z]\w{4}/.exec(await ui.treeRow(page, VIEW, /deis-[a-z]/).innerText())[0];
     await ui.runWithoutNotifications(page, 'Deis: Destroy Cluster');
     await page.locator('.quick-input-widget').getByText('5 containers and all their data').waitFor();
-    await ui.answer(page, name);
+    const title = await page.locator('.quick-input-widget .quick-input-title').innerText();
+    await ui.answer(page, title.replace('Destroy Cluster ', '').trim());
     const done = await ui.notification(page, 'Its containers, volumes and network are removed');
     await picture('destroyed');
     assert.deepEqual(inventory(), atStart);

@@ -33,9 +33,9 @@ describe('the archive of a folder', () => {
     writeFileSync(path.join(folder, name), content, { mode });
   };
 
-  async function unpack(): Promise<Map<string, Unpacked>> {
+  async function unpack(dockerfile?: string): Promise<Map<string, Unpacked>> {
     const found = new Map<string, Unpacked>();
-    const packed = await folderReader.pack(folder, signal);
+    const packed = await folderReader.withDockerfile(dockerfile).pack(folder, signal);
     const reader = extract();
     reader.end(await buffer(packed.open()));
     for await (const entry of reader) {
@@ -102,6 +102,18 @@ describe('the archive of a folder', () => {
     write('b', '');
     const found = await unpack();
     assert.deepEqual([found.has('a'), found.has('b')], [true, false]);
+  });
+
+  it('Dockerfile.prod and its own list take the place of the usual ones', async () => {
+    for (const name of ['Dockerfile', 'Dockerfile.prod']) {
+      write(name, `FROM ${name}`);
+      write(`${name}.dockerignore`, `not-for-${name}`);
+      write(`not-for-${name}`, '');
+    }
+    assert.deepEqual(
+      [...(await unpack('Dockerfile.prod'))].map(([name, { text }]) => `${name}: ${text}`),
+      ['Dockerfile: FROM Dockerfile.prod', 'Dockerfile.dockerignore: not-for-Dockerfile.prod', 'not-for-Dockerfile: '],
+    );
   });
 
   it('A Dockerfile and a .dockerignore in UTF-16, as PowerShell writes them, are read', async () => {

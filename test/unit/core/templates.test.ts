@@ -38,7 +38,10 @@ describe('A Dockerfile for a folder without one', () => {
       'CMD ["node", "server.js"]',
     ],
     'npm with engines, a build and a hook': [
-      scripts({ build: 'next build', start: 'next start -p 8081', postinstall: 'x' }, { engines: { node: '>=18 <21' } }),
+      scripts(
+        { build: 'next build', start: 'next start -p 8081', postinstall: 'x' },
+        { engines: { node: '>=18 <21' } },
+      ),
       ...['node:20-slim', 'COPY . .\nRUN npm install\nRUN npm run build', 'EXPOSE 8081', '["npm", "run", "start"]'],
     ],
     'pnpm by its lock file': [
@@ -105,13 +108,27 @@ describe('A Dockerfile for a folder without one', () => {
   }
 
   it('none is offered for a folder that has no app', async () => {
-    for (const files of [{}, { 'package.json': '{' }, { 'go.mod': 'module a', 'a.go': 'package a' }, { 'requirements.txt': '' }])
+    for (const files of [
+      {},
+      { 'package.json': '{' },
+      { 'go.mod': 'module a', 'a.go': 'package a' },
+      { 'requirements.txt': '' },
+    ])
       assert.deepEqual(await draft(files), []);
   });
 
   it('its .dockerignore keeps .env files, .git and node_modules out, at every depth', async () => {
     const [{ dockerignore = '' } = {}] = await draft(START);
-    const names = ['.env', '.env.local', 'a/.env', 'prod.env', 'a/.git/config', 'node_modules/a', 'a/node_modules/b', 'a.js'];
+    const names = [
+      '.env',
+      '.env.local',
+      'a/.env',
+      'prod.env',
+      'a/.git/config',
+      'node_modules/a',
+      'a/node_modules/b',
+      'a.js',
+    ];
     assert.deepEqual(await folderReader.selectSent(folderOf({ '.dockerignore': dockerignore }), names), ['a.js']);
   });
 
@@ -122,7 +139,16 @@ describe('A Dockerfile for a folder without one', () => {
   });
 
   it('the version is the first that a range allows', () => {
-    const ranges = { '': '24', '*': '24', '>=18': '24', '^20.11.0': '20', '18.x || 22.x': '22', '18 - 20': '20', '>24': '26', '4': undefined };
+    const ranges = {
+      '': '24',
+      '*': '24',
+      '>=18': '24',
+      '^20.11.0': '20',
+      '18.x || 22.x': '22',
+      '18 - 20': '20',
+      '>24': '26',
+      '4': undefined,
+    };
     for (const [range, version] of Object.entries(ranges))
       assert.equal(chooseVersion(['24', '22', '26', '20', '18'], range), version, range);
     assert.equal(chooseVersion(['3.13', '3.12'], '>=3.9,<3.13'), '3.12');

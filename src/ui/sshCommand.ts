@@ -13,6 +13,9 @@ function quoteWord(word: string, platform: NodeJS.Platform): string {
   return platform === 'win32' ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
+export const commandLine = (words: readonly string[], platform = process.platform): string =>
+  words.map((word) => quoteWord(word, platform)).join(' ');
+
 /** The computer on which the command will run. */
 interface Computer {
   readonly platform: NodeJS.Platform;
@@ -35,11 +38,11 @@ export function sshCommand({ host, port, user }: NodeAccess, keyFile: string, co
     ...(port === SSH_PORT ? [] : ['-p', String(port)]),
     `${user}@${host}`,
   ];
-  return words.map((word) => quoteWord(word, platform)).join(' ');
+  return commandLine(words, platform);
 }
 
 /** ssh accepts slashes on Windows too; a backslash in an option escapes the next character. */
-const slashed = (file: string): string => file.replaceAll('\\', '/');
+export const slashed = (file: string): string => file.replaceAll('\\', '/');
 
 /**
  * The file for the known host keys, and how the option names it. ssh reads an option like a line of its configuration, where

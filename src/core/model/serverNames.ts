@@ -1,13 +1,22 @@
 import { invalidInput } from './errors';
 
 const MAX_LENGTH = 400;
+const MAX_LIST_LENGTH = 10_000;
 const FORM = 'Write a server as user@host:port, or as a Host of ~/.ssh/config.';
 
-export interface ServerName {
+/** A server as the user names it. Given values override `~/.ssh/config`. */
+export interface NamedServer {
+  /** A `Host` of `~/.ssh/config`, or `[user@]host[:port]`. */
   readonly host: string;
   readonly user?: string;
   readonly port?: number;
+  /** The only key to log in with. */
+  readonly keyFile?: string;
+  /** As `ssh -J`. */
+  readonly jump?: string;
 }
+
+export type ServerName = Pick<NamedServer, 'host' | 'user' | 'port'>;
 
 export const readPort = (text: string): number | undefined =>
   /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535 ? Number(text) : undefined;
@@ -32,6 +41,56 @@ export function parseServerName(typed: string): ServerName {
   return { host, ...(user !== '' && { user }), ...(port !== undefined && { port }) };
 }
 
-/** Several names, separated by spaces, commas or semicolons. A pasted `ssh` before a name is left out. */
-export const splitServerNames = (text: string): string[] =>
-  text.split(/[\s,;]+/).filter((word) => word !== '' && word !== 'ssh');
+/**
+ * Reads names that are separated by spaces, commas or semicolons. The options `-p`, `-l`, `-i` and `-J` of ssh apply to all
+ * names up to the next comma or `ssh`. @throws ClusterError invalidInput
+ */
+export function parseServerList(text: string): NamedServer[] {
+  if (text.length > MAX_LIST_LENGTH) throw invalidInput(`The list has at most ${MAX_LIST_LENGTH} characters.`);
+  const words = [...text.matchAll(/"[^"]*"|'[^']*'|[^\s;]+|;/g)].map(([word]) => word);
+  const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
+  let group: { hosts: string[]; options: Options } = { hosts: [], options: {} };
+  const groups = [group];
+  const endGroup = (): void => void groups.push((group = { hosts: [], options: {} }));
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (word === 'ssh' || word === ';') endGroup();
+    else if (word.startsWith('-')) {
+      const value = word.length > 2 ? word.slice(2) : (words.shift() ?? '');
+      Object.assign(group.options, readOption(word.slice(0, 2), unquoted(value.replace(/,$/, ''))));
+      if (value.endsWith(',')) endGroup();
+    } else {
+      for (const [index, host] of unquoted(word).split(',').entries()) {
+        if (index > 0) endGroup();
+        if (host !== '') group.hosts.push(host);
+      }
+    }
+  }
+  const servers = groups.flatMap(({ hosts, options }) => hosts.map((host) => ({ host, ...options })));
+  for (const { host } of servers) parseServerName(host);
+  return servers;
+}
+
+type Options = Omit<NamedServer, 'host'>;
+
+function readOption(option: string, value: string): Options {
+  if (!['-p', '-l', '-i', '-J'].includes(option)) {
+    throw invalidInput(`The option ${option} is not supported. Use -p, -l, -i or -J, or a Host of ~/.ssh/config.`);
+  }
+  if (value === '') throw invalidInput(`${option} needs a value.`);
+  if (option !== '-p') return option === '-l' ? { user: value } : option === '-i' ? { keyFile: value } : { jump: value };
+  const port = readPort(value);
+  if (port === undefined) throw invalidInput('The port must be a number from 1 to 65535.');
+  return { port };
+}
+
+/** The text that `parseServerList` reads as these servers. */
+export function formatServerList(servers: readonly NamedServer[]): string {
+  const quoted = (word: string): string => (/[\s;]|^ssh$/.test(word) ? `"${word}"` : word);
+  const format = ({ host, user, port, keyFile, jump }: NamedServer): string[] => [
+    quoted(host),
+    ...Object.entries({ l: user, p: port, i: keyFile, J: jump }).flatMap(([letter, value]) =>
+      value === undefined ? [] : [`-${letter}`, quoted(String(value))],
+    ),
+  ];
+  return servers.map((server) => format(server).join(' ')).join(', ');
+}

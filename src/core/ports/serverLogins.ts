@@ -1,18 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { ServerLogin } from '../model/serverLogin';
+import type { NamedServer } from '../model/serverNames';
 import type { NodeConnection } from './nodeConnection';
-
-/** A server as the user names it. Given values override `~/.ssh/config`. */
-export interface NamedServer {
-  /** A `Host` of `~/.ssh/config`, or `[user@]host[:port]`. */
-  readonly host: string;
-  readonly user?: string;
-  readonly port?: number;
-  /** The only key to log in with. */
-  readonly keyFile?: string;
-  /** As `ssh -J`. */
-  readonly jump?: string;
-}
 
 /** A `Host` of `~/.ssh/config`, and where it leads or why it can't be used. */
 export type ConfiguredHost = { readonly name: string } & ({ readonly place: string } | { readonly problem: string });

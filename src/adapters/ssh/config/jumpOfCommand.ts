@@ -1,5 +1,4 @@
-import { readPort } from '../../../core/model/serverNames';
-import type { NamedServer } from '../../../core/ports/serverLogins';
+import { readPort, type NamedServer } from '../../../core/model/serverNames';
 import { isUsedKeyword } from './hostSettings';
 
 /** Options without a value that don't change where ssh goes. */

@@ -4,8 +4,7 @@ import path from 'node:path';
 import { invalidInput } from '../../../core/model/errors';
 import { SSH_PORT } from '../../../core/model/portNumbers';
 import { HOST_PATTERN, MAX_JUMPS, USER_PATTERN, type SshHop } from '../../../core/model/serverLogin';
-import { parseServerName, readPort } from '../../../core/model/serverNames';
-import type { NamedServer } from '../../../core/ports/serverLogins';
+import { parseServerName, readPort, type NamedServer } from '../../../core/model/serverNames';
 import { HostSettings } from './hostSettings';
 import { jumpOfCommand } from './jumpOfCommand';
 import type { HostKeyPlace } from './knownHosts';
@@ -57,15 +56,14 @@ export function resolveRoute(config: readonly ConfigLine[], server: NamedServer,
 
   const folder = path.join(user.home, '.ssh');
   const { identityFiles } = settings;
-  const keyFiles =
-    server.keyFile !== undefined
-      ? [path.resolve(user.home, server.keyFile.replace(/^~[/\\]/, ''))]
-      : identityFiles.length > 0
-        ? [...new Set(identityFiles.flatMap(pathsOf))]
-        : DEFAULT_KEYS.map((file) => path.join(folder, file));
-  const agent = readAgent(settings.line('identityagent'), user, tokens);
+  const given = server.keyFile === undefined ? [] : [path.resolve(user.home, server.keyFile.replace(/^~[/\\]/, ''))];
   // In a ProxyCommand, `-i` only adds a key.
-  const identitiesOnly = settings.isOn('identitiesonly') || (server.keyFile !== undefined && depth === 0);
+  const isOnlyKey = given.length > 0 && depth === 0;
+  const configured =
+    identityFiles.length > 0 ? identityFiles.flatMap(pathsOf) : DEFAULT_KEYS.map((file) => path.join(folder, file));
+  const keyFiles = isOnlyKey ? given : [...new Set([...given, ...configured])];
+  const agent = readAgent(settings.line('identityagent'), user, tokens);
+  const identitiesOnly = settings.isOn('identitiesonly') || isOnlyKey;
   const files = [
     ...paths(settings.line('userknownhostsfile'), folder, 'known_hosts'),
     ...paths(settings.line('globalknownhostsfile'), user.systemFolder, 'ssh_known_hosts'),
@@ -75,9 +73,15 @@ export function resolveRoute(config: readonly ConfigLine[], server: NamedServer,
   return {
     hop: { ...place, keyFiles, ...(agent !== undefined && { agent }), identitiesOnly, hostKeys: [] },
     known: { host: alias ?? place.host, port: alias === undefined ? place.port : SSH_PORT, files },
-    jumps: before === undefined ? [] : [...before.jumps, { hop: before.hop, known: before.known }],
+    jumps: before === undefined ? [] : [...before.jumps, before].map((one) => withKeys(one, isOnlyKey ? given : [])),
   };
 }
+
+/** Unlike with ssh, a given key is tried for the jump hosts too: they may have no configuration. */
+const withKeys = ({ hop, known }: PlannedHop, keyFiles: readonly string[]): PlannedHop => ({
+  hop: { ...hop, keyFiles: [...new Set([...hop.keyFiles, ...keyFiles])] },
+  known,
+});
 
 function readHost(settings: HostSettings): string {
   const host = settings.host.replace(/^\[(.*)\]$/, '$1');

@@ -1,10 +1,11 @@
 import type { Duplex } from 'node:stream';
 import { ClusterError } from '../../../core/model/errors';
 import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/serverLogin';
+import type { NamedServer } from '../../../core/model/serverNames';
 import type { Clock } from '../../../core/ports/clock';
 import type { NodeConnection, NodeEndpoint } from '../../../core/ports/nodeConnection';
 import type { SecretStore } from '../../../core/ports/secrets';
-import type { ConfiguredHost, LoginAnswers, NamedServer, ServerLogins } from '../../../core/ports/serverLogins';
+import type { ConfiguredHost, LoginAnswers, ServerLogins } from '../../../core/ports/serverLogins';
 import { findKnownHost } from '../config/knownHosts';
 import { listHosts } from '../config/listHosts';
 import { readConfig } from '../config/readConfig';

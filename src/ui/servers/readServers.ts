@@ -1,0 +1,71 @@
+import { ClusterError, invalidInput } from '../../core/model/errors';
+import type { ServerLogin } from '../../core/model/serverLogin';
+import { parseServerName, type NamedServer } from '../../core/model/serverNames';
+import type { Operator } from '../../core/operator';
+import type { LoginAnswers } from '../../core/ports/serverLogins';
+import { Arguments } from '../arguments';
+import { withProgress } from '../progress';
+
+/** Beside `servers` or `server`. */
+export const LOGIN_ARGUMENTS = ['fingerprints', 'passphrase'];
+
+const MAX_FINGERPRINTS = 100;
+
+export interface GivenServers {
+  readonly servers: readonly NamedServer[];
+  readonly answers: LoginAnswers;
+}
+
+/** Reads servers from a program's arguments. Connects to nothing. */
+export function readServers(args: Arguments, values: readonly unknown[]): GivenServers {
+  const [given = [], passphrase] = [args.value('fingerprints'), args.value('passphrase')];
+  if (!Array.isArray(given) || given.length > MAX_FINGERPRINTS) {
+    throw invalidInput(`"fingerprints" must be a list of at most ${MAX_FINGERPRINTS} strings.`);
+  }
+  if (passphrase !== undefined && typeof passphrase !== 'string') throw invalidInput('"passphrase" must be a string.');
+  return {
+    servers: values.map(readServer),
+    answers: {
+      fingerprints: given.map(readFingerprint),
+      askPassphrase: (_, attempt) => Promise.resolve(attempt === 1 ? passphrase : undefined),
+    },
+  };
+}
+
+function readServer(value: unknown): NamedServer {
+  const fields = typeof value === 'string' ? { host: value } : value;
+  if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
+    throw invalidInput(`A server must be a string or an object with "host", not ${JSON.stringify(value)}.`);
+  }
+  const args = new Arguments({ ...fields }).allow('host', 'user', 'port', 'keyFile', 'jump');
+  parseServerName(args.string('host'));
+  return {
+    host: args.string('host'),
+    ...(args.has('user') && { user: args.string('user') }),
+    ...(args.has('port') && { port: args.integer('port', { min: 1, max: 65_535, fallback: 0 }) }),
+    ...(args.has('keyFile') && { keyFile: args.absolutePath('keyFile') }),
+    ...(args.has('jump') && { jump: args.string('jump') }),
+  };
+}
+
+/** Also takes a whole line of `ssh-keygen -l`. */
+function readFingerprint(value: unknown): string {
+  const [found] = (typeof value === 'string' && /SHA256:[A-Za-z0-9+/]{43}(?![A-Za-z0-9+/])/.exec(value)) || [];
+  if (found !== undefined) return found;
+  throw invalidInput(`${JSON.stringify(value)} is not a fingerprint. Give it as ssh-keygen -l shows it: SHA256:…`);
+}
+
+/** Asks nothing. Rejects with the problems of all servers. `clusterId`: the cluster that they are to join. */
+export async function logInForProgram(
+  operator: Operator,
+  { servers, answers }: GivenServers,
+  clusterId?: string,
+): Promise<readonly ServerLogin[]> {
+  const { logins, problems } = await withProgress('Logging in', (context) =>
+    operator.servers.logIn(servers, answers, context, clusterId),
+  );
+  const [first] = problems;
+  if (first === undefined) return logins;
+  const code = problems.find((problem) => problem.code === 'hostKeyChanged')?.code ?? first.code;
+  throw new ClusterError(problems.map(({ message }) => message).join(' '), { code });
+}

@@ -20,6 +20,7 @@ import { Operations } from './plan/operations';
 import { createQuorumOperations } from './quorum/quorumOperations';
 import { createRepairOperations } from './repair/repairOperations';
 import { tokenSecret } from './model/secretKeys';
+import { createServerOperations } from './servers/serverOperations';
 import { createSpeedOperations } from './practice/speedOperations';
 import { FaultWatch } from './practice/faultWatch';
 import { createUnitOperations } from './manage/unitOperations';
@@ -114,6 +115,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     access: createAccess(parts, (id) => unknown.forget(id)),
 
     members,
+    servers: createServerOperations(parts.deps, parts.clusterStore),
     recovery,
     repairs: createRepairOperations(parts),
 

@@ -13,6 +13,7 @@ import type { QuorumOperations } from './quorum/quorumOperations';
 import type { RecoveryOperations } from './members/recoverQuorum';
 import type { Disposable } from './ports/disposable';
 import type { RepairOperations } from './repair/repairOperations';
+import type { ServerOperations } from './servers/serverOperations';
 import type { SpeedOperations } from './practice/speedOperations';
 import type { UnitOperations } from './manage/unitOperations';
 import type { EngineOptions } from './ports/engine';
@@ -43,6 +44,8 @@ export interface Operator extends Disposable {
 
   /** Replace Node, Add Node, Remove Node. */
   readonly members: MemberOperations;
+  /** Choosing servers of the user. */
+  readonly servers: ServerOperations;
   /** Recover Quorum. */
   readonly recovery: RecoveryOperations;
   /** Repair Cluster. */

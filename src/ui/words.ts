@@ -7,7 +7,7 @@ import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/mod
 
 export const PROVIDER_NAMES: Record<ProviderName, string> = {
   local: 'This computer',
-  servers: 'Your servers',
+  servers: 'My own servers',
   digitalocean: 'DigitalOcean',
   practice: 'Practice cloud',
   'practice-today': "Practice cloud, today's catalogue",

@@ -63,8 +63,8 @@ describe('The questions of Create Cheap Cluster', () => {
   it('the first question offers DigitalOcean and both practice clouds, or one if both have the same catalogue', () => {
     const values = (catalogue: '2016' | 'today'): string[] => providerItems(catalogue).map(({ value }) => value);
 
-    assert.deepEqual(values('2016'), ['practice', 'practice-today', 'local', 'digitalocean']);
-    assert.deepEqual(values('today'), ['practice', 'local', 'digitalocean']);
+    assert.deepEqual(values('2016'), ['practice', 'practice-today', 'local', 'digitalocean', 'servers']);
+    assert.deepEqual(values('today'), ['practice', 'local', 'digitalocean', 'servers']);
     assert.match(providerItems('today')[0]?.label ?? '', /today's catalogue/);
   });
 

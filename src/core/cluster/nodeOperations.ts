@@ -1,5 +1,6 @@
 import { SSH_PORT } from '../model/portNumbers';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
+import type { ServerLogin } from '../model/serverLogin';
 import { endpointOf } from '../nodes/nodes';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { OperatorParts } from './operatorParts';
@@ -49,11 +50,13 @@ export function createNodeOperations(parts: OperatorParts): NodeOperations {
 export interface NodeAccess {
   readonly host: string;
   readonly port: number;
-  readonly user: 'core';
+  readonly user: string;
   /** PEM, without a passphrase. */
   readonly privateKey: string;
   /** OpenSSH public key lines. The node shows one of them. */
   readonly hostKeys: readonly string[];
+  /** A server of the user takes this login instead of the cluster's key. */
+  readonly login?: ServerLogin;
 }
 
 async function readNodeAccess(
@@ -63,10 +66,11 @@ async function readNodeAccess(
   signal = new AbortController().signal,
 ): Promise<NodeAccess> {
   const { provider, journal } = await jobs.open(clusterId, signal);
-  const { address, privateKey, trustedHostKeys } = await endpointOf(
+  const { address, privateKey, trustedHostKeys, login } = await endpointOf(
     { clusterId, journal, secrets: deps.secrets },
     nodeName,
   );
+  if (login !== undefined) return { ...login, privateKey, login };
   const place = (await provider.dialer.locate?.(address, SSH_PORT, signal)) ?? { host: address, port: SSH_PORT };
   return { ...place, user: 'core', privateKey, hostKeys: trustedHostKeys };
 }

@@ -1,13 +1,15 @@
+import { isOnServers } from '../../core/model/cluster';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
+import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseServer';
 import { resolveTarget } from '../target';
-import { confirmChange, describePrice, forecastChange, reportChange } from './changeNodes';
+import { confirmChange, describePrice, ensurePossible, forecastChange, reportChange } from './changeNodes';
 
-export const addNode: Command = async ({ operator }, call) => {
+export const addNode: Command = async ({ operator, documents }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed').confirmed('Adding a node');
+    call.args.allow('cluster', ...SERVER_ARGUMENTS, 'confirmed').confirmed('Adding a node');
   }
   const resolved = await resolveTarget(operator, call, {
     question: 'Which cluster do you want to add a node to?',
@@ -15,14 +17,23 @@ export const addNode: Command = async ({ operator }, call) => {
   });
   if (resolved === undefined) return undefined;
   const { cluster } = resolved;
-  const { members, dns } = await operator.get();
+  const engine = await operator.get();
+  const { members, dns } = engine;
+  let server = call.by === 'program' ? await readServer(engine, cluster, call.args) : undefined;
   if (call.by === 'user') {
     const forecast = await forecastChange(members, cluster, 'add');
-    const sentences = [`The new node is ${forecast.node}. Price: ${describePrice(cluster, forecast)}.`];
-    const title = `Add a node to ${cluster.name}?`;
-    if (!(await confirmChange({ cluster, forecast, title, button: 'Add Node', sentences }))) return undefined;
+    const [title, button, named] = [`Add a node to ${cluster.name}`, 'Add Node', `The new node is ${forecast.node}.`];
+    if (isOnServers(cluster)) {
+      ensurePossible(cluster, forecast);
+      const sentences = [named, forecast.sentence];
+      server = await chooseServer({ operator: engine, documents, cluster, title, button, sentences });
+      if (server === undefined) return undefined;
+    } else {
+      const sentences = [`${named} Price: ${describePrice(cluster, forecast)}.`];
+      if (!(await confirmChange({ cluster, forecast, title: `${title}?`, button, sentences }))) return undefined;
+    }
   }
-  const result = await withProgress(`Adding a node to ${cluster.name}`, (context) => members.add(cluster.id, context));
+  const result = await withProgress(`Adding a node to ${cluster.name}`, (context) => members.add(cluster.id, context, server));
   if (call.by === 'user')
     void reportChange(`${result.node} has joined ${cluster.name}.${describeLeftRecords(dns, cluster.id)}`, result);
   return result;

@@ -5,7 +5,7 @@ import type {
   NodeChangeResult,
   NodeVerb,
 } from '../../core/members/memberOperations';
-import { isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
+import { canPowerOn, isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
@@ -35,11 +35,15 @@ interface Question {
   readonly sentences: readonly (string | undefined)[];
 }
 
+/** @throws ClusterError quorumLost */
+export function ensurePossible(cluster: ClusterSnapshot, { refusal }: NodeChangeForecast): void {
+  if (refusal === undefined) return;
+  throw new ClusterError(refusal, { code: 'quorumLost', remedy: canPowerOn(cluster) ? 'powerOnNode' : 'refresh' });
+}
+
 /** Asks for confirmation, showing the price and the effect on quorum. @throws ClusterError if the change is not possible */
-export async function confirmChange({ forecast, title, button, sentences }: Question): Promise<boolean> {
-  if (forecast.refusal !== undefined) {
-    throw new ClusterError(forecast.refusal, { code: 'quorumLost', remedy: 'powerOnNode' });
-  }
+export async function confirmChange({ cluster, forecast, title, button, sentences }: Question): Promise<boolean> {
+  ensurePossible(cluster, forecast);
   const namesakes = (forecast.namesakeIds ?? []).map(
     (id) =>
       `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is no member. It is permanently deleted with all its data.`,
@@ -59,7 +63,8 @@ export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeFor
 }
 
 /** Reports the change. Warns if the domain still points to the old address. */
-export async function reportChange(message: string, { cluster, advice }: NodeChangeResult): Promise<void> {
+export async function reportChange(message: string, { cluster, advice, notes }: NodeChangeResult): Promise<void> {
+  if (notes !== undefined) void vscode.window.showWarningMessage(notes.join(' '));
   if (advice === undefined) {
     void vscode.window.showInformationMessage(message);
     return;

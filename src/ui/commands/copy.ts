@@ -6,6 +6,7 @@ import { hasControlPanel } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
+import { serverSshCommand } from '../servers/serverSshCommand';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
 import { resolveTarget } from '../target';
 
@@ -51,6 +52,9 @@ export const copySshCommand: Command = async ({ operator }, call) => {
   const { cluster, node } = found;
   const access = await (await operator.get()).nodes.readAccess(cluster.id, node.name);
   const defaultFile = path.join(os.homedir(), '.ssh', `deis-${cluster.id}`);
+  if (access.login !== undefined) {
+    return await copyOrReturn(await serverSshCommand(access.login, node.name, given ?? defaultFile), isProgram);
+  }
   const keyFile = given ?? (isProgram ? defaultFile : await askForKeyFile(defaultFile, access, cluster.name));
   if (keyFile === undefined) return undefined;
   if (!(await isKeySaved(keyFile, access))) await saveKey(keyFile, access);

@@ -1,4 +1,4 @@
-import { machineWord } from '../../core/model/cluster';
+import { isOnServers, machineWord } from '../../core/model/cluster';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
@@ -24,7 +24,9 @@ export const removeNode: Command = async ({ operator }, call) => {
     const forecast = await forecastChange(members, cluster, 'remove', node.name);
     const { routersLost } = forecast;
     const sentences = [
-      node.state === 'gone'
+      isOnServers(cluster)
+        ? "The cluster's changes and data on its server are removed. The server and your files stay."
+        : node.state === 'gone'
         ? `Its ${machineWord(cluster)} no longer exists.`
         : `This permanently deletes ${nameMachine(cluster, node)} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
       routersLost === 0

@@ -1,15 +1,16 @@
-import { machineWord } from '../../core/model/cluster';
+import { isOnServers, machineWord } from '../../core/model/cluster';
 import { isLost } from '../calls/needs';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
+import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseServer';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
-import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
+import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 
 /** Replaces a lost node with a new droplet of the same name. The cluster keeps running. */
-export const replaceNode: Command = async ({ operator }, call) => {
+export const replaceNode: Command = async ({ operator, documents }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'node', 'confirmed').confirmed('Replacing a node');
+    call.args.allow('cluster', 'node', ...SERVER_ARGUMENTS, 'confirmed').confirmed('Replacing a node');
   }
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to replace?',
@@ -22,8 +23,20 @@ export const replaceNode: Command = async ({ operator }, call) => {
   // A droplet that is no member stands for the node whose name it has.
   if (found.node.isNoMember !== true) ensureRecorded(cluster, found.node);
   const node = findNamed(cluster, found.node.name) ?? found.node;
-  const { members, dns } = await operator.get();
-  if (call.by === 'user') {
+  const engine = await operator.get();
+  const { members, dns } = engine;
+  let server = call.by === 'program' ? await readServer(engine, cluster, call.args) : undefined;
+  if (call.by === 'user' && isOnServers(cluster)) {
+    const forecast = await forecastChange(members, cluster, 'replace', node.name);
+    ensurePossible(cluster, forecast);
+    const sentences = [
+      `It takes the place of ${node.name}. The old server is not deleted. If it answers, the cluster's changes and data on it are removed.`,
+      forecast.sentence,
+    ];
+    const question = { operator: engine, documents, cluster, replaced: node.name, sentences };
+    server = await chooseServer({ ...question, title: `Replace ${node.name}`, button: 'Replace Node' });
+    if (server === undefined) return undefined;
+  } else if (call.by === 'user') {
     const forecast = await forecastChange(members, cluster, 'replace', node.name);
     const old =
       node.state === 'gone'
@@ -36,7 +49,7 @@ export const replaceNode: Command = async ({ operator }, call) => {
     if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;
   }
   const result = await withProgress(`Replacing ${node.name}`, (context) =>
-    members.replace(cluster.id, node.name, context),
+    members.replace(cluster.id, node.name, context, server),
   );
   if (call.by === 'user')
     void reportChange(

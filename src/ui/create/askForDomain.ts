@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { isWithin } from '../../core/model/dnsRecords';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
-import { hasControlPanel, isSimulated, type ProviderName } from '../../core/model/cluster';
+import { hasControlPanel, isOnServers, isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
@@ -55,6 +55,13 @@ function kindOf({ before: { domain, dnsZone }, automaticDomain }: DomainQuestion
   return domain === undefined || domain === automaticDomain ? 'automatic' : 'own';
 }
 
+const accountItem = (provider: ProviderName): Choice<Kind> => ({
+  label: '$(cloud) DNS records at DigitalOcean…',
+  description: isSimulated({ provider }) ? 'free, simulated' : 'free',
+  detail: 'For a domain in the account. Requests go to every node with a router, even after nodes have changed.',
+  value: 'digitalocean',
+});
+
 export const kindItems = ({
   provider,
   automaticDomain,
@@ -65,12 +72,7 @@ export const kindItems = ({
     detail: 'No DNS setup needed. All requests go to one node: not fault tolerant, but enough for a demo.',
     value: 'automatic',
   },
-  {
-    label: '$(cloud) DNS records at DigitalOcean…',
-    description: isSimulated({ provider }) ? 'free, simulated' : 'free',
-    detail: 'For a domain in the account. Requests go to every node with a router, even after nodes have changed.',
-    value: 'digitalocean',
-  },
+  ...(isOnServers({ provider }) ? [] : [accountItem(provider)]),
   {
     label: '$(edit) Use your own domain…',
     detail: 'You create the DNS records, and change them when nodes change. Copy DNS Records has them ready.',

@@ -1,10 +1,11 @@
-import { hasDroplets, isOnComputer, type ClusterSpec } from '../../core/model/cluster';
+import { hasDroplets, isOnComputer, isOnServers, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
 import { failureTolerance } from '../../core/model/quorum';
 import type { Choices, OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
+import { askForServers } from '../servers/askForServers';
 import { askForDomain } from './askForDomain';
 import { askForKey } from './askForKeyFile';
 import { takenNames } from './defaults';
@@ -83,6 +84,19 @@ const NODES: Entry = {
   },
 };
 
+const SERVERS: Entry = {
+  label: 'Servers',
+  icon: 'server',
+  isFor: isOnServers,
+  isMissing: ({ spec }) => spec.servers === undefined,
+  describe: ({ spec: { servers = [] } }) =>
+    `${servers.map(({ name }) => name).join(', ')} · ${failureTolerance(servers.length)} may fail`,
+  async ask({ operator, spec }, info) {
+    const question = { operator, purpose: spec, min: MIN_NODES, max: MAX_NODES, before: spec.servers };
+    return toChanges(await askForServers(question, info), (servers) => ({ servers, instances: servers.length }));
+  },
+};
+
 const REGION: Entry = {
   label: 'Region',
   icon: 'location',
@@ -149,4 +163,4 @@ const KEY: Entry = {
 };
 
 /** In the order of the list. */
-export const ENTRIES: readonly Entry[] = [NAME, NODES, REGION, SIZE, DOMAIN, KEY];
+export const ENTRIES: readonly Entry[] = [NAME, NODES, SERVERS, REGION, SIZE, DOMAIN, KEY];

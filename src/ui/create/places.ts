@@ -47,6 +47,13 @@ const OFFERS: readonly Offer[] = [
     detail: 'Your code runs on droplets in your account. You confirm the exact price first.',
     platforms: ['deis', 'swarm'],
   },
+  {
+    provider: 'servers',
+    icon: 'server',
+    cost: 'at any vendor, by SSH',
+    detail: 'Your code runs on 3 to 9 Debian 13 servers that you have. You see every change first.',
+    platforms: ['swarm'],
+  },
 ];
 
 /** With today's catalogue in the settings, there is only one practice cloud. `dockerProblem`: what this computer lacked. */

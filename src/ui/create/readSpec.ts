@@ -1,6 +1,7 @@
 import {
   GUIDE_NODES,
   isOnComputer,
+  isOnServers,
   MAX_NODES,
   MIN_NODES,
   PLATFORM_NAMES,
@@ -13,10 +14,12 @@ import type { Preferences } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
+import { LOGIN_ARGUMENTS, logInForProgram, readServers, type GivenServers } from '../servers/readServers';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';
 import { toImageRef } from './imageRef';
-import type { Place } from './places';
+import { platformsOf, type Place } from './places';
 
+const ONLY_SERVERS = ['servers', ...LOGIN_ARGUMENTS];
 const ARGUMENTS = [
   'provider',
   'platform',
@@ -33,6 +36,7 @@ const ARGUMENTS = [
   'release',
   'installPlatform',
   'openPorts',
+  ...ONLY_SERVERS,
   'confirmed',
 ];
 
@@ -45,7 +49,12 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   const place = readPlace(args);
   const dns = readDns(args);
   const preferences: Preferences = { ...preferencesFromSettings(place), ...readPreferences(args) };
-  const instances = args.integer('instances', { min: MIN_NODES, max: MAX_NODES, fallback: GUIDE_NODES });
+  const given = isOnServers(place) ? readServerList(args) : undefined;
+  const count = given?.servers.length;
+  const instances = args.integer('instances', { min: MIN_NODES, max: MAX_NODES, fallback: count ?? GUIDE_NODES });
+  if (count !== undefined && instances !== count) {
+    throw invalidInput(`"instances" is ${instances}, but there are ${count} servers. Leave it out.`);
+  }
   const fallback = defaultSpec(instances, place);
   const draft: ClusterSpec = {
     ...place,
@@ -70,22 +79,35 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   }
   const completed = await complete(operator, draft, { preferences, isNamed: args.has('prefix') });
   const spec = args.has('swapSizeMb') ? { ...completed, swapSizeMb: draft.swapSizeMb } : completed;
+  if (given !== undefined) return { ...spec, servers: await logInForProgram(operator, given, place) };
   const parsed = parseDomain(draft.domain ?? '');
   return dns === 'digitalocean' && 'domain' in parsed
     ? { ...spec, ...parsed, dnsZone: await operator.dns.zoneOf(place.provider, parsed.domain) }
     : spec;
 }
 
+function readServerList(args: Arguments): GivenServers {
+  const list = args.value('servers');
+  if (!Array.isArray(list) || list.length < MIN_NODES || list.length > MAX_NODES) {
+    throw invalidInput(`"servers" must be a list of ${MIN_NODES} to ${MAX_NODES} servers, such as "root@203.0.113.7".`);
+  }
+  if (readDns(args) === 'digitalocean') throw invalidInput('On your own servers, "dns" must be own: you create the records.');
+  return readServers(args, list);
+}
+
 /** Refuses arguments that would have no effect there. */
 function readPlace(args: Arguments): Place {
-  const provider = args.oneOf('provider', ['practice', 'digitalocean', 'practice-today', 'local'], 'practice');
-  const platform = args.oneOf('platform', PLATFORM_NAMES, isOnComputer({ provider }) ? 'swarm' : 'deis');
+  const provider = args.oneOf('provider', ['practice', 'digitalocean', 'practice-today', 'local', 'servers'], 'practice');
+  const platform = args.oneOf('platform', PLATFORM_NAMES, platformsOf(provider)[0]);
   const refuse = (names: readonly string[], where: string): void => {
     const given = names.filter((name) => args.has(name)).map((name) => `"${name}"`);
     if (given.length === 0) return;
     throw invalidInput(`A cluster ${where} has no ${given.join(', ')}. Leave it out.`);
   };
   if (isOnComputer({ provider })) refuse(ONLY_DROPLETS, 'on this computer');
+  if (!isOnServers({ provider })) refuse(ONLY_SERVERS, `with the provider ${provider}`);
+  else if (platform !== 'swarm') throw invalidInput('Deis V1 does not run on servers of your own. Leave "platform" out.');
+  else refuse(ONLY_DROPLETS.filter((name) => name !== 'domain' && name !== 'dns'), 'on your own servers');
   if (hasSettings({ platform })) return { provider };
   refuse(ONLY_DEIS, `with the platform ${platform}`);
   return { provider, platform };

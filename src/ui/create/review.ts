@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled, isPublic, isSimulated, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
+import { isBilled, isOnServers, isPublic, isSimulated, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { Remedy } from '../../core/model/errors';
 import type { Obstacle } from '../../core/model/obstacles';
@@ -69,7 +69,9 @@ async function confirm(spec: ClusterSpec, preview: PlanPreview): Promise<Answer 
   const chosen = await choose<Item>(items, {
     title: isBilled(spec)
       ? `Create ${count(spec.instances, 'droplet')} for ${preview.hourly === 0 ? 'an unknown price' : formatPrice(preview)}?`
-      : `Create ${count(spec.instances, isSimulated(spec) ? 'simulated droplet' : 'privileged container')}? Free`,
+      : isOnServers(spec)
+        ? `Create the cluster on ${count(spec.instances, 'server')}?`
+        : `Create ${count(spec.instances, isSimulated(spec) ? 'simulated droplet' : 'privileged container')}? Free`,
     placeHolder: `See the plan below${obstacles.length === 0 ? '' : ` · ${count(obstacles.length, 'warning')}`}`,
   });
   // Warnings are only shown. Choosing one asks again.

@@ -4,6 +4,8 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import { formatServerList, parseServerList, type NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { ConfiguredHost } from '../../core/ports/serverLogins';
+import type { Purpose } from '../../core/servers/serverOperations';
+import { confirm } from '../dialogs';
 import { ask, pick, pickMany, type Choice, type Outcome, type StepInfo } from '../wizard';
 import { logInForUser } from './logInForUser';
 
@@ -11,8 +13,7 @@ export interface ServersQuestion {
   readonly operator: Operator;
   readonly min: number;
   readonly max: number;
-  /** The cluster that the server is to join. */
-  readonly clusterId?: string;
+  readonly purpose: Purpose;
   /** The current answer. */
   readonly before?: readonly ServerLogin[] | undefined;
 }
@@ -27,7 +28,8 @@ export async function askForServers(question: ServersQuestion, info: StepInfo): 
   let servers = origin?.servers ?? [];
   for (;;) {
     // Read each time, because the user may have corrected the file.
-    const hosts = await question.operator.servers.listHosts();
+    const hosts = await readHosts(question.operator);
+    if (hosts === undefined) return undefined;
     const named = await askForNames(question, hosts, servers, info);
     if (typeof named !== 'object') return named;
     const tried = await logInForUser({ ...question, confirmed }, named.value);
@@ -36,6 +38,16 @@ export async function askForServers(question: ServersQuestion, info: StepInfo): 
       origins.set(tried.logins, { servers, confirmed });
       return { value: tried.logins };
     }
+  }
+}
+
+/** Undefined: the configuration can't be read, and the user has given up. Typed servers need it too. */
+async function readHosts(operator: Operator): Promise<ConfiguredHost[] | undefined> {
+  try {
+    return await operator.servers.listHosts();
+  } catch (error) {
+    if (!ClusterError.is(error, 'invalidInput')) throw error;
+    return (await confirm("Can't read your SSH configuration", error.message, 'Try Again')) ? readHosts(operator) : undefined;
   }
 }
 

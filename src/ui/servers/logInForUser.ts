@@ -4,6 +4,7 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import type { NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers, UnknownHostKey } from '../../core/ports/serverLogins';
+import type { Purpose } from '../../core/servers/serverOperations';
 import { confirm } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
@@ -14,8 +15,7 @@ const KEY = 'Choose Key File…';
 
 export interface LoginQuestion {
   readonly operator: Operator;
-  /** The cluster that the server is to join. */
-  readonly clusterId?: string;
+  readonly purpose: Purpose;
   /** Fingerprints that the user has confirmed. Further ones are added, so that none is asked twice. */
   readonly confirmed: string[];
 }
@@ -29,9 +29,9 @@ export interface Tried {
 
 /** Logs in to each server, asks for what is missing, and shows all problems at once. */
 export async function logInForUser(question: LoginQuestion, servers: readonly NamedServer[]): Promise<Tried> {
-  const { operator, clusterId, confirmed } = question;
+  const { operator, purpose, confirmed } = question;
   const result = await withProgress('Logging in', (context) =>
-    operator.servers.logIn(servers, asking(confirmed), context, clusterId),
+    operator.servers.logIn(servers, purpose, asking(confirmed), context),
   ).catch((error: unknown) => {
     if (!isCancelled(error)) throw error;
   });

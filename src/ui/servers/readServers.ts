@@ -3,6 +3,7 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import { parseServerName, type NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers } from '../../core/ports/serverLogins';
+import type { Purpose } from '../../core/servers/serverOperations';
 import { Arguments } from '../arguments';
 import { withProgress } from '../progress';
 
@@ -24,7 +25,7 @@ export function readServers(args: Arguments, values: readonly unknown[]): GivenS
   }
   if (passphrase !== undefined && typeof passphrase !== 'string') throw invalidInput('"passphrase" must be a string.');
   return {
-    servers: values.map(readServer),
+    servers: values.map(readNamed),
     answers: {
       fingerprints: given.map(readFingerprint),
       askPassphrase: (_, attempt) => Promise.resolve(attempt === 1 ? passphrase : undefined),
@@ -32,7 +33,7 @@ export function readServers(args: Arguments, values: readonly unknown[]): GivenS
   };
 }
 
-function readServer(value: unknown): NamedServer {
+function readNamed(value: unknown): NamedServer {
   const fields = typeof value === 'string' ? { host: value } : value;
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields)) {
     throw invalidInput(`A server must be a string or an object with "host", not ${JSON.stringify(value)}.`);
@@ -55,14 +56,14 @@ function readFingerprint(value: unknown): string {
   throw invalidInput(`${JSON.stringify(value)} is not a fingerprint. Give it as ssh-keygen -l shows it: SHA256:…`);
 }
 
-/** Asks nothing. Rejects with the problems of all servers. `clusterId`: the cluster that they are to join. */
+/** Asks nothing. Rejects with the problems of all servers. */
 export async function logInForProgram(
   operator: Operator,
   { servers, answers }: GivenServers,
-  clusterId?: string,
+  purpose: Purpose,
 ): Promise<readonly ServerLogin[]> {
   const { logins, problems } = await withProgress('Logging in', (context) =>
-    operator.servers.logIn(servers, answers, context, clusterId),
+    operator.servers.logIn(servers, purpose, answers, context),
   );
   const [first] = problems;
   if (first === undefined) return logins;

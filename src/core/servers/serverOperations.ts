@@ -1,0 +1,95 @@
+import type { ClusterSpec } from '../model/cluster';
+import { ClusterError, invalidInput, type ErrorCode } from '../model/errors';
+import type { Journal } from '../model/journal';
+import type { OperationContext } from '../model/requests';
+import type { ServerLogin } from '../model/serverLogin';
+import type { NamedServer } from '../model/serverNames';
+import type { Platform } from '../ports/platform';
+import type { Provider } from '../ports/provider';
+import type { ConfiguredHost, LoginAnswers, ServerLogins } from '../ports/serverLogins';
+import { serverNodes, serversOf } from './withServer';
+
+/** What servers are chosen for: a new cluster with this platform, or one that exists. */
+export type Purpose = Pick<ClusterSpec, 'platform'> & { readonly clusterId?: string };
+
+export interface LoginProblem {
+  /** Absent: a problem that the checks found on a server with a working login. */
+  readonly server?: NamedServer;
+  readonly code: ErrorCode;
+  readonly message: string;
+}
+
+export interface TriedServers {
+  /** One for each server, unless there are problems. */
+  readonly logins: readonly ServerLogin[];
+  readonly problems: readonly LoginProblem[];
+}
+
+/** Choosing servers of the user. Changes nothing, here or there. */
+export interface ServerOperations {
+  listHosts(): Promise<ConfiguredHost[]>;
+  logIn(
+    servers: readonly NamedServer[],
+    purpose: Purpose,
+    answers: LoginAnswers,
+    context: OperationContext,
+  ): Promise<TriedServers>;
+  /** The server of an interrupted Add or Replace Node. */
+  arriving(clusterId: string): ServerLogin | undefined;
+}
+
+interface Deps {
+  openProvider(name: 'servers'): Promise<Provider>;
+  platformOf(spec: Purpose): Platform;
+}
+
+export function createServerOperations(deps: Deps, journals: { get(id: string): Journal | undefined }): ServerOperations {
+  return {
+    listHosts: async () => await loginsOf(await deps.openProvider('servers')).listHosts(),
+    arriving: (clusterId) => journals.get(clusterId)?.nodeChange?.arriving?.login,
+
+    async logIn(servers, purpose, answers, context) {
+      const provider = await deps.openProvider('servers');
+      const journal = purpose.clusterId === undefined ? undefined : journals.get(purpose.clusterId);
+      const members = serverNodes(journal ?? { nodes: [] }).map(({ login }) => login);
+      const tried = await logInToEach(loginsOf(provider), servers, { ...answers, earlier: members }, context);
+      const { logins, problems } = tried;
+      if (problems.length === 0 || logins.length === 0) return tried;
+      // No plan follows, so the problems of the other servers are listed now.
+      context.report('Checking the other servers');
+      const [checker, software] = serversOf(provider, deps.platformOf(purpose).planning);
+      const { obstacles } = await checker.check({ logins, software }, context.signal);
+      const found = obstacles.filter(({ isWarning }) => !isWarning);
+      return { logins, problems: [...problems, ...found.map(({ message }) => ({ code: 'preflightFailed' as const, message }))] };
+    },
+  };
+}
+
+function loginsOf({ logins }: Provider): ServerLogins {
+  if (logins === undefined) throw invalidInput('This provider has no servers of your own.');
+  return logins;
+}
+
+/** One after the other, because each may ask a question. */
+async function logInToEach(
+  ssh: ServerLogins,
+  servers: readonly NamedServer[],
+  answers: LoginAnswers,
+  context: OperationContext,
+): Promise<TriedServers> {
+  const logins: ServerLogin[] = [];
+  const problems: LoginProblem[] = [];
+  for (const [index, server] of servers.entries()) {
+    context.report(server.host, index / servers.length);
+    try {
+      const earlier = [...(answers.earlier ?? []), ...logins];
+      logins.push(await ssh.logIn(server, { ...answers, earlier }, context.signal));
+    } catch (error) {
+      context.signal.throwIfAborted();
+      if (!ClusterError.is(error)) throw error;
+      const message = error.message.includes(server.host) ? error.message : `${server.host}: ${error.message}`;
+      problems.push({ server, code: error.code, message });
+    }
+  }
+  return { logins, problems };
+}

@@ -7,6 +7,7 @@ describe('Commands with invalid arguments', () => {
     await activate();
   });
 
+  const onServers = { confirmed: true, provider: 'servers', servers: ['a.invalid', 'b.invalid', 'c.invalid'] };
   const refused = [
     ['deis.cluster.create', {}, /needs "confirmed": true/],
     ['deis.cluster.create', { confirmed: true, instances: 2 }, /"instances" must be an integer from 3 to 9, not 2/],
@@ -14,6 +15,12 @@ describe('Commands with invalid arguments', () => {
     ['deis.cluster.create', { confirmed: true, size_slug: '1gb' }, /Unknown argument size_slug/],
     ['deis.cluster.create', { confirmed: true, domain: '1.2.3.4' }, /is an IP address/],
     ['deis.cluster.create', { confirmed: true, prefix: 'Deis One' }, /"Deis One" is not a valid name prefix/],
+    ['deis.cluster.create', { confirmed: true, servers: ['a', 'b', 'c'] }, /provider practice has no "servers"/],
+    ['deis.cluster.create', { ...onServers, servers: ['a', 'b'] }, /"servers" must be a list of 3 to 9/],
+    ['deis.cluster.create', { ...onServers, servers: ['a', 'b', 'c:0'] }, /port in "c:0" must be/],
+    ['deis.cluster.create', { ...onServers, instances: 5 }, /there are 3 servers/],
+    ['deis.cluster.create', { ...onServers, fingerprints: ['MD5:00'] }, /"MD5:00" is not a fingerprint/],
+    ['deis.cluster.create', { ...onServers, size: '1gb' }, /on your own servers has no "size"/],
     ['deis.cluster.destroy', { cluster: 'deis-aaaaa' }, /needs "confirmed": true/],
 
     ['deis.cluster.repair', { cluster: 'deis-aaaaa' }, /needs "confirmed": true/],

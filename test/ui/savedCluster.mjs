@@ -14,7 +14,7 @@ const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';
 /** `home` is the folder for `launch()`. */
 export const storageOf = (home) => path.join(home, 'data', 'User', 'globalStorage', EXTENSION_ID);
 
-async function importTypeScript(file) {
+export async function importTypeScript(file) {
   const bundle = path.join(ROOT, 'dist', file.replace(/\.ts$/, '.mjs'));
   await buildModule(file, bundle);
   return await import(pathToFileURL(bundle).href);

@@ -77,7 +77,8 @@ function readOption(option: string, value: string): Options {
     throw invalidInput(`The option ${option} is not supported. Use -p, -l, -i or -J, or a Host of ~/.ssh/config.`);
   }
   if (value === '') throw invalidInput(`${option} needs a value.`);
-  if (option !== '-p') return option === '-l' ? { user: value } : option === '-i' ? { keyFile: value } : { jump: value };
+  if (option !== '-p')
+    return option === '-l' ? { user: value } : option === '-i' ? { keyFile: value } : { jump: value };
   const port = readPort(value);
   if (port === undefined) throw invalidInput('The port must be a number from 1 to 65535.');
   return { port };

@@ -43,7 +43,10 @@ interface Deps {
   platformOf(spec: Purpose): Platform;
 }
 
-export function createServerOperations(deps: Deps, journals: { get(id: string): Journal | undefined }): ServerOperations {
+export function createServerOperations(
+  deps: Deps,
+  journals: { get(id: string): Journal | undefined },
+): ServerOperations {
   return {
     listHosts: async () => await loginsOf(await deps.openProvider('servers')).listHosts(),
     arriving: (clusterId) => journals.get(clusterId)?.nodeChange?.arriving?.login,
@@ -60,7 +63,10 @@ export function createServerOperations(deps: Deps, journals: { get(id: string): 
       const [checker, software] = serversOf(provider, deps.platformOf(purpose).planning);
       const { obstacles } = await checker.check({ logins, software }, context.signal);
       const found = obstacles.filter(({ isWarning }) => !isWarning);
-      return { logins, problems: [...problems, ...found.map(({ message }) => ({ code: 'preflightFailed' as const, message }))] };
+      return {
+        logins,
+        problems: [...problems, ...found.map(({ message }) => ({ code: 'preflightFailed' as const, message }))],
+      };
     },
   };
 }

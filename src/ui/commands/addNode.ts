@@ -33,7 +33,9 @@ export const addNode: Command = async ({ operator, documents }, call) => {
       if (!(await confirmChange({ cluster, forecast, title: `${title}?`, button, sentences }))) return undefined;
     }
   }
-  const result = await withProgress(`Adding a node to ${cluster.name}`, (context) => members.add(cluster.id, context, server));
+  const result = await withProgress(`Adding a node to ${cluster.name}`, (context) =>
+    members.add(cluster.id, context, server),
+  );
   if (call.by === 'user')
     void reportChange(`${result.node} has joined ${cluster.name}.${describeLeftRecords(dns, cluster.id)}`, result);
   return result;

@@ -27,8 +27,8 @@ export const removeNode: Command = async ({ operator }, call) => {
       isOnServers(cluster)
         ? "The cluster's changes and data on its server are removed. The server and your files stay."
         : node.state === 'gone'
-        ? `Its ${machineWord(cluster)} no longer exists.`
-        : `This permanently deletes ${nameMachine(cluster, node)} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
+          ? `Its ${machineWord(cluster)} no longer exists.`
+          : `This permanently deletes ${nameMachine(cluster, node)} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
       routersLost === 0
         ? undefined
         : `This also removes ${count(routersLost, 'router')} of the platform, because no node is left for it.`,

@@ -1,4 +1,11 @@
-import { hasDroplets, isOnComputer, isOnServers, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
+import {
+  hasDroplets,
+  isOnComputer,
+  isOnServers,
+  MAX_NODES,
+  MIN_NODES,
+  type ClusterSpec,
+} from '../../core/model/cluster';
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
 import { failureTolerance } from '../../core/model/quorum';

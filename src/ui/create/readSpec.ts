@@ -91,13 +91,18 @@ function readServerList(args: Arguments): GivenServers {
   if (!Array.isArray(list) || list.length < MIN_NODES || list.length > MAX_NODES) {
     throw invalidInput(`"servers" must be a list of ${MIN_NODES} to ${MAX_NODES} servers, such as "root@203.0.113.7".`);
   }
-  if (readDns(args) === 'digitalocean') throw invalidInput('On your own servers, "dns" must be own: you create the records.');
+  if (readDns(args) === 'digitalocean')
+    throw invalidInput('On your own servers, "dns" must be own: you create the records.');
   return readServers(args, list);
 }
 
 /** Refuses arguments that would have no effect there. */
 function readPlace(args: Arguments): Place {
-  const provider = args.oneOf('provider', ['practice', 'digitalocean', 'practice-today', 'local', 'servers'], 'practice');
+  const provider = args.oneOf(
+    'provider',
+    ['practice', 'digitalocean', 'practice-today', 'local', 'servers'],
+    'practice',
+  );
   const platform = args.oneOf('platform', PLATFORM_NAMES, platformsOf(provider)[0]);
   const refuse = (names: readonly string[], where: string): void => {
     const given = names.filter((name) => args.has(name)).map((name) => `"${name}"`);
@@ -106,8 +111,13 @@ function readPlace(args: Arguments): Place {
   };
   if (isOnComputer({ provider })) refuse(ONLY_DROPLETS, 'on this computer');
   if (!isOnServers({ provider })) refuse(ONLY_SERVERS, `with the provider ${provider}`);
-  else if (platform !== 'swarm') throw invalidInput('Deis V1 does not run on servers of your own. Leave "platform" out.');
-  else refuse(ONLY_DROPLETS.filter((name) => name !== 'domain' && name !== 'dns'), 'on your own servers');
+  else if (platform !== 'swarm')
+    throw invalidInput('Deis V1 does not run on servers of your own. Leave "platform" out.');
+  else
+    refuse(
+      ONLY_DROPLETS.filter((name) => name !== 'domain' && name !== 'dns'),
+      'on your own servers',
+    );
   if (hasSettings({ platform })) return { provider };
   refuse(ONLY_DEIS, `with the platform ${platform}`);
   return { provider, platform };

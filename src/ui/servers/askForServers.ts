@@ -22,7 +22,10 @@ export interface ServersQuestion {
 const origins = new WeakMap<readonly ServerLogin[], { servers: readonly NamedServer[]; confirmed: string[] }>();
 
 /** Lets the user pick servers from `~/.ssh/config` or type them, and logs in to each. */
-export async function askForServers(question: ServersQuestion, info: StepInfo): Promise<Outcome<readonly ServerLogin[]>> {
+export async function askForServers(
+  question: ServersQuestion,
+  info: StepInfo,
+): Promise<Outcome<readonly ServerLogin[]>> {
   const origin = question.before && origins.get(question.before);
   const confirmed = origin?.confirmed ?? [];
   let servers = origin?.servers ?? [];
@@ -47,7 +50,9 @@ async function readHosts(operator: Operator): Promise<ConfiguredHost[] | undefin
     return await operator.servers.listHosts();
   } catch (error) {
     if (!ClusterError.is(error, 'invalidInput')) throw error;
-    return (await confirm("Can't read your SSH configuration", error.message, 'Try Again')) ? readHosts(operator) : undefined;
+    return (await confirm("Can't read your SSH configuration", error.message, 'Try Again'))
+      ? readHosts(operator)
+      : undefined;
   }
 }
 
@@ -90,7 +95,12 @@ async function pickHosts(
   ];
   const active = (name: string | undefined): boolean => before.some(({ host }) => host === name);
   if (max > 1) {
-    return await pickMany({ ...info, items, active, placeholder: `Which servers do you want to use? Choose ${min} to ${max}.` });
+    return await pickMany({
+      ...info,
+      items,
+      active,
+      placeholder: `Which servers do you want to use? Choose ${min} to ${max}.`,
+    });
   }
   const one = await pick({ ...info, items, active, placeholder: 'Which server do you want to use?' });
   return typeof one === 'object' ? { value: [one.value] } : one;
@@ -124,5 +134,7 @@ function typeNames(
 
 function countProblem({ min, max }: ServersQuestion, { length }: readonly NamedServer[]): string | undefined {
   if (length >= min && length <= max) return undefined;
-  return max === 1 ? 'Name one server.' : `A cluster needs ${min} to ${max} servers, not ${length}. Separate them with commas.`;
+  return max === 1
+    ? 'Name one server.'
+    : `A cluster needs ${min} to ${max} servers, not ${length}. Separate them with commas.`;
 }

@@ -59,8 +59,11 @@ export async function chooseServer(question: ServerQuestion): Promise<ServerLogi
     const chosen = await choose(items, { title, placeHolder: 'The last change was interrupted' });
     if (chosen !== items[1]) return chosen && arriving;
   }
-  for (let before: readonly ServerLogin[] | undefined; ; ) {
-    const answer = await askForServers({ operator, purpose: { clusterId: cluster.id }, min: 1, max: 1, before }, { title });
+  for (let before: readonly ServerLogin[] | undefined; ;) {
+    const answer = await askForServers(
+      { operator, purpose: { clusterId: cluster.id }, min: 1, max: 1, before },
+      { title },
+    );
     before = typeof answer === 'object' ? answer.value : undefined;
     const [server] = before ?? [];
     const verdict = server && (await review(question, server));

@@ -64,7 +64,8 @@ const asking = (confirmed: string[]): LoginAnswers => ({
   async askPassphrase(keyFile, attempt) {
     const passphrase = await vscode.window.showInputBox({
       title: `Passphrase of ${keyFile}`,
-      prompt: attempt === 1 ? "It is kept in VS Code's secret storage until the cluster is removed." : 'Wrong passphrase.',
+      prompt:
+        attempt === 1 ? "It is kept in VS Code's secret storage until the cluster is removed." : 'Wrong passphrase.',
       password: true,
       ignoreFocusOut: true,
     });

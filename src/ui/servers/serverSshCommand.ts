@@ -13,14 +13,20 @@ const HEADER = '# Written by Copy SSH Command of Deis: Cheap Cluster.';
  */
 export async function serverSshCommand(login: ServerLogin, node: string, base: string): Promise<string> {
   const [config, knownHosts] = [`${base}.${node}.config`, `${base}.${node}.known_hosts`];
-  const hops = [...login.jumps.map((hop, index) => ({ hop, name: `${node}-jump${index + 1}` })), { hop: login, name: node }];
+  const hops = [
+    ...login.jumps.map((hop, index) => ({ hop, name: `${node}-jump${index + 1}` })),
+    { hop: login, name: node },
+  ];
   const ssh = commandLine(['ssh', '-F', forSsh(config)]);
   // ProxyJump would pass the name of the file without quotes.
   const proxies = hops.map(({ name }) => `${ssh.replaceAll('%', '%%')} -W "[%h]:%p" ${commandLine([name])}`);
   const blocks = hops.flatMap(({ hop, name }, index) => renderHost(hop, name, proxies[index - 1], knownHosts));
   await mkdir(path.dirname(base), { recursive: true, mode: 0o700 });
   await save(config, blocks);
-  await save(knownHosts, hops.flatMap(({ hop, name }) => hop.hostKeys.map((key) => `${name} ${key}`)));
+  await save(
+    knownHosts,
+    hops.flatMap(({ hop, name }) => hop.hostKeys.map((key) => `${name} ${key}`)),
+  );
   return `${ssh} ${commandLine([node])}`;
 }
 
@@ -30,7 +36,9 @@ function renderHost(hop: SshHop, name: string, proxy: string | undefined, knownH
     `HostName ${hop.host.replaceAll('%', '%%')}`,
     `Port ${hop.port}`,
     `User ${hop.user}`,
-    ...hop.keyFiles.filter((file) => existsSync(file) || existsSync(`${file}.pub`)).map((file) => `IdentityFile ${quoted(file)}`),
+    ...hop.keyFiles
+      .filter((file) => existsSync(file) || existsSync(`${file}.pub`))
+      .map((file) => `IdentityFile ${quoted(file)}`),
     ...(hop.identitiesOnly ? ['IdentitiesOnly yes'] : []),
     ...(agent === '$SSH_AUTH_SOCK' ? [] : [`IdentityAgent ${agent ?? 'none'}`]),
     ...(proxy === undefined ? [] : [`ProxyCommand ${proxy}`]),
@@ -49,11 +57,13 @@ const quoted = (file: string): string => `"${forSsh(file).replaceAll(/["\\]/g, '
 /** Replaces only a file of its own. */
 async function save(file: string, lines: readonly string[]): Promise<void> {
   // A login may come from an imported file, and a further line could name a command.
-  if (lines.some((line) => /\p{Cc}/u.test(line))) throw invalidInput('The login has a control character, so ssh cannot use it.');
+  if (lines.some((line) => /\p{Cc}/u.test(line)))
+    throw invalidInput('The login has a control character, so ssh cannot use it.');
   const before = await readFile(file, 'utf8').catch((error: unknown) => {
     if (!hasCode(error, 'ENOENT')) throw error;
     return HEADER;
   });
-  if (!before.startsWith(HEADER)) throw invalidInput(`${file} already exists and contains something else. Move it away.`);
+  if (!before.startsWith(HEADER))
+    throw invalidInput(`${file} already exists and contains something else. Move it away.`);
   await writeFile(file, [HEADER, ...lines, ''].join('\n'), { mode: 0o600 });
 }

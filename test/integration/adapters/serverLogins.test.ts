@@ -34,14 +34,16 @@ const secrets: SecretStore = {
   delete: (key) => Promise.resolve(void stored.delete(key)),
 };
 
-const authorize = (sshd: OpenSsh, key: string): void => writeFileSync(path.join(sshd.folder, 'authorized_keys'), `${key}\n`);
+const authorize = (sshd: OpenSsh, key: string): void =>
+  writeFileSync(path.join(sshd.folder, 'authorized_keys'), `${key}\n`);
 const know = (sshd: OpenSsh, key = sshd.hostKeys.ed25519, marker = ''): void =>
   appendFileSync(user.file('known_hosts'), `${marker} [127.0.0.1]:${sshd.port} ${key}\n`);
 const forget = (): void => void user.write('known_hosts', '');
 const fingerprintOf = (sshd: OpenSsh, type = 'ed25519'): string =>
   user.run('ssh-keygen', '-lf', path.join(sshd.folder, `host_${type}.pub`)).split(' ')[1] ?? '';
 const at = (sshd: OpenSsh): string => `127.0.0.1:${sshd.port}`;
-const logIn = (answers: LoginAnswers = {}, host = at(server)): Promise<ServerLogin> => logins.logIn({ host }, answers, signal);
+const logIn = (answers: LoginAnswers = {}, host = at(server)): Promise<ServerLogin> =>
+  logins.logIn({ host }, answers, signal);
 const behindJump = (to = jump): void =>
   void user.write('config', `Host web\n HostName 127.0.0.1\n Port ${server.port}\n ProxyJump ${at(to)}\n`);
 
@@ -130,7 +132,10 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
       return error.message.startsWith('Jump host unreachable') && !isRefused(error);
     });
     authorize(jump, '');
-    await assert.rejects(logins.connect(login, signal), new RegExp(`login as .*:${jump.port} failed: it rejected .*id_ed25519`));
+    await assert.rejects(
+      logins.connect(login, signal),
+      new RegExp(`login as .*:${jump.port} failed: it rejected .*id_ed25519`),
+    );
   });
 
   it('unknown host keys are confirmed by the fingerprints that ssh-keygen shows, and known_hosts stays as it is', async () => {
@@ -141,7 +146,10 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
 
     assert.deepEqual(
       asked.map(({ isJumpHost, fingerprint }) => [isJumpHost, fingerprint]),
-      [[true, fingerprintOf(jump)], [false, fingerprintOf(server)]],
+      [
+        [true, fingerprintOf(jump)],
+        [false, fingerprintOf(server)],
+      ],
     );
     assert.deepEqual([login.jumps[0]?.hostKeys, login.hostKeys], [[jump.hostKeys.ed25519], [server.hostKeys.ed25519]]);
     assert.equal(readFileSync(user.file('known_hosts'), 'utf8'), '');
@@ -174,7 +182,10 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
   it('a changed or revoked host key is refused, whatever is confirmed', async () => {
     behindJump();
     const login = await logIn({}, 'web');
-    const answers = { fingerprints: [fingerprintOf(server), fingerprintOf(jump)], confirmHostKey: () => Promise.resolve() };
+    const answers = {
+      fingerprints: [fingerprintOf(server), fingerprintOf(jump)],
+      confirmHostKey: () => Promise.resolve(),
+    };
     const refused = (message: RegExp) => ({ code: 'hostKeyChanged', message });
 
     know(server, server.hostKeys.ed25519, '@revoked');
@@ -203,7 +214,10 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
       rmSync(user.file(`${name}.pub`));
       user.write(name, readFileSync(user.file(name), 'utf8').replaceAll('\n', '\r\n'));
       const answers = { askPassphrase: () => Promise.resolve(passphrase) };
-      assert.equal((await logins.logIn({ host: at(server), keyFile: user.file(name) }, answers, signal)).acceptedKey, key);
+      assert.equal(
+        (await logins.logIn({ host: at(server), keyFile: user.file(name) }, answers, signal)).acceptedKey,
+        key,
+      );
     }
   });
 
@@ -224,9 +238,21 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
     assert.equal(stored.size, 0);
     assert.doesNotMatch(JSON.stringify(login), /sesame/);
 
-    const endpoint = { clusterId: 'c', name: 'deis-1', address: '', trustedHostKeys: login.hostKeys, privateKey: '', login };
+    const endpoint = {
+      clusterId: 'c',
+      name: 'deis-1',
+      address: '',
+      trustedHostKeys: login.hostKeys,
+      privateKey: '',
+      login,
+    };
     for (const window of [logins, createServerLogins({ clock, secrets, user })]) {
-      const gateway = createNodeGateway({ clock, dialer: createDialer(clock), keepaliveMs: () => 10_000, logins: window });
+      const gateway = createNodeGateway({
+        clock,
+        dialer: createDialer(clock),
+        keepaliveMs: () => 10_000,
+        logins: window,
+      });
       assert.equal((await (await gateway.connect(endpoint)).exec(['true'])).exitCode, 0);
       gateway.dispose();
     }
@@ -260,7 +286,10 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
     authorize(server, '');
     await assert.rejects(logIn(), /agent at .*gone does not answer/);
     const { home, name, systemFolder } = user;
-    assert.equal(agentSocket(login, { home, name, systemFolder, env: {}, platform: 'win32' }), '\\\\.\\pipe\\openssh-ssh-agent');
+    assert.equal(
+      agentSocket(login, { home, name, systemFolder, env: {}, platform: 'win32' }),
+      '\\\\.\\pipe\\openssh-ssh-agent',
+    );
   });
 
   it('a server that wants more than a key says so', async (t) => {

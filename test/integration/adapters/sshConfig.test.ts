@@ -64,7 +64,8 @@ describe('~/.ssh/config', () => {
 
     for (const host of [...hosts, 'more', 'db', 'ssh://eve@web1:99']) {
       const lines = user.run('ssh', '-G', '-F', file, host).split('\n');
-      const all = (key: string): string[] => lines.filter((l) => l.startsWith(`${key} `)).map((l) => l.slice(key.length + 1));
+      const all = (key: string): string[] =>
+        lines.filter((l) => l.startsWith(`${key} `)).map((l) => l.slice(key.length + 1));
       const { hop, known } = await resolve(host);
       assert.deepEqual(
         [hop.host, String(hop.port), hop.user, hop.identitiesOnly ? 'yes' : 'no', known.host],
@@ -72,7 +73,11 @@ describe('~/.ssh/config', () => {
         host,
       );
       const keys = all('identityfile').filter((key) => !key.startsWith('~'));
-      assert.deepEqual(hop.keyFiles.filter((key) => !key.includes('/id_')), keys, host);
+      assert.deepEqual(
+        hop.keyFiles.filter((key) => !key.includes('/id_')),
+        keys,
+        host,
+      );
     }
   });
 
@@ -180,7 +185,11 @@ describe('known_hosts', { skip: whyNot() ?? false }, () => {
       const { name, keys } = await findKnownHost({ host, port, files: [file, user.file('missing'), '/dev/null'] });
       const found = user.run('sh', '-c', 'ssh-keygen -F "$0" -f "$1" || true', name, file);
       const lines = [...found.matchAll(/found: line (\d+)/g)].map(([, line]) => Number(line));
-      assert.deepEqual(keys.map(({ line }) => line), lines, name);
+      assert.deepEqual(
+        keys.map(({ line }) => line),
+        lines,
+        name,
+      );
     }
   });
 

@@ -28,7 +28,9 @@ export class SshHome implements SshUser {
     mkdirSync(path.dirname(this.file(name)), { recursive: true });
     const size = type === 'rsa' ? ['-b', '2048'] : [];
     this.run('ssh-keygen', '-q', '-t', type, ...size, '-a', '1', '-N', passphrase, '-f', this.file(name), ...options);
-    return readFileSync(this.file(`${name}.pub`), 'utf8').split(' ', 2).join(' ');
+    return readFileSync(this.file(`${name}.pub`), 'utf8')
+      .split(' ', 2)
+      .join(' ');
   }
 
   run(program: string, ...args: string[]): string {

@@ -11,7 +11,18 @@ describe('Typed servers', () => {
   });
 
   it('a wrong name is refused, and a password is not repeated', () => {
-    for (const name of ['', 'ada@', '@web', 'web:', 'web:0', 'web:65536', '-oProxyCommand=x', '[::1', 'a\nb', 'http://web']) {
+    for (const name of [
+      '',
+      'ada@',
+      '@web',
+      'web:',
+      'web:0',
+      'web:65536',
+      '-oProxyCommand=x',
+      '[::1',
+      'a\nb',
+      'http://web',
+    ]) {
       assert.throws(() => parseServerName(name), { code: 'invalidInput' }, name);
     }
     assert.throws(() => parseServerName('ada:sesame@web'), /^(?!.*sesame).*Passwords are not supported/);

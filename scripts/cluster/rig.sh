@@ -51,7 +51,7 @@ registry public "$PUBLIC"
 registry private "$PRIVATE" 'auth: { htpasswd: { realm: rig, path: /etc/docker/registry/users } }'
 
 printf '#!/bin/sh\nPATH=/usr/sbin:/usr/bin HOME=/root TMPDIR=/tmp exec chroot %s docker "$@"\n' $root > /run/rig/bin/docker
-printf '#!/bin/sh\nexec chroot %s pebble "$@"\n' $root > /run/rig/bin/pebble
+printf '#!/bin/sh\nexec chroot %s /usr/bin/pebble "$@"\n' $root > /run/rig/bin/pebble
 cp "$here/engine.sh" /run/rig/bin/engine
 echo "$GROUP" > /run/rig/group
 chmod +x /run/rig/bin/*

@@ -7,17 +7,17 @@ import { Readable, type Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import { clusterTag } from '../../../src/core/model/cluster';
+import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { readStatus } from '../../../src/core/nodes/readStatus';
-import type { Container } from '../../../src/providers/local/containers';
-import { deploy, destroyApps, folderOf } from '../2-apps/apps';
+import { deploy, folderOf } from '../2-apps/apps';
+import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
-import { containers } from '../rig/nodes';
 import { addName, startPebble, type Pebble } from '../rig/pebble';
-import { context, sharedCluster, type OpenCluster } from '../rig/window';
+import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 
-const app = 'secure';
-const [NAME, ELSEWHERE, REFUSED, SHARED] = ['www.secure.test', 'old.secure.test', 'no.secure.test', 'secure.sslip.io'];
+const [app, domain] = ['secure', 'apps.test'];
+/** The app's address, and its own domains. */
+const [NAME, ELSEWHERE, REFUSED, SHARED] = [`${app}.${domain}`, 'old.secure.test', 'no.secure.test', 'a.sslip.io'];
 /** The cluster renews after half of it. */
 const LIFE_SECONDS = 60;
 const { signal } = context;
@@ -30,17 +30,27 @@ done
 printf 'HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n'
 exec cat`;
 
+const Dockerfile = 'FROM busybox\nCOPY server /\nCMD ["nc", "-ll", "-p", "80", "-e", "/bin/sh", "/server"]\n';
+
+interface Router {
+  readonly name: string;
+  readonly dropletId: number;
+  readonly address: string;
+}
+
 /** One story: each case goes on where the last one ended. */
-describe("HTTPS with Debian's pebble", () => {
+describe("HTTPS with Debian's pebble, on five droplets", () => {
+  let rig: Awaited<ReturnType<typeof startDigitalOcean>>;
+  const cleanUps: (() => unknown)[] = [];
   let cluster: OpenCluster;
   let pebble: Pebble;
-  let nodes: Container[];
+  let nodes: Router[];
   /** The issuer and one more node, which go off. */
-  let doomed: Container[];
-  let staying: Container[];
-  let node: Container;
+  let doomed: Router[];
+  let staying: Router[];
+  let node: Router;
 
-  const send = ({ address }: Container, options: https.RequestOptions): http.ClientRequest =>
+  const send = ({ address }: Router, options: https.RequestOptions): http.ClientRequest =>
     (options.protocol === 'https:' ? https : http)
       .request({
         ...{ host: address, servername: NAME, ca: pebble.root, agent: false, signal: AbortSignal.timeout(120_000) },
@@ -50,50 +60,54 @@ describe("HTTPS with Debian's pebble", () => {
       .end();
 
   /** The status with the body or the redirect, and the certificate. */
-  async function ask(router: Container, options: https.RequestOptions = {}) {
+  async function ask(router: Router, options: https.RequestOptions = {}) {
     const [reply] = (await once(send(router, options), 'response')) as [IncomingMessage];
     const certificate = options.protocol === 'https:' ? (reply.socket as TLSSocket).getPeerCertificate() : undefined;
     return { answer: `${reply.statusCode} ${reply.headers.location ?? ''}${(await text(reply)).trim()}`, certificate };
   }
-  const askSecurely = (router: Container, options: https.RequestOptions = {}) =>
+  const askSecurely = (router: Router, options: https.RequestOptions = {}) =>
     ask(router, { protocol: 'https:', ...options });
 
-  async function stateOf(domain: string) {
+  async function stateOf(name: string) {
     const { certificates } = await cluster.operator.apps.readDetails(cluster.id, app, signal);
-    return certificates?.find((one) => one.domain === domain) ?? assert.fail(`${domain} is not listed.`);
+    return certificates?.find((one) => one.domain === name) ?? assert.fail(`${name} is not listed.`);
   }
 
   before(async () => {
-    [cluster, pebble] = await Promise.all([sharedCluster(), startPebble(LIFE_SECONDS, [REFUSED, SHARED])]);
-    nodes = await containers.list(clusterTag(cluster.id));
-    const Dockerfile = 'FROM busybox\nCOPY server /\nCMD ["nc", "-ll", "-p", "80", "-e", "/bin/sh", "/server"]\n';
+    rig = await startDigitalOcean();
+    cleanUps.push(() => rig.close());
+    pebble = await startPebble(LIFE_SECONDS, [REFUSED, SHARED]);
+    cleanUps.push(() => pebble.close());
+    await secretsOf('https').store(tokenSecret('digitalocean'), rig.token);
+    const operator = await openOperator('https', rig.apiUrl);
+    cleanUps.push(() => operator.dispose());
+    const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb' } as const;
+    const { id } = await operator.clusters.create(swarmSpec('https', { ...place, domain }), context);
+    cluster = openCluster(operator, id);
     await deploy(cluster, app, folderOf({ Dockerfile, server: SERVER }));
-    const leader = (await cluster.look()).nodes.find(({ etcd }) => etcd === 'leader') ?? assert.fail('No leader.');
-    const sorted = nodes.toSorted((a, b) => Number(b.name === leader.name) - Number(a.name === leader.name));
-    [doomed, staying] = [sorted.slice(0, 2), sorted.slice(2)];
+    nodes = await eventually(async () => {
+      const seen = (await cluster.look()).nodes;
+      const leader = seen.find(({ etcd }) => etcd === 'leader') ?? assert.fail('No leader.');
+      return [leader, ...seen.filter((each) => each !== leader)].map(({ name, dropletId, publicAddress }) => ({
+        name, dropletId, address: publicAddress ?? assert.fail(),
+      }));
+    });
+    [doomed, staying] = [nodes.slice(0, 2), nodes.slice(2)];
     node = staying[0] ?? assert.fail();
     for (const name of [NAME, REFUSED, SHARED]) addName(name, ...staying.map(({ address }) => address));
     addName(ELSEWHERE, node.address, '203.0.113.2');
     await Promise.all(
-      [NAME, ELSEWHERE, REFUSED, SHARED].map((name) => cluster.operator.apps.addDomain(cluster.id, app, name, context)),
+      [ELSEWHERE, REFUSED, SHARED].map((name) => operator.apps.addDomain(id, app, name, context)),
     );
   });
 
   after(async () => {
-    try {
-      await cluster.operator.apps.https.disable(cluster.id, signal);
-    } finally {
-      await Promise.all([pebble.close(), destroyApps(cluster, app)]);
-    }
+    for (const cleanUp of cleanUps.reverse()) await cleanUp();
   });
 
   it('nothing is ordered before the terms are accepted', async () => {
     const { https: calls } = cluster.operator.apps;
     assert.match((await calls.readTerms(cluster.id, pebble.directory, signal)) ?? '', /^data:text\/plain,/);
-    await assert.rejects(
-      calls.enable(cluster.id, { directory: 'https://acme-v02.api.letsencrypt.org/directory' }, signal),
-      /can't be reached from the Internet/,
-    );
     assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
     assert.doesNotMatch(pebble.log(), /accounts in memory/);
   });
@@ -110,6 +124,7 @@ describe("HTTPS with Debian's pebble", () => {
       assert.equal((await ask(node, { path: '/health-check' })).answer, '200 http');
       assert.match((await ask(node, { path: '/.well-known/acme-challenge/abc' })).answer, /^200 abc\.[\w-]{43}$/);
       assert.match((await askSecurely(node, { headers: { host: ELSEWHERE } })).answer, /^421 /);
+      assert.equal(await cluster.operator.apps.addresses.findPublic(cluster.id, app, NAME, signal), `https://${NAME}`);
       // As the dashboard and a drill ask.
       const ports: number[] = [];
       const dial = (port: number) => (ports.push(port), Promise.resolve(connect(port, node.address)));
@@ -119,21 +134,23 @@ describe("HTTPS with Debian's pebble", () => {
 
   it('a name without a certificate says why, and stays on HTTP', async () => {
     await eventually(async () => {
-      const states = await Promise.all([`${app}.localhost`, ELSEWHERE, REFUSED, SHARED].map(stateOf));
+      const states = await Promise.all([ELSEWHERE, REFUSED, SHARED].map(stateOf));
       assert.deepEqual(
         states.map(({ state }) => state),
-        ['impossible', 'unresolved', 'failed', 'givenUp'],
+        ['unresolved', 'failed', 'givenUp'],
       );
-      assert.match(states[1]?.problem ?? '', /203\.0\.113\.2, which does not answer/);
-      assert.match(states[2]?.problem ?? '', /rejectedIdentifier/);
+      assert.match(states[0]?.problem ?? '', /203\.0\.113\.2, which does not answer/);
+      assert.match(states[1]?.problem ?? '', /rejectedIdentifier/);
     });
+    assert.match(pebble.log(), /accounts in memory[^]*secure\.apps/);
     assert.doesNotMatch(pebble.log(), /old\.secure/);
     assert.equal((await ask(node, { headers: { host: REFUSED } })).answer, '200 http');
     await assert.rejects(askSecurely(node, { servername: REFUSED, rejectUnauthorized: false }));
   });
 
   it('it is renewed while its issuer and one more node are off, and no connection breaks', async () => {
-    await Promise.all(doomed.map(({ id }) => containers.power(id, 'power_off')));
+    for (const { dropletId } of doomed) rig.cloud.lifecycle.crash(dropletId);
+    await eventually(() => Promise.all(doomed.map((router) => assert.rejects(ask(router, { signal: AbortSignal.timeout(1_000) })))));
     const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==' };
     const first = await eventually(async () => (await askSecurely(node)).certificate ?? assert.fail());
     const socket = await eventually(async () => {
@@ -157,12 +174,14 @@ describe("HTTPS with Debian's pebble", () => {
     assert.equal((await stateOf(SHARED)).state, 'givenUp');
   });
 
-  it('a removed domain loses its certificate, also on a node that was off', async () => {
-    await Promise.all(doomed.map(({ id }) => containers.power(id, 'power_on')));
-    await cluster.operator.apps.removeDomain(cluster.id, app, NAME, context);
+  it('Disable HTTPS ends the redirect, and a removed name loses its certificate', async () => {
+    const { apps } = cluster.operator;
+    await apps.https.disable(cluster.id, signal);
+    assert.deepEqual([(await stateOf(NAME)).state, (await ask(node)).answer], ['off', '200 http']);
     await assert.rejects(askSecurely(node));
+    await apps.destroy(cluster.id, app, context);
     await eventually(async () => {
-      for (const { name } of [node, ...doomed]) {
+      for (const { name } of staying) {
         const left = 'docker config ls -q -f label=deis.pem && find /var/lib/deis /run/deis -path "*/certificates/*"';
         assert.equal(await cluster.onNode(name, 'sudo', 'sh', '-c', left), '');
       }

@@ -89,16 +89,16 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
       const seen = (await cluster.look()).nodes;
       const leader = seen.find(({ etcd }) => etcd === 'leader') ?? assert.fail('No leader.');
       return [leader, ...seen.filter((each) => each !== leader)].map(({ name, dropletId, publicAddress }) => ({
-        name, dropletId, address: publicAddress ?? assert.fail(),
+        name,
+        dropletId,
+        address: publicAddress ?? assert.fail(),
       }));
     });
     [doomed, staying] = [nodes.slice(0, 2), nodes.slice(2)];
     node = staying[0] ?? assert.fail();
     for (const name of [NAME, REFUSED, SHARED]) addName(name, ...staying.map(({ address }) => address));
     addName(ELSEWHERE, node.address, '203.0.113.2');
-    await Promise.all(
-      [ELSEWHERE, REFUSED, SHARED].map((name) => operator.apps.addDomain(id, app, name, context)),
-    );
+    await Promise.all([ELSEWHERE, REFUSED, SHARED].map((name) => operator.apps.addDomain(id, app, name, context)));
   });
 
   after(async () => {
@@ -150,7 +150,9 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
 
   it('it is renewed while its issuer and one more node are off, and no connection breaks', async () => {
     for (const { dropletId } of doomed) rig.cloud.lifecycle.crash(dropletId);
-    await eventually(() => Promise.all(doomed.map((router) => assert.rejects(ask(router, { signal: AbortSignal.timeout(1_000) })))));
+    await eventually(() =>
+      Promise.all(doomed.map((router) => assert.rejects(ask(router, { signal: AbortSignal.timeout(1_000) })))),
+    );
     const key = { 'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==' };
     const first = await eventually(async () => (await askSecurely(node)).certificate ?? assert.fail());
     const socket = await eventually(async () => {

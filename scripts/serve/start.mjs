@@ -14,6 +14,7 @@ import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../shared/root.mjs';
+import { showProgress } from '../shared/showProgress.mjs';
 
 const text = { type: 'string' };
 const { values } = parseArgs({ options: { web: { type: 'boolean' }, port: text, data: text, folder: text } });
@@ -141,6 +142,7 @@ async function openWeb() {
   console.log('In the palette (F1): Deis: Create Cheap Cluster. Ctrl-C here ends it.');
 }
 
-await buildExtension();
+const stopBuilding = showProgress('Building the extension');
+await buildExtension().finally(stopBuilding);
 const desktop = values.web === true ? undefined : await findDesktop();
 await (desktop === undefined ? openWeb() : openDesktop(desktop));

@@ -11,6 +11,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
+import { showProgress } from '../shared/showProgress.mjs';
 import { toSpawn } from './desktop.mjs';
 
 /** Newest code-server (and the VS Code inside it) that each Node major can run. */
@@ -48,7 +49,8 @@ const CACHE =
   path.join(process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), '.cache'), 'vscode-under-test');
 const WINDOWS = process.platform === 'win32';
 
-async function run(command, args, { optional = false, ...options } = {}) {
+/** `progress` is shown while the command runs. */
+async function run(command, args, { optional = false, progress, ...options } = {}) {
   // On Windows npm is a .cmd file.
   const [program, words, shell] = toSpawn(WINDOWS && command === 'npm' ? 'npm.cmd' : command, args);
   const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'], ...shell, ...options });
@@ -58,7 +60,8 @@ async function run(command, args, { optional = false, ...options } = {}) {
       output += chunk;
     });
   }
-  const [code] = await once(child, 'close');
+  const stop = progress === undefined ? undefined : showProgress(`[vscode] ${progress}`);
+  const [code] = await once(child, 'close').finally(stop);
   if (code && !optional) {
     throw new Error(`${command} ${args.join(' ')} ended with ${code}\n${output.slice(-4000)}`);
   }
@@ -100,7 +103,6 @@ const BUILD_TRIED = 'native-build-tried';
 /** Compiles the native modules of the VS Code in `root`, once. VS Code also starts without them. */
 async function buildNativeModules(root, env, step) {
   if (fs.existsSync(path.join(root, BUILD_TRIED))) return;
-  step('building native modules');
   for (const { name, file, use } of NATIVE_MODULES) {
     const folder = path.join(root, 'node_modules', name);
     const isBuilt = () =>
@@ -109,7 +111,7 @@ async function buildNativeModules(root, env, step) {
       );
     if (!fs.existsSync(folder) || isBuilt()) continue;
     // `npm start` passes on `ignore-scripts` of our .npmrc. node-pty ends with an error after a good build.
-    const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], { cwd: root, env, optional: true });
+    const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], { cwd: root, env, optional: true, progress: `4 of 4: compiling ${name}` });
     if (isBuilt()) continue;
     const cause = /ERR! stack Error: (.*)/.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
     step(`${name} was not built, so VS Code runs without ${use}: ${cause}`);
@@ -138,16 +140,15 @@ export async function install({ node: wanted, cache = CACHE, log = console.error
   fs.mkdirSync(cache, { recursive: true });
   const staging = fs.mkdtempSync(`${home}-`); // moved into place when whole, so that a broken install never counts
   const root = path.join(staging, 'lib', 'vscode');
-  step(`downloading code-server ${version}`);
-  const tarball = (await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging }))
+  step(`installing VS Code (code-server ${version}). This is done once and takes about two minutes.`);
+  const tarball = (await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging, progress: '1 of 4: downloading' }))
     .trim()
     .split(/\s+/)
     .at(-1);
-  await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], { cwd: staging });
+  await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], { cwd: staging, progress: '2 of 4: unpacking' });
   fs.rmSync(path.join(staging, tarball));
 
-  step('installing its dependencies');
-  await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd: root, env });
+  await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd: root, env, progress: '3 of 4: installing its packages' });
   fs.symlinkSync('node_modules', path.join(root, 'node_modules.asar'), 'junction');
   await buildNativeModules(root, env, step);
   try {

@@ -4,6 +4,7 @@ import { existsSync, lstatSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { alone } from './lock.mjs';
 import { ROOT } from './root.mjs';
+import { showProgress } from './showProgress.mjs';
 
 const [major = 0] = process.versions.node.split('.').map(Number);
 if (major < 20) {
@@ -19,12 +20,13 @@ const isFresh = () =>
 
 function install() {
   if (isFresh()) return;
-  console.error('Installing packages (npm ci) …');
-  const { status } = spawnSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], {
+  const stop = showProgress('Installing packages (npm ci)');
+  const { status } = spawnSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--no-progress'], {
     cwd: ROOT,
     stdio: ['ignore', 'ignore', 'inherit'],
     shell: process.platform === 'win32',
   });
+  stop();
   if (status !== 0) {
     throw new Error(
       'npm ci failed: see the lines above. With a working connection to your npm registry, run the command again.',

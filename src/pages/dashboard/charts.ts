@@ -82,7 +82,7 @@ export class Charts {
         {
           ...axis,
           size: 28,
-          incrs: (_plot, _axis, from, to) => (to - from > 2 * DAY ? DAYS : HOURS),
+          incrs: (_plot, _axis, from, to) => (to - from > 2 * DAY ? DAYS : [...MINUTES, ...HOURS]),
           values: timeLabels,
         },
         { ...axis, size: 48, values: (_plot, values) => values.map((value) => `${value}${unit}`) },
@@ -139,6 +139,7 @@ const isolatedPoints = (values: uPlot.AlignedData[number]): number[] =>
 
 const isMissing = (value: number | null | undefined): boolean => value === null || value === undefined;
 
+const MINUTES = [2, 5, 10, 15, 30].map((minutes) => minutes * 60);
 const HOURS = [1, 2, 3, 4, 6, 12].map((hours) => hours * HOUR);
 const DAYS = [1, 2, 3, 5, 7, 10].map((days) => days * DAY);
 

@@ -2,7 +2,7 @@ import 'uplot/dist/uPlot.min.css';
 import '../shared/base.css';
 import './style.css';
 import type { Action, DashboardData } from '../../ui/dashboard/data';
-import { momentAt, RANGES, reduceTo, type RangeName, type Reduced } from '../../ui/dashboard/reduce';
+import { fittingRange, momentAt, RANGE_NAMES, RANGES, reduceTo, type RangeName, type Reduced } from '../../ui/dashboard/reduce';
 import { describeAvailability } from './availability';
 import { Charts } from './charts';
 import { button, element, setText } from '../shared/dom';
@@ -14,12 +14,14 @@ import { onThemeChange, readTheme } from '../shared/theme';
 /** Kept by VS Code while the tab is hidden and when the window is reloaded. */
 interface State {
   readonly clusterId?: string;
-  readonly range: RangeName;
+  /** Absent until the user chooses one. */
+  readonly range?: RangeName;
   readonly hidden: readonly string[];
   readonly scroll: number;
 }
 
-const state = new KeptState<State>({ range: '24 hours', hidden: [], scroll: 0 });
+const state = new KeptState<State>({ hidden: [], scroll: 0 });
+let range: RangeName = '15 minutes';
 let data: DashboardData | undefined;
 /** The part of the data that the charts show. */
 let shown: Reduced | undefined;
@@ -57,11 +59,12 @@ const BUTTONS: Record<Action, string> = {
 };
 
 function build(): void {
-  const ranges = (Object.keys(RANGES) as RangeName[]).map((name) => {
+  const ranges = RANGE_NAMES.map((name) => {
     const radio = element('input', { type: 'radio', name: 'range', value: name });
-    radio.checked = name === state.value.range;
+    radio.checked = name === range;
     radio.addEventListener('change', () => {
-      state.change({ range: name });
+      range = name;
+      state.change({ range });
       chosen = undefined;
       show(false);
     });
@@ -101,10 +104,10 @@ function show(isNewTheme: boolean): void {
   remedy.hidden = action === undefined;
   setText(remedy, action === undefined ? '' : BUTTONS[action]);
   setText(cost, data.cost);
-  const range = { from: data.now - RANGES[state.value.range].seconds * 1000, to: data.now, lastAt: data.lastAt };
-  availability.replaceChildren(...describeAvailability(data.targets, range));
+  const period = { from: data.now - RANGES[range].seconds * 1000, to: data.now, lastAt: data.lastAt };
+  availability.replaceChildren(...describeAvailability(data.targets, period));
   setText(news, describeNews(data));
-  shown = reduceTo(state.value.range, data);
+  shown = reduceTo(range, data);
   showCharts(isNewTheme);
 }
 
@@ -164,6 +167,7 @@ function receive(received: DashboardData): void {
   if (names(before) !== names(data)) nodes.build(data, theme, new Set(state.value.hidden));
   if (before === undefined) {
     state.change({ clusterId: data.clusterId });
+    range = state.value.range ?? fittingRange(data);
     build();
   }
   show(false);

@@ -6,11 +6,25 @@ const DAY = 24 * HOUR;
 
 /** The shown times, and the seconds for which a chart has one point. More points would only make the lines thicker. */
 export const RANGES = {
+  '15 minutes': { seconds: 15 * MINUTE, step: MINUTE },
+  '1 hour': { seconds: HOUR, step: MINUTE },
+  '6 hours': { seconds: 6 * HOUR, step: 5 * MINUTE },
   '24 hours': { seconds: DAY, step: 10 * MINUTE },
   '7 days': { seconds: 7 * DAY, step: HOUR },
   '30 days': { seconds: 30 * DAY, step: 4 * HOUR },
 } as const;
 export type RangeName = keyof typeof RANGES;
+
+export const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
+
+/** The shortest range that shows all values. */
+export function fittingRange({ times, nodes, now }: Pick<DashboardData, 'times' | 'nodes' | 'now'>): RangeName {
+  const first = times.find((_, i) => nodes.some(({ memory }) => memory[i] !== null)) ?? now / 1000;
+  return RANGE_NAMES.find((name) => now / 1000 - first <= RANGES[name].seconds - RANGES[name].step) ?? '30 days';
+}
+
+/** Samples are up to five minutes apart while VS Code is open. Only a longer pause is a gap in the lines. */
+const MAX_PAUSE = 6 * MINUTE;
 
 const KEYS = ['memory', 'swap', 'disk', 'load'] as const;
 type Key = (typeof KEYS)[number];
@@ -37,7 +51,10 @@ export function reduceTo(
     times.forEach((time, i) => {
       const slot = Math.floor(time / step) - first;
       const value = values[i] ?? null;
-      if (slot >= 0 && slot < count && value !== null) highest[slot] = Math.max(value, highest[slot] ?? 0);
+      if (value === null) return;
+      if (slot >= 0 && slot < count) highest[slot] = Math.max(value, highest[slot] ?? 0);
+      const next = times[i + 1] ?? Infinity;
+      if (next - time <= MAX_PAUSE) highest.fill(value, Math.max(0, slot + 1), Math.max(0, Math.floor(next / step) - first));
     });
     return isCurrent ? [...highest, values[last] ?? null] : highest;
   };

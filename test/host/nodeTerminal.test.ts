@@ -99,6 +99,30 @@ describe('The SSH terminal', () => {
     assert.equal(node.shells[0]?.isDisposed, true);
   });
 
+  it('keys that are typed while the terminal connects are sent in order, except for those before Ctrl+C', async () => {
+    shell().exit(0);
+
+    for (const keys of ['\r', 'reboot', '\x03', 'up', 'time\r']) terminal.handleInput(keys);
+    await settle();
+    terminal.handleInput('ls');
+
+    assert.deepEqual(shell().written, ['uptime\r', 'ls']);
+  });
+
+  it('keys that are typed during a failed attempt are not sent after the next one', async () => {
+    shell().exit(0);
+    node.isReachable = false;
+    for (const keys of ['\r', 'reboot\r']) terminal.handleInput(keys);
+    await settle();
+
+    node.isReachable = true;
+    terminal.handleInput('\r');
+    await settle();
+
+    assert.equal(node.shells.length, 2);
+    assert.deepEqual(shell().written, []);
+  });
+
   it('Ctrl+D closes the terminal after the shell has exited', () => {
     let isClosed = false;
     terminal.onDidClose(() => (isClosed = true));

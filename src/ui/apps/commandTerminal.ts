@@ -3,6 +3,7 @@ import type { CommandTerminal } from '../../core/ports/platformApps';
 import { isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';
+import { TypedAhead } from '../terminals/typedAhead';
 
 const CTRL_C = '\x03';
 const CTRL_D = '\x04';
@@ -17,6 +18,7 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
 
   size = { columns: 80, rows: 24 };
   #shell: ShellChannel | undefined;
+  readonly #typed = new TypedAhead();
   #hasEnded = false;
   #onOpen: () => void = () => undefined;
   /** VS Code drops what is written before. */
@@ -39,6 +41,8 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
     this.#shell = shell;
     shell.resize(this.size.columns, this.size.rows); // The size may have changed while connecting.
     shell.onData((text) => this.#output.fire(text));
+    const typed = this.#typed.take();
+    if (typed !== '') shell.write(typed);
   }
 
   open(size: vscode.TerminalDimensions | undefined): void {
@@ -62,6 +66,7 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
     if (this.#shell !== undefined) this.#shell.write(text);
     else if (this.#hasEnded && ['\r', CTRL_C, CTRL_D].includes(text)) this.#closed.fire();
     else if (text === CTRL_C) this.#cancel.abort();
+    else this.#typed.add(text);
   }
 
   #note(text: string): void {

@@ -4,6 +4,7 @@ import type { Operator } from '../../core/operator';
 import type { Disposable } from '../../core/ports/disposable';
 import type { Log } from '../../core/ports/log';
 import type { NodeConnection, ShellChannel } from '../../core/ports/nodeConnection';
+import { TypedAhead } from './typedAhead';
 
 export interface NodeTerminalOptions {
   readonly operator: Pick<Operator['nodes'], 'connect'>;
@@ -33,7 +34,8 @@ export class NodeTerminal implements vscode.Pseudoterminal {
   readonly onDidClose = this.#closed.event;
 
   #size = { columns: 80, rows: 24 };
-  #phase: Phase = 'ended';
+  #phase: Phase = 'connecting';
+  readonly #typed = new TypedAhead();
   #attempt = new AbortController();
   #connection: NodeConnection | undefined;
   #shell: ShellChannel | undefined;
@@ -64,9 +66,11 @@ export class NodeTerminal implements vscode.Pseudoterminal {
     if (this.#phase === 'open') {
       this.#shell?.write(text);
       this.#startSilenceTimer();
-    } else if (this.#phase === 'ended' && text.includes('\r')) {
+    } else if (this.#phase === 'connecting') {
+      this.#typed.add(text);
+    } else if (text.includes('\r')) {
       void this.#connect();
-    } else if (this.#phase === 'ended' && (text === '\x03' || text === '\x04')) {
+    } else if (text === '\x03' || text === '\x04') {
       this.#closed.fire(0); // Ctrl+C or Ctrl+D
     }
   }
@@ -105,6 +109,8 @@ export class NodeTerminal implements vscode.Pseudoterminal {
     shell.onData((text) => this.#onData(text));
     shell.onExit((exitCode, reason) => this.#onExit(shell, exitCode, reason));
     this.#closeListener = connection.onClose(() => this.#onExit(shell, undefined));
+    const typed = this.#typed.take();
+    if (typed !== '') this.handleInput(typed);
   }
 
   #onData(text: string): void {
@@ -132,6 +138,7 @@ export class NodeTerminal implements vscode.Pseudoterminal {
   #end(message: string): void {
     this.#release();
     this.#phase = 'ended';
+    this.#typed.take(); // It must not run by surprise when the user reconnects much later.
     this.#output.fire(line(`${message} Press Enter to reconnect or Ctrl+D to close the terminal.`));
   }
 

@@ -22,6 +22,8 @@ export function followLogs(app: string, lines: number): LogFollower {
   /** By process, because the clocks of the nodes differ. */
   const newest = new Map<string, string>();
   return async (run, write) => {
+    // A followed log does not tell where its old lines end.
+    if (newest.size === 0 && (await readLogs(run, app, 1)) === '') write([]);
     const shown = new Map(newest);
     await read(run, { app, lines, follow: true }, (event) => {
       if (event.event === 'warning') write([event.text]);

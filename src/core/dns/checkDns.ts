@@ -107,7 +107,7 @@ const nodeAt = ({ nodes }: Readonly<Journal>, address: string): string | undefin
   nodes.find(({ publicAddress }) => publicAddress === address)?.name;
 
 /** Browsers resolve every name below `localhost` to this computer, and routers only read the first part of a name. */
-async function localUrlOf(run: Run, address: string, name: string): Promise<string | undefined> {
+export async function localUrlOf(run: Run, address: string, name: string): Promise<string | undefined> {
   const place = await run.provider.dialer.locate?.(address, HTTP_PORT, run.signal).catch(() => undefined);
   return place === undefined ? undefined : `http://${name}.localhost:${place.port}`;
 }

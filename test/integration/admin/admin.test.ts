@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { request, type IncomingMessage } from 'node:http';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -52,7 +54,13 @@ describe('the administrator of a practice cluster', SUITE_LIMIT, () => {
 
     const ann = await admin.addUser(id, { username: 'ann', email: 'ann@example.com' }, context());
 
-    assert.match(ann.command ?? '', /^deis login http:\/\/deis\.[\w.-]+ --username=ann$/);
+    assert.match(ann.command ?? '', /^deis login http:\/\/deis\.localhost:\d+ --username=ann$/);
+    const { host, port } = new URL(ann.address ?? '');
+    const headers = { host, 'content-type': 'application/json' };
+    const login = request({ host: '127.0.0.1', port, method: 'POST', path: '/v1/auth/login/', headers });
+    login.end(JSON.stringify({ username: 'ann', password: ann.password }));
+    const [reply] = (await once(login, 'response')) as [IncomingMessage];
+    assert.equal(reply.resume().statusCode, 200);
     await assert.rejects(admin.logIn(id, ann, context()), /"ann" is not an administrator/);
     await assert.rejects(
       admin.addUser(id, { username: 'ann', email: 'ann@example.com' }, context()),

@@ -1,3 +1,4 @@
+import { localUrlOf } from '../../../core/dns/checkDns';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -11,7 +12,7 @@ import { readPlatformConfig } from '../clients/storedConfig';
 import { readRegistrationMode } from './registration';
 
 /** Registers a user as the administrator. */
-export async function addUser(run: Run, request: UserRequest): Promise<Invitation> {
+export async function addUser(run: Run, request: UserRequest, router?: string): Promise<Invitation> {
   const user = {
     username: read(parseUsername(request.username)),
     email: read(parseEmail(request.email)),
@@ -30,7 +31,9 @@ export async function addUser(run: Run, request: UserRequest): Promise<Invitatio
   });
   // The user exists now, so a failure to read the domain must not fail the command.
   const { domain = run.journal.data.domain } = await readPlatformConfig(run).catch(() => run.journal.data);
-  const address = domain === undefined ? undefined : `http://deis.${domain}`;
+  // The names of a simulated cluster lead nowhere, or to a stranger's computer.
+  const local = router === undefined ? undefined : await localUrlOf(run, router, 'deis');
+  const address = local ?? (domain === undefined ? undefined : `http://deis.${domain}`);
   return {
     username: user.username,
     password: user.password,

@@ -95,8 +95,10 @@ export class LazyOperator implements vscode.Disposable {
     return this.#operator?.faults.active() ?? [];
   }
 
-  find(clusterId: string): ClusterSnapshot | undefined {
-    return this.snapshots().find((cluster) => cluster.id === clusterId);
+  /** Programs may pass a cluster's `name`, which was its id in earlier versions. */
+  find(idOrName: string): ClusterSnapshot | undefined {
+    const clusters = this.snapshots();
+    return clusters.find(({ id }) => id === idOrName) ?? clusters.find(({ name }) => name === idOrName);
   }
 
   dispose(): void {

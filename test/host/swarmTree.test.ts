@@ -40,7 +40,7 @@ describe('The tree of a Swarm cluster on this computer', () => {
     const shown = child(root, 'Nodes');
     assert.deepEqual(linesOf(shown), [
       'home-1: leader · 1 process',
-      'home-2: member · 0 processes, 1 part failed',
+      'home-2: 1 part failed · member',
       'home-3: member · 0 processes',
     ]);
     assert.deepEqual(linesOf(child(child(shown, 'home-1'), 'Processes')), ['shop_v2.web.1: running']);

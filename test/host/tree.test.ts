@@ -141,6 +141,13 @@ describe('The tree', () => {
       ],
     );
     assert.equal(faultsRow([], [healthy]), undefined);
+    assert.equal(root.facts.label, 'Simulated failures');
+  });
+
+  it('a split of a cluster on this computer is not called simulated', () => {
+    const split = faultsRow([{ id: 'a', provider: 'local', fault: { kind: 'network-split', groups: [[1], [2]] } }], []);
+
+    assert.equal(split?.facts.label, 'Injected failures');
   });
 
   it('a cluster row shows how many members are up and how many more may fail', () => {
@@ -160,10 +167,11 @@ describe('The tree', () => {
     assert.equal(spoken(weak), 'deis, 4 of 5 up, 1 more may fail, practice. Cluster. 4 of 5 etcd members are up');
   });
 
-  it('a node row shows the etcd role before the address, and the number of units', () => {
+  it('a node row shows the etcd role and the address; the number of units is in the row below', () => {
     const { facts } = find(clusterRow(healthy), 'deis-1');
 
-    assert.equal(facts.description, 'leader · 203.0.113.1 · 2 units');
+    assert.equal(facts.description, 'leader · 203.0.113.1');
+    assert.equal(find(find(clusterRow(healthy), 'deis-1'), 'Units').facts.description, '2');
     assert.equal(facts.context, 'node.ready.practice');
   });
 

@@ -47,7 +47,7 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
     await rowSays('Simulated failures', '1 active');
     await rowSays('deis-3 hangs', 'unresponsive');
     await rowSays('deis-3', 'unreachable');
-    await rowSays('deis-', '4 of 5 up · 1 more may fail');
+    await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
     for (const theme of ['light', 'contrast', 'dark']) {
       await ui.setTheme(page, theme);
       await picture(`broken-${theme}`);
@@ -61,7 +61,7 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
 
     await rows('Simulated failures', '').first().waitFor({ state: 'detached' });
     await rowSays('Nodes', '5 of 5 ready');
-    await rowSays('deis-', 'healthy · 2 may fail');
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
   });
 
   it('a missing image can be simulated and ended', async () => {
@@ -83,7 +83,7 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
   });
 
   it('the menu of a node offers only node failures, and the palette ends all failures', async () => {
-    await rowSays('deis-', 'healthy · 2 may fail');
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     // While VS Code refreshes the tree, the menu does not pass its row.
     await ui.retry(page, 'The menu of deis-2 does not offer its failures', async () => {
       await page.keyboard.press('Escape');

@@ -144,7 +144,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
 
   storyStep('thirdOff: with a third node off, quorum is lost', async () => {
     await powerOff('deis-3', 'Power Off Anyway…');
-    await rowSays('deis-', '2 of 5 up · 3 needed');
+    await rowSays(ui.CLUSTER, '2 of 5 up · 3 needed');
     assert.equal(await ask(address), 200, 'the processes on the last two nodes keep running');
     await guideHasTicked(page, 'thirdOff');
     await saveQuorum(page, 'thirdOff');
@@ -170,7 +170,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await saveQuorum(page, 'split');
     await command(page, 'Practice: End Simulated Failure');
     await choose(page, 'End Simulated Failures', 'End All');
-    await rowSays('deis-', /healthy/);
+    await rowSays(ui.CLUSTER, /healthy/);
   });
 
   storyStep('drill: the step is done when the report is there', async () => {

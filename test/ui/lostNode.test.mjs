@@ -28,7 +28,7 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
 
     await ui.notification(page, 'deis-3 is replaced');
     await rowSays('Nodes', '5 of 5 ready');
-    await rowSays('deis-', 'healthy · 2 may fail');
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
   });
 
   it('A destroyed last router is missed; Repair Cluster restores it, or keeps four routers', async () => {
@@ -46,7 +46,7 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
 
       await ui.notification(page, message);
       await rowSays('Platform', `${units} of ${units} running`);
-      await rowSays('deis-', 'healthy · 2 may fail');
+      await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     }
   });
 

@@ -136,6 +136,9 @@ export async function treeRows(page, view) {
   );
 }
 
+/** The label of the cluster "deis", and not of its nodes. */
+export const CLUSTER = /^deis(?!-)/;
+
 export const treeRow = (page, view, label) =>
   page.getByRole('tree', { name: view }).getByRole('treeitem').filter({ hasText: label }).first();
 

@@ -62,7 +62,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     await ui.notificationButton(page, 'Creating deis', 'Cancel');
 
     await ui.notification(page, 'Resume the setup or destroy the cluster.');
-    await rowSays(page, 'deis-', 'setup stopped · practice');
+    await rowSays(page, ui.CLUSTER, 'setup stopped · practice');
     await rowSays(page, 'Setup stopped at', 'run Resume Setup to continue');
     const stopped = page.getByRole('treeitem').filter({ hasText: 'stopped here' });
     await stopped.waitFor();
@@ -75,7 +75,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     const cluster = page.getByRole('tree', { name: VIEW }).getByRole('treeitem').first();
     await ui.chooseFromContextMenu(page, cluster, 'Resume Setup');
     await ui.notification(page, 'is up');
-    await rowSays(page, 'deis-', 'healthy · 2 may fail');
+    await rowSays(page, ui.CLUSTER, 'healthy · 2 may fail');
     await rowSays(page, 'Nodes', '5 of 5 ready');
     await rowSays(page, 'Platform', '41 of 41 running');
 
@@ -103,7 +103,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     await second.goto(page.url());
     await second.locator('.activitybar').getByRole('tab', { name: 'Deis' }).waitFor();
     await ui.openContainer(second, 'Deis');
-    await rowSays(second, 'deis-', 'healthy · 2 may fail');
+    await rowSays(second, ui.CLUSTER, 'healthy · 2 may fail');
     await rowSays(second, 'Nodes', '5 of 5 ready');
 
     assert.deepEqual(await addresses(second), await addresses(page));

@@ -35,7 +35,7 @@ export async function launchWithCluster(options) {
   const window = await launch({ extension: ROOT, home, secrets, ...options });
   try {
     await ui.openContainer(window.page, 'Deis');
-    await ui.rowSays(window.page, 'Clusters', 'deis-', 'healthy · 2 may fail');
+    await ui.rowSays(window.page, 'Clusters', ui.CLUSTER, 'healthy · 2 may fail');
     await ui.rowSays(window.page, 'Clusters', 'Platform', '41 of 41 running');
     return window;
   } catch (error) {
@@ -53,7 +53,7 @@ export async function writeSavedCluster(home, id, options = {}) {
     publicAddress: `203.0.113.${i + 10}`,
     hostKeys: [],
   }));
-  const journal = { version: 1, id, spec: SPEC, createdAt: Date.now(), accountUuid: 'saved', nodes };
+  const journal = { version: 1, id, spec: { ...SPEC, prefix: id }, createdAt: Date.now(), accountUuid: 'saved', nodes };
   mkdirSync(path.join(storage, 'clusters'), { recursive: true });
   writeFileSync(
     path.join(storage, 'clusters', `${id}.json`),

@@ -10,6 +10,9 @@ import { launchWithCluster } from './savedCluster.mjs';
 const VIEW = 'Clusters';
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
+/** In every list and tree, whatever an extension puts there. For example, it has no space between label and description. */
+const RULES_THAT_VSCODE_BREAKS = ['aria-allowed-attr', 'aria-progressbar-name', 'aria-prohibited-attr', 'label-content-name-mismatch'];
+
 /** Drags the edge of the sidebar. */
 async function resizeSidebar(page, width) {
   const sidebar = await page.locator('.part.sidebar').boundingBox();
@@ -76,21 +79,70 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
 
   before(async () => {
     fs.mkdirSync(PICTURES, { recursive: true });
-    window = await launchWithCluster({ viewport: { width: 1100, height: 900 } });
+    window = await launchWithCluster({ viewport: { width: 1280, height: 900 } });
     ({ page } = window);
     const prompt = page.locator('.terminal-wrapper.active .xterm-rows').filter({ hasText: 'core@deis-1' });
     await ui.chooseFromContextMenu(page, row('deis-1'), 'Open SSH Terminal', prompt);
   });
   after(() => window?.close());
 
+  const widget = () => page.locator('.quick-input-widget');
+  const menuItems = () => page.locator('.monaco-menu').getByRole('menuitem');
+  const openMenu = (label) =>
+    ui.retry(page, `The row "${label}" has no menu`, async (timeout) => {
+      await row(label).click({ button: 'right', timeout });
+      await menuItems().first().waitFor({ timeout });
+    });
+
+  const ownViolations = async () =>
+    (await ui.accessibilityViolations(page, '.quick-input-widget, .part.sidebar')).filter(({ rule }) => !RULES_THAT_VSCODE_BREAKS.includes(rule));
+
+  /** The rows whose end is cut off. */
+  const cutRows = () =>
+    page
+      .getByRole('tree', { name: VIEW })
+      .locator('.monaco-icon-label-container')
+      .evaluateAll((all) => all.filter((text) => text.scrollWidth > text.clientWidth).map((text) => text.textContent));
+
+  it('every row of a healthy cluster fits the default sidebar', async () => {
+    await rowSays('Security', 'no problems');
+    await rowSays('Deploy your first app', /./);
+
+    assert.deepEqual(await cutRows(), []);
+  });
+
+  for (const theme of ['light', 'contrast', 'dark']) {
+    it(`the menu of the cluster is short, and the wizard asks one question before its list, in the theme "${ui.THEMES[theme][0]}"`, async () => {
+      await ui.setTheme(page, theme);
+      await openMenu(ui.CLUSTER);
+      const entries = await menuItems().allInnerTexts();
+      assert.ok(entries.length <= 10 && entries[0] === 'Deploy App…', entries.join(', '));
+      await page.getByRole('menuitem', { name: 'Manage' }).hover();
+      await page.getByRole('menuitem', { name: 'Repair Cluster' }).waitFor();
+      await picture(`menu-${theme}`);
+      await page.keyboard.press('Escape');
+      await page.keyboard.press('Escape');
+
+      await ui.runCommand(page, 'Deis: Create Cheap Cluster');
+      await ui.question(page, ui.WHERE);
+      await picture(`wizard-where-${theme}`);
+      await ui.acceptDefault(page, ui.WHERE);
+      await ui.question(page, '"deis2" on CoreOS');
+      await picture(`wizard-answers-${theme}`);
+      if (theme === 'dark') assert.deepEqual(await ownViolations(), []);
+      await widget().locator('input[type=text]').press('Escape');
+    });
+  }
+
   it('a narrow sidebar shows how many nodes are up and which one leads, a wider one how many more may fail', async () => {
-    await rowSays('deis-', 'healthy · 2 may fail');
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     await ui.runCommand(page, 'Deis: Power off node');
     await ui.question(page, 'Which node');
     await ui.pick(page, 'deis-5');
     await ui.answerDialog(page, 'Power Off');
-    await rowSays('deis-', '4 of 5 up · 1 more may fail');
+    await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
     await page.locator('.statusbar').filter({ hasText: '4 of 5 up · 1 more may fail' }).waitFor();
+    await page.locator('.activitybar').getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ }).waitFor();
     await resizeSidebar(page, 250);
 
     assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up/);

@@ -18,9 +18,14 @@ export interface AppAddresses {
   findPublic(clusterId: string, app: string, host: string, signal: AbortSignal): Promise<string>;
 }
 
-export function localAddressOf({ provider, journal }: Run, app: string): string | undefined {
+/** Undefined unless the cluster runs on this computer. */
+export function localPortOf({ provider, journal }: Run): number | undefined {
   const address = journal.data.nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
-  const port = address === undefined ? undefined : provider.computer?.appPort(address);
+  return address === undefined ? undefined : provider.computer?.appPort(address);
+}
+
+export function localAddressOf(run: Run, app: string): string | undefined {
+  const port = localPortOf(run);
   return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
 }
 

@@ -4,6 +4,7 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import type { Log } from '../ports/log';
 import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
+import { localPortOf } from './appAddresses';
 
 /** One small request to each cluster. */
 const INTERVAL_MS = 10_000;
@@ -76,16 +77,18 @@ export class AppWatch extends ClusterPoller {
       const apps = (await run.platform.apps.list(run)).sort((a, b) => (a.id < b.id ? -1 : 1));
       const open = apps.filter(({ id }) => this.#isOpen(known, id));
       await Promise.all(open.map((app) => this.#readDetails(run, cluster, app)));
-      known.apps = { apps, seenAt: this.deps.time.now() };
+      const localPort = localPortOf(run);
+      known.apps = { apps, seenAt: this.deps.time.now(), ...(localPort === undefined ? {} : { localPort }) };
     } catch (error) {
       if (signal.aborted || isCancelled(error)) return;
-      const { apps = [], seenAt } = known.apps ?? {};
+      const { apps = [], seenAt, localPort } = known.apps ?? {};
       const needsLogin = ClusterError.is(error, 'loginRejected');
       if (!needsLogin) this.deps.log.debug(`Can't read the apps of ${cluster.id}: ${String(error)}`);
       const problem = ClusterError.is(error) ? error.message : "Can't read the apps.";
       known.apps = {
         apps,
         ...(seenAt === undefined ? {} : { seenAt }),
+        ...(localPort === undefined ? {} : { localPort }),
         problem,
         ...(needsLogin ? { needsLogin } : {}),
       };

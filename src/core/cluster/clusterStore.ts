@@ -186,7 +186,10 @@ export class ClusterStore {
   }
 
   #publish(journal: Journal): void {
+    const isNew = !this.#known.has(journal.id);
     this.#known.set(journal.id, journal);
+    // Journals are not read in the order of their creation.
+    if (isNew) for (const other of this.all()) if (yieldsName(other, journal)) this.#publish(other);
     this.#damaged.delete(journal.id);
     const detail = this.#details.get(journal.id);
     const activity = this.#deps.activityOf(journal.id) ?? this.#elsewhere.get(journal.id);
@@ -197,7 +200,7 @@ export class ClusterStore {
     const { steps, problem } = isPlanned ? shown : withFinishedSetup(journal, shown);
     this.#deps.observer.track({
       id: journal.id,
-      name: journal.id,
+      name: nameOf(journal, this.all()),
       spec: journal.spec,
       platform: this.#deps.platformOf(journal.spec),
       nodes: clusterNodes(journal),
@@ -258,3 +261,10 @@ function damagedCluster(id: string, error: unknown, platform: Platform): Tracked
     connect: () => Promise.reject(error instanceof Error ? error : new Error(problem)),
   };
 }
+
+const yieldsName = (journal: Journal, to: Journal): boolean =>
+  journal.spec.prefix === to.spec.prefix && journal.createdAt > to.createdAt;
+
+/** The name that the plan showed. A later cluster with the same name is shown by its id. */
+const nameOf = (journal: Journal, all: readonly Journal[]): string =>
+  all.some((other) => yieldsName(journal, other)) ? journal.id : journal.spec.prefix;

@@ -45,6 +45,8 @@ export interface AppDetails {
 
 /** The apps of a cluster, as last read. */
 export interface ClusterApps {
+  /** The port at which browsers reach the apps of a cluster on this computer. */
+  readonly localPort?: number;
   readonly apps: readonly App[];
   /** When the platform last listed the apps, in milliseconds since the epoch. Absent: never. */
   readonly seenAt?: number;

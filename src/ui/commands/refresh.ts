@@ -4,6 +4,7 @@ import type { Command } from '../calls/services';
 export const refresh: Command = async ({ operator }, call) => {
   // A user's call has no choice: VS Code passes the selected row to the buttons of the view's title.
   const args = call.by === 'program' ? call.args.allow('cluster') : undefined;
-  const clusterId = args?.has('cluster') === true ? args.string('cluster') : undefined;
-  await (await operator.get()).refresh(clusterId);
+  const given = args?.has('cluster') === true ? args.string('cluster') : undefined;
+  const core = await operator.get();
+  await core.refresh(given === undefined ? undefined : (operator.find(given)?.id ?? given));
 };

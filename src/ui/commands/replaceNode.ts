@@ -1,5 +1,5 @@
 import { isOnServers, machineWord } from '../../core/model/cluster';
-import { isLost } from '../calls/needs';
+import { isLost } from '../needs';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';

@@ -1,4 +1,4 @@
-import { isResumable } from '../calls/needs';
+import { isResumable } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { runSetup } from '../create/runSetup';

@@ -1,5 +1,6 @@
 import {
   hasDroplets,
+  isBilled,
   isOnComputer,
   isOnServers,
   MAX_NODES,
@@ -130,9 +131,8 @@ const SIZE: Entry = {
   isFor: hasDroplets,
   describe(draft) {
     const size = sizeOf(draft);
-    return size === undefined
-      ? draft.spec.sizeSlug
-      : `${formatMoney(size.priceMonthly)} a month each · ${describeSize(size)}`;
+    if (size === undefined) return draft.spec.sizeSlug;
+    return `${isBilled(draft.spec) ? `${formatMoney(size.priceMonthly)} a month each` : size.slug} · ${describeSize(size)}`;
   },
   async ask({ choices, spec }, info) {
     const { items, preferred } = sizeItems(choices, spec);

@@ -79,6 +79,7 @@ const loginRow = (cluster: ClusterSnapshot): Row =>
 function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   const processes = processesOf(cluster, app.id);
   const healths = healthsOf(app, processes);
+  const port = operator.apps.appsOf(cluster.id)?.localPort;
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
     label: app.id,
@@ -89,7 +90,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Owner', app.owner === '' ? undefined : app.owner],
-      ['Domain', cluster.domain === undefined ? undefined : `${app.id}.${cluster.domain}`],
+      ['Address', cluster.domain === undefined ? undefined : `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`],
     ]),
     screenReaderText: 'App',
     // The details are read while the row is open.

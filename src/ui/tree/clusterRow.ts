@@ -51,10 +51,10 @@ function clusterChildren(cluster: ClusterSnapshot, operator: Operator | undefine
   return [
     problemRow(cluster),
     setupRow(cluster, note),
+    operator && appsRow(cluster, operator),
     nodesRow(cluster),
     isBuilding ? undefined : platformRow(cluster),
     otherUnitsRow(cluster),
-    operator && appsRow(cluster, operator),
     operator && securityRow(cluster, operator),
     isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),

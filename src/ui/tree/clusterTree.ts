@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
+import { joinNames } from '../../core/model/joinNames';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable } from '../../core/ports/disposable';
@@ -8,6 +9,7 @@ import type { Log } from '../../core/ports/log';
 import type { LazyOperator } from '../lazyOperator';
 import { Target } from '../target';
 import { count, shortHourly } from '../words';
+import { Clicks } from './clicks';
 import { clusterRow } from './clusterRow';
 import { failuresOf } from './failures';
 import { faultsRow } from './faultRows';
@@ -26,6 +28,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   readonly #treeChanged = new vscode.EventEmitter<Row[] | undefined>();
   readonly #view: vscode.TreeView<Row>;
   readonly #owned: Disposable[] = [];
+  readonly #clicks = new Clicks();
   readonly #notes = new Map<string, string>();
   /** Not a row of the view. Undefined until the clusters are read. */
   #root: Row | undefined;
@@ -42,6 +45,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     this.#view = vscode.window.createTreeView('deis.clusters', { treeDataProvider: this });
     this.#owned.push(
       this.#view,
+      this.#clicks,
       this.#treeChanged,
       operator.onDidChange(() => this.#changed()),
       this.#view.onDidCollapseElement(({ element }) => {
@@ -60,7 +64,9 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   }
 
   getTreeItem(row: Row): vscode.TreeItem {
-    return row.toTreeItem();
+    const item = row.toTreeItem();
+    if (item.command !== undefined) item.command = this.#clicks.withoutArguments(item.command);
+    return item;
   }
 
   async getChildren(row?: Row): Promise<Row[]> {
@@ -126,7 +132,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     const clusters = this.operator.snapshots();
     const failures = clusters.flatMap(failuresOf);
     this.#view.badge =
-      failures.length === 0 ? undefined : { value: failures.length, tooltip: failures.slice(0, 10).join('\n') };
+      failures.length === 0 ? undefined : { value: failures.length, tooltip: `${count(failures.length, 'problem')}: ${joinNames(failures)}` };
     setMenuKeys(this.operator, this.#view.visible);
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
     const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;
@@ -176,7 +182,7 @@ function unknownClusterRow(cluster: UnknownCluster): Row {
   return new Row({
     id: `unknown/${clusterId}`,
     label: clusterId,
-    description: `created on another computer · ${price}${isWithinReach ? '' : ` · in ${foundIn}`}`,
+    description: `${price} · created on another computer${isWithinReach ? '' : ` · in ${foundIn}`}`,
     icon: UNKNOWN_CLUSTER_ICON,
     context: isWithinReach ? 'unknownCluster' : 'unknownCluster.beyond',
     target: new Target(clusterId),

@@ -1,3 +1,4 @@
+import { isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { SimulatedFailure } from '../../core/model/requests';
 import { describeFault } from '../faults/faultWords';
@@ -6,14 +7,14 @@ import { FAULT_ICON, FAULTS_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 
-/** The simulated failures. They are above the clusters, because API failures don't belong to a cluster. */
+/** Failures that were started on purpose; a split on this computer is real. They are above the clusters, because API failures don't belong to a cluster. */
 export function faultsRow(faults: readonly SimulatedFailure[], clusters: readonly ClusterSnapshot[]): Row | undefined {
   if (faults.length === 0) {
     return undefined;
   }
   return new Row({
     id: 'faults',
-    label: 'Simulated failures',
+    label: faults.every(isSimulated) ? 'Simulated failures' : 'Injected failures',
     description: `${faults.length} active`,
     icon: FAULTS_ICON,
     context: 'faults',
@@ -39,7 +40,7 @@ function faultRow(active: SimulatedFailure, clusters: readonly ClusterSnapshot[]
       ],
       explanation,
     ),
-    screenReaderText: 'Simulated failure',
+    screenReaderText: isSimulated(active) ? 'Simulated failure' : 'Injected failure',
     faultId: active.id,
   });
 }

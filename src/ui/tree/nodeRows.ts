@@ -13,6 +13,8 @@ import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
 
+/** A third would be cut off in a sidebar of the default width. */
+const MAX_PARTS = 2;
 const WITHOUT_QUORUM = 'no quorum';
 const explainVotes = ({ software }: ClusterSnapshot): string =>
   `${software.consensus} stores the cluster's configuration. Each change needs the votes of more than half of its members.`;
@@ -50,10 +52,12 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const { isNoMember = false } = node;
   const { consensus } = cluster.software;
   const role = isNoMember || node.etcd === 'unknown' || node.state === 'off' ? undefined : ROLES[node.etcd];
-  // Most important first, because a narrow sidebar cuts off the end. The icon shows that a node is ready.
+  const failed = units.filter((unit) => healthOf(unit) === 'failed').length;
+  // Most important first. The icon shows that a node is ready, and the tooltip has everything.
   const parts = [
     describeCondition(node),
     stale === undefined ? undefined : `seen ${stale}`,
+    failed === 0 ? undefined : `${count(failed, cluster.software.nodeParts === undefined ? 'unit' : 'part')} failed`,
     node.etcd === 'down' && role !== undefined ? `${consensus} ${role}` : role,
     publicAddressOf(node),
     units.length === 0 ? undefined : describeWork(cluster, units),
@@ -61,7 +65,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   return new Row({
     id: rowId(cluster, node),
     label: node.name,
-    description: parts.filter((part) => part !== undefined).join(' · '),
+    description: parts.filter((part) => part !== undefined).slice(0, MAX_PARTS).join(' · '),
     icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
     context: nodeContext(cluster, node),
     target: nodeTarget(cluster, node),
@@ -77,13 +81,11 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
 const publicAddressOf = ({ publicAddress, privateAddress }: NodeSnapshot): string | undefined =>
   publicAddress === privateAddress ? undefined : publicAddress;
 
-/** `9 units, 1 failed`. Parts that are the same on every node count only when they fail. */
-function describeWork({ software }: ClusterSnapshot, units: readonly Instance[]): string {
-  if (software.nodeParts === undefined) return describeUnits(units);
-  const processes = count(units.filter(({ name }) => isAppUnit(name)).length, 'process', 'processes');
-  const failed = units.filter((unit) => healthOf(unit) === 'failed').length;
-  return failed === 0 ? processes : `${processes}, ${count(failed, 'part')} failed`;
-}
+/** Parts that are the same on every node are not counted. */
+const describeWork = ({ software }: ClusterSnapshot, units: readonly Instance[]): string =>
+  software.nodeParts === undefined
+    ? count(units.length, 'unit')
+    : count(units.filter(({ name }) => isAppUnit(name)).length, 'process', 'processes');
 
 function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {
   if (isNoMember === true) return NO_MEMBER;

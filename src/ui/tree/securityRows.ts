@@ -289,5 +289,5 @@ function dnsFacts({ id, domain }: Pick<ClusterSnapshot, 'id' | 'domain'>, { dns 
     return [{ ...row, text: domain, state: 'unknown' as const, explanation: CHOICES[choice.kind] }];
   }
   const { text, state } = STATES[report.state];
-  return [{ ...row, text: `${domain} · ${text}`, state, explanation: report.message }];
+  return [{ ...row, text: `${text} · ${domain}`, state, explanation: report.message }];
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { isSimulated } from '../../core/model/cluster';
-import { findLacks } from '../calls/needs';
+import { findLacks } from '../needs';
 import type { LazyOperator } from '../lazyOperator';
 
 /** Sets the context keys with which the palette hides what no cluster can do. */

@@ -5,7 +5,7 @@ import { PROVIDER_NAMES } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../../../src/core/model/snapshot';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
-import { findLacks } from '../../../src/ui/calls/needs';
+import { findLacks } from '../../../src/ui/needs';
 import { clusterContext, nodeContext, platformContext } from '../../../src/ui/tree/rowContext';
 import { CLUSTER_STATES, NODE_STATES } from '../../../src/ui/words';
 import { DEIS } from '../../software';

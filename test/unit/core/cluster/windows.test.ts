@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
@@ -10,6 +10,19 @@ describe('Two windows with the same storage folder', () => {
   let harness: Harness;
   beforeEach(async () => (harness = await Harness.create()));
   afterEach(() => harness.dispose());
+
+  it('a cluster has the name of its plan in every window, and a later one with that name its id', async () => {
+    const { operator } = await harness.open();
+    const { id } = await operator.clusters.create(BARE, context(), OWN_KEY);
+    const journal = JSON.parse(await readFile(harness.fileOf(id), 'utf8')) as { createdAt: number };
+    const later = { ...journal, id: 'deis-aaaaa', createdAt: journal.createdAt + 1 };
+    await writeFile(harness.fileOf(later.id), JSON.stringify(later));
+
+    const second = await harness.open();
+
+    const names = second.operator.snapshots().map((cluster) => [cluster.id, cluster.name]);
+    assert.deepEqual(Object.fromEntries(names), { [id]: 'deis', [later.id]: later.id });
+  });
 
   it('two windows show the same clusters, progress and deletions', async () => {
     const [first, second] = await Promise.all([harness.open(), harness.open()]);

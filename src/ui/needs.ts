@@ -1,6 +1,6 @@
-import { isAppUnit, type ClusterApps } from '../../core/model/apps';
-import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic } from '../../core/model/cluster';
-import { ABILITIES, type ClusterSnapshot, type NodeSnapshot } from '../../core/model/snapshot';
+import { isAppUnit, type ClusterApps } from '../core/model/apps';
+import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic } from '../core/model/cluster';
+import { ABILITIES, type ClusterSnapshot, type NodeSnapshot } from '../core/model/snapshot';
 
 /** What commands need of a cluster. The palette hides a command with `!deis.lacks.NAME` if no cluster has it. */
 

@@ -111,7 +111,12 @@ async function buildNativeModules(root, env, step) {
       );
     if (!fs.existsSync(folder) || isBuilt()) continue;
     // `npm start` passes on `ignore-scripts` of our .npmrc. node-pty ends with an error after a good build.
-    const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], { cwd: root, env, optional: true, progress: `4 of 4: compiling ${name}` });
+    const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], {
+      cwd: root,
+      env,
+      optional: true,
+      progress: `4 of 4: compiling ${name}`,
+    });
     if (isBuilt()) continue;
     const cause = /ERR! stack Error: (.*)/.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
     step(`${name} was not built, so VS Code runs without ${use}: ${cause}`);
@@ -141,14 +146,23 @@ export async function install({ node: wanted, cache = CACHE, log = console.error
   const staging = fs.mkdtempSync(`${home}-`); // moved into place when whole, so that a broken install never counts
   const root = path.join(staging, 'lib', 'vscode');
   step(`installing VS Code (code-server ${version}). This is done once and takes about two minutes.`);
-  const tarball = (await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging, progress: '1 of 4: downloading' }))
+  const tarball = (
+    await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging, progress: '1 of 4: downloading' })
+  )
     .trim()
     .split(/\s+/)
     .at(-1);
-  await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], { cwd: staging, progress: '2 of 4: unpacking' });
+  await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], {
+    cwd: staging,
+    progress: '2 of 4: unpacking',
+  });
   fs.rmSync(path.join(staging, tarball));
 
-  await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd: root, env, progress: '3 of 4: installing its packages' });
+  await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], {
+    cwd: root,
+    env,
+    progress: '3 of 4: installing its packages',
+  });
   fs.symlinkSync('node_modules', path.join(root, 'node_modules.asar'), 'junction');
   await buildNativeModules(root, env, step);
   try {

@@ -11,7 +11,10 @@ const STDERR = 2;
  */
 export function showProgress(text) {
   writeSync(STDERR, `${text} …${isatty(STDERR) ? '' : '\n'}`);
-  const counter = new Worker(new URL(import.meta.url), { execArgv: [], workerData: { progress: text, start: Date.now() } });
+  const counter = new Worker(new URL(import.meta.url), {
+    execArgv: [],
+    workerData: { progress: text, start: Date.now() },
+  });
   counter.unref();
   return () => {
     void counter.terminate();
@@ -21,8 +24,11 @@ export function showProgress(text) {
 
 if (!isMainThread && workerData?.progress !== undefined) {
   const { progress, start } = workerData;
-  setInterval(() => {
-    const line = `${progress} … ${Math.round((Date.now() - start) / 1000)} s`;
-    writeSync(STDERR, isatty(STDERR) ? `\r${line}` : `${line}\n`);
-  }, isatty(STDERR) ? 1_000 : 10_000);
+  setInterval(
+    () => {
+      const line = `${progress} … ${Math.round((Date.now() - start) / 1000)} s`;
+      writeSync(STDERR, isatty(STDERR) ? `\r${line}` : `${line}\n`);
+    },
+    isatty(STDERR) ? 1_000 : 10_000,
+  );
 }

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { invalidInput } from '../core/model/errors';
+import { joinNames } from '../core/model/joinNames';
 
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.
@@ -11,7 +12,7 @@ export class Arguments {
   allow(...names: string[]): this {
     const unknown = Object.keys(this.values).filter((name) => !names.includes(name));
     if (unknown.length > 0) {
-      throw invalidInput(`Unknown argument ${unknown.join(', ')}. Valid arguments: ${names.join(', ') || 'none'}.`);
+      throw invalidInput(`Unknown argument ${joinNames(unknown)}. Valid arguments: ${names.join(', ') || 'none'}.`);
     }
     return this;
   }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { OperationContext } from '../core/model/requests';
+import { withoutRepetition } from './withoutRepetition';
 
 /**
  * A quicker task shows no progress. VS Code does not pop up more than three notifications within 0.8 s, so the progress of quick
@@ -20,7 +21,7 @@ export async function withProgress<T>(title: string, task: (context: OperationCo
   const work = task({
     signal: controller.signal,
     report(message, fraction = status?.fraction ?? 0) {
-      status = { message, fraction: Math.max(fraction, status?.fraction ?? 0) };
+      status = { message: withoutRepetition(title, message), fraction: Math.max(fraction, status?.fraction ?? 0) };
       show(status);
     },
   });

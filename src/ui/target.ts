@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { ClusterError, invalidInput } from '../core/model/errors';
+import { joinNames } from '../core/model/joinNames';
 import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import { choose } from './dialogs';
@@ -194,7 +195,7 @@ function findCluster(operator: LazyOperator, id: string): ClusterSnapshot {
   const cluster = operator.find(id);
   if (cluster === undefined) {
     const ids = operator.snapshots().map((each) => each.id);
-    const hint = ids.length === 0 ? 'There are no clusters.' : `Existing clusters: ${ids.join(', ')}.`;
+    const hint = ids.length === 0 ? 'There are no clusters.' : `Existing clusters: ${joinNames(ids)}.`;
     throw new ClusterError(`Cluster "${id}" not found. ${hint}`, { code: 'notFound', remedy: 'refresh' });
   }
   return cluster;

@@ -1,5 +1,6 @@
 import { isBilled, type ProviderName } from '../core/model/cluster';
 import { formatPrice } from '../core/model/cost';
+import { joinNames, MAX_NAMES } from '../core/model/joinNames';
 import { describeTolerance } from '../core/model/quorum';
 import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
 
@@ -129,6 +130,7 @@ export const count = (n: number, one: string, many = `${one}s`): string => `${n}
 
 /** `['a', 'b', 'c']` -> `a, b and c`. */
 export function list(words: readonly string[]): string {
+  if (words.length > MAX_NAMES) return joinNames(words);
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
 }
 

@@ -11,7 +11,12 @@ const VIEW = 'Clusters';
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 /** In every list and tree, whatever an extension puts there. For example, it has no space between label and description. */
-const RULES_THAT_VSCODE_BREAKS = ['aria-allowed-attr', 'aria-progressbar-name', 'aria-prohibited-attr', 'label-content-name-mismatch'];
+const RULES_THAT_VSCODE_BREAKS = [
+  'aria-allowed-attr',
+  'aria-progressbar-name',
+  'aria-prohibited-attr',
+  'label-content-name-mismatch',
+];
 
 /** Drags the edge of the sidebar. */
 async function resizeSidebar(page, width) {
@@ -95,7 +100,9 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
     });
 
   const ownViolations = async () =>
-    (await ui.accessibilityViolations(page, '.quick-input-widget, .part.sidebar')).filter(({ rule }) => !RULES_THAT_VSCODE_BREAKS.includes(rule));
+    (await ui.accessibilityViolations(page, '.quick-input-widget, .part.sidebar')).filter(
+      ({ rule }) => !RULES_THAT_VSCODE_BREAKS.includes(rule),
+    );
 
   /** The rows whose end is cut off. */
   const cutRows = () =>
@@ -142,7 +149,10 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
     await ui.answerDialog(page, 'Power Off');
     await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
     await page.locator('.statusbar').filter({ hasText: '4 of 5 up · 1 more may fail' }).waitFor();
-    await page.locator('.activitybar').getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ }).waitFor();
+    await page
+      .locator('.activitybar')
+      .getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ })
+      .waitFor();
     await resizeSidebar(page, 250);
 
     assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up/);

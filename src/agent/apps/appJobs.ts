@@ -1,3 +1,4 @@
+import { joinNames } from '../../core/model/joinNames';
 import type { Agent } from './agent';
 import { readRelease, type AppRecord } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';
@@ -67,7 +68,7 @@ export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Rele
     const release = old.releases.find(({ version }) => version === input.version);
     if (release?.tag === undefined) {
       const usable = old.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));
-      const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${usable.join(', ')}.`;
+      const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
     const data = await readRelease(release);
@@ -79,7 +80,7 @@ function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void 
   if (known.length === 0) throw new AgentError('notFound', `${name} has no image yet. Deploy it first.`);
   const unknown = types.find((type) => !known.includes(type));
   if (unknown !== undefined)
-    throw new AgentError('notFound', `${name} has no process type ${unknown}. It has: ${known.join(', ')}.`);
+    throw new AgentError('notFound', `${name} has no process type ${unknown}. It has: ${joinNames(known)}.`);
 }
 
 export const scale = (agent: Agent, job: Job, input: Input<'scale'>): Released =>

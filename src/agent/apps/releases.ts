@@ -1,4 +1,5 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
+import { joinNames } from '../../core/model/joinNames';
 import type { AppRecord, Build, ReleaseData, ReleaseEntry } from '../cluster/records';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
@@ -30,7 +31,7 @@ export function describeBuild(
   const warnings = [];
   if (Volumes.length > 0)
     warnings.push(
-      `The image has a VOLUME (${Volumes.join(', ')}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`,
+      `The image has a VOLUME (${joinNames(Volumes)}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`,
     );
   if (port === undefined && 'web' in commands)
     warnings.push(

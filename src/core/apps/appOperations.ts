@@ -2,6 +2,7 @@ import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
 import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
 import type { OperatorParts } from '../cluster/operatorParts';
+import { joinNames } from '../model/joinNames';
 import type { Disposable } from '../ports/disposable';
 import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/platformApps';
 import { unverified, type Run } from '../ports/step';
@@ -91,7 +92,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       if (!ClusterError.is(cause, 'notFound')) throw cause;
       const names = (await list(id, signal)).map((one) => one.id);
       if (names.includes(app)) throw cause;
-      const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${names.join(', ')}.`;
+      const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${joinNames(names)}.`;
       throw new ClusterError(`Cluster ${id} has no app "${app}". ${hint}`, {
         code: 'notFound',
         remedy: 'refresh',
@@ -122,8 +123,10 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     };
     // The platform's answer is the result.
     const step = { id: 'app', title, observe: () => Promise.resolve(false), apply, verify: unverified };
+    // The caller names the change, so only its details are reported.
+    const report = (message: string): void => context.report(message.slice(`${title}: `.length));
     try {
-      await jobs.runBeside(id, [step], context, { needsQuorum: true });
+      await jobs.runBeside(id, [step], { ...context, report }, { needsQuorum: true });
       if (result === undefined) throw refusal;
       return result.value;
     } catch (error) {

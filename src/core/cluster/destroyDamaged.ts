@@ -12,6 +12,7 @@ import type { Provider } from '../ports/provider';
 import { waitUntil } from '../plan/poll';
 import { clusterSecrets } from '../model/secretKeys';
 import { readByTagAndIds } from '../machines/readDroplets';
+import { joinNames } from '../model/joinNames';
 import type { OperatorParts } from './operatorParts';
 import { UNDO_COMMAND } from '../model/servers';
 
@@ -145,7 +146,7 @@ async function destroyFound(
   const possible = hasTag ? [] : await findPossibleDroplets(cloud, lost, signal);
   if (possible.length > 0) {
     throw new ClusterError(
-      `${possible.join(', ')} may belong to the cluster ${lost.id}${billedNote}. Its tag ${tag} was deleted, so this is not ` +
+      `${joinNames(possible)} may belong to the cluster ${lost.id}${billedNote}. Its tag ${tag} was deleted, so this is not ` +
         'certain. If they do, add the tag to them in the control panel and run Destroy Cluster again.' +
         (lost.file === undefined ? '' : ` If not, delete the file ${lost.file}.`),
       { code: 'stillBilled', remedy: 'destroyCluster' },

@@ -3,6 +3,7 @@ import type { PlatformApps } from '../ports/platformApps';
 import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
 import { isWithin, type DomainRecord } from '../model/dnsRecords';
+import { joinNames } from '../model/joinNames';
 import { partOf } from '../ports/cloud';
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
@@ -76,9 +77,11 @@ export function describeStrayApps(
     .filter((app) => !isCovered(app))
     .sort((a, b) => Number(a.addresses.length > 0) - Number(b.addresses.length > 0));
   if (first === undefined) return undefined;
-  const named = others.slice(0, MAX_NAMED).map(({ name }) => name);
-  const more = others.length > MAX_NAMED ? ` and ${others.length - MAX_NAMED} more` : '';
-  const rest = others.length === 0 ? '' : ` The wildcard does not cover ${named.join(', ')}${more} either.`;
+  const named = joinNames(
+    others.map(({ name }) => name),
+    MAX_NAMED,
+  );
+  const rest = others.length === 0 ? '' : ` The wildcard does not cover ${named} either.`;
   return `${describeStrayApp(first, mainName, domain)}${rest}`;
 }
 

@@ -1,5 +1,6 @@
 import { parseProcessUnit, WEB_TYPES } from '../model/apps';
 import { ClusterError } from '../model/errors';
+import { joinNames } from '../model/joinNames';
 import { isRouter } from '../model/routers';
 import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../model/snapshot';
 import { isRunning } from '../model/unitHealth';
@@ -62,6 +63,6 @@ export function chooseApp(apps: readonly DrillApp[], wanted: string | undefined)
   if (wanted === undefined) return apps[0];
   const found = apps.find(({ name }) => name === wanted);
   if (found !== undefined) return found;
-  const known = apps.length === 0 ? 'None has one' : `Apps with one: ${apps.map(({ name }) => name).join(', ')}`;
+  const known = apps.length === 0 ? 'None has one' : `Apps with one: ${joinNames(apps.map(({ name }) => name))}`;
   throw new ClusterError(`No web process of an app "${wanted}" is running. ${known}.`, { code: 'notFound' });
 }

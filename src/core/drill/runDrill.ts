@@ -1,6 +1,7 @@
 import { readMemberStatus } from '../machines/memberStatus';
 import { powerPlan } from '../machines/powerSteps';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
+import { joinNames } from '../model/joinNames';
 import type { OperationContext } from '../model/requests';
 import { withoutSuffix } from '../model/units';
 import { readExactTime } from '../plan/readExactTime';
@@ -155,7 +156,7 @@ function describeWaiting(units: readonly string[], silent: readonly string[]): s
   const parts = silent.map((part) => (part === 'web' || part === 'livingRouters' ? 'web requests' : part));
   const names = [...parts, ...units.map((name) => withoutSuffix(name))];
   if (names.length === 0) return 'Everything answers. Still measuring';
-  return `Waiting for ${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
+  return `Waiting for ${joinNames(names, 3)}`;
 }
 
 /** Resolves with the moment at which the provider reported the power-off as completed. */

@@ -1,6 +1,7 @@
 import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { joinNames } from '../model/joinNames';
 import { clusterSecrets } from '../model/secretKeys';
 import { waitFor } from '../plan/poll';
 import { partOf } from '../ports/cloud';
@@ -94,7 +95,7 @@ const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${caus
 async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
   const droplets = await findRemaining(run);
   const hourly = droplets.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
-  const names = droplets.map(({ name }) => name).join(', ');
+  const names = joinNames(droplets.map(({ name }) => name));
   const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;
   if (!isBilled(run.journal.data.spec)) {
     return new ClusterError(`${names} could not be deleted${reasonOf(cause)}. Run Destroy Cluster again.`, details);

@@ -1,4 +1,5 @@
 import { invalidInput } from './errors';
+import { joinNames } from './joinNames';
 import { cleanText } from './typedText';
 
 export const MAX_PROCESSES = 100;
@@ -29,7 +30,7 @@ export function refuse(problem: string | undefined): void {
 /** @throws ClusterError invalidInput unless it is one of the app's `domains` */
 export function requireDomain(app: string, domain: string, domains: readonly string[]): void {
   if (!domains.includes(domain))
-    refuse(`${app} has no domain ${domain}. Its domains: ${domains.join(', ') || 'none'}.`);
+    refuse(`${app} has no domain ${domain}. Its domains: ${joinNames(domains) || 'none'}.`);
 }
 
 /** Makes a valid name of a folder's name. Undefined if nothing of it is left. */

@@ -1,4 +1,5 @@
 import type { Droplet, Firewall, FirewallRule } from './cloud';
+import { joinNames } from './joinNames';
 import { SSH_PORT } from './portNumbers';
 
 export interface Service {
@@ -89,7 +90,7 @@ export const describeServices = (services: readonly Service[], hasPlatform: bool
 
 /** Describes `sshFrom` of an exposure. */
 export const describeSshRule = (sshFrom: readonly string[]): string =>
-  `the cloud firewall allows SSH from ${sshFrom.length === 0 ? 'nowhere' : `${sshFrom.join(', ')} only`}`;
+  `the cloud firewall allows SSH from ${sshFrom.length === 0 ? 'nowhere' : `${joinNames(sshFrom)} only`}`;
 
 export const describeSshSources = (sshFrom: readonly string[]): string =>
   `${describeSshRule(sshFrom)}. Connect from there, or add this computer's address to the rule in the control panel.`;

@@ -1,5 +1,6 @@
 import type { Image, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
+import { joinNames } from '../model/joinNames';
 import { obstacle, type Obstacle } from '../model/obstacles';
 import type { Planning } from '../ports/planning';
 
@@ -26,7 +27,7 @@ export function checkImage(
   if (image.regionSlugs.length > 0 && !image.regionSlugs.includes(spec.regionSlug)) {
     found.push(
       obstacle(
-        `Image ${image.name} is not available in ${spec.regionSlug}. Choose a region that has it: ${image.regionSlugs.join(', ')}.`,
+        `Image ${image.name} is not available in ${spec.regionSlug}. Choose a region that has it: ${joinNames(image.regionSlugs)}.`,
       ),
     );
   }

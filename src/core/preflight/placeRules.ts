@@ -1,6 +1,7 @@
 import type { Region, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney } from '../model/cost';
+import { joinNames } from '../model/joinNames';
 import { obstacle, type Obstacle } from '../model/obstacles';
 import type { Planning } from '../ports/planning';
 
@@ -36,7 +37,7 @@ function suggestRegions(regions: readonly Region[], spec: ClusterSpec): string {
     .filter((region) => region.isAvailable && hasUserData(region))
     .filter(({ sizeSlugs }) => sizeSlugs.length === 0 || sizeSlugs.includes(spec.sizeSlug))
     .map(({ slug }) => slug);
-  return fitting.length === 0 ? 'No other region works either.' : `Choose one of: ${fitting.join(', ')}.`;
+  return fitting.length === 0 ? 'No other region works either.' : `Choose one of: ${joinNames(fitting)}.`;
 }
 
 export function checkSize(sizes: readonly Size[], spec: ClusterSpec, planning: Planning): Obstacle[] {

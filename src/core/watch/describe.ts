@@ -1,5 +1,6 @@
 import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
+import { joinNames } from '../model/joinNames';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import {
   ABILITIES,
@@ -148,7 +149,7 @@ function describeProblems(
   const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
   const unexpectedDroplets = others.filter((node) => !knownIds.has(node.dropletId));
   if (unexpectedDroplets.length > 0 && cluster.activity === undefined) {
-    const names = unexpectedDroplets.map((node) => node.name).join(', ');
+    const names = joinNames(unexpectedDroplets.map((node) => node.name));
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
     const remedy = unexpectedDropletRemedy(cluster, unexpectedDroplets, seen.members);
     problems.push(`Unexpected ${machineWord(cluster.spec)}s with the cluster's tag: ${names}.${billed} ${remedy}`);

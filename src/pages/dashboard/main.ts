@@ -2,7 +2,15 @@ import 'uplot/dist/uPlot.min.css';
 import '../shared/base.css';
 import './style.css';
 import type { Action, DashboardData } from '../../ui/dashboard/data';
-import { fittingRange, momentAt, RANGE_NAMES, RANGES, reduceTo, type RangeName, type Reduced } from '../../ui/dashboard/reduce';
+import {
+  fittingRange,
+  momentAt,
+  RANGE_NAMES,
+  RANGES,
+  reduceTo,
+  type RangeName,
+  type Reduced,
+} from '../../ui/dashboard/reduce';
 import { describeAvailability } from './availability';
 import { Charts } from './charts';
 import { button, element, setText } from '../shared/dom';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/appRules';
 import { SHARED_QUOTA } from '../../core/model/certificates';
-import { canHaveHttps } from '../calls/needs';
+import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';

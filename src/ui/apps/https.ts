@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/https';
 import type { Arguments } from '../arguments';
-import { canHaveHttps } from '../calls/needs';
+import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';
 import { describeCertificate } from '../describeCertificate';
 import { choose, confirm, tell } from '../dialogs';

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { ownerName } from '../../core/machines/owner';
 import { addPrices, formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';
+import { joinNames } from '../../core/model/joinNames';
 import type { Billed } from '../../core/model/requests';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { Operator } from '../../core/operator';
@@ -87,5 +88,5 @@ function describe(billed: BilledDroplets | undefined): string {
   const { clusters, where } = billed;
   const droplets = clusters.reduce((sum, each) => sum + each.droplets, 0);
   const money = formatPrice(addPrices(clusters));
-  return `${count(droplets, 'droplet')} of ${clusters.map((b) => b.clusterId).join(', ')} cost ${money}${where}.`;
+  return `${count(droplets, 'droplet')} of ${joinNames(clusters.map((b) => b.clusterId))} cost ${money}${where}.`;
 }

@@ -54,7 +54,8 @@ export function reduceTo(
       if (value === null) return;
       if (slot >= 0 && slot < count) highest[slot] = Math.max(value, highest[slot] ?? 0);
       const next = times[i + 1] ?? Infinity;
-      if (next - time <= MAX_PAUSE) highest.fill(value, Math.max(0, slot + 1), Math.max(0, Math.floor(next / step) - first));
+      if (next - time <= MAX_PAUSE)
+        highest.fill(value, Math.max(0, slot + 1), Math.max(0, Math.floor(next / step) - first));
     });
     return isCurrent ? [...highest, values[last] ?? null] : highest;
   };

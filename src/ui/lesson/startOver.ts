@@ -1,5 +1,6 @@
 import { isDisposable, isSimulated, type ClusterSpec } from '../../core/model/cluster';
 import { invalidInput } from '../../core/model/errors';
+import { joinNames } from '../../core/model/joinNames';
 import type { Operator } from '../../core/operator';
 import { readArguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
@@ -43,7 +44,7 @@ async function findStart(
     if (spec !== undefined) return spec;
     if (practice.length === 1) return practice[0]?.id;
     if (call.by === 'program') {
-      const ids = practice.map(({ id }) => id).join(', ');
+      const ids = joinNames(practice.map(({ id }) => id));
       throw invalidInput(`"cluster" is missing, and there are several practice clusters: ${ids}.`);
     }
   }

@@ -9,7 +9,8 @@ export class TypedAhead {
   add(text: string): void {
     const after = text.lastIndexOf('\x03') + 1;
     const before = after > 0 ? '' : this.#text;
-    this.#text = before === undefined || before.length + text.length > MAX_LENGTH ? undefined : before + text.slice(after);
+    this.#text =
+      before === undefined || before.length + text.length > MAX_LENGTH ? undefined : before + text.slice(after);
   }
 
   /** Returns the text once. */

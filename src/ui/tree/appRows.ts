@@ -90,7 +90,10 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Owner', app.owner === '' ? undefined : app.owner],
-      ['Address', cluster.domain === undefined ? undefined : `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`],
+      [
+        'Address',
+        cluster.domain === undefined ? undefined : `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`,
+      ],
     ]),
     screenReaderText: 'App',
     // The details are read while the row is open.

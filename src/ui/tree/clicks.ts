@@ -15,7 +15,10 @@ export class Clicks implements vscode.Disposable {
     let click = this.#known.get(key);
     if (click === undefined) {
       const id = `_deis.click.${randomUUID()}`;
-      click = { id, registration: vscode.commands.registerCommand(id, () => vscode.commands.executeCommand(command, ...values)) };
+      click = {
+        id,
+        registration: vscode.commands.registerCommand(id, () => vscode.commands.executeCommand(command, ...values)),
+      };
       this.#known.set(key, click);
     }
     return { command: click.id, title };

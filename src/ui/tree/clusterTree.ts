@@ -132,7 +132,9 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     const clusters = this.operator.snapshots();
     const failures = clusters.flatMap(failuresOf);
     this.#view.badge =
-      failures.length === 0 ? undefined : { value: failures.length, tooltip: `${count(failures.length, 'problem')}: ${joinNames(failures)}` };
+      failures.length === 0
+        ? undefined
+        : { value: failures.length, tooltip: `${count(failures.length, 'problem')}: ${joinNames(failures)}` };
     setMenuKeys(this.operator, this.#view.visible);
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
     const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;

@@ -65,7 +65,10 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   return new Row({
     id: rowId(cluster, node),
     label: node.name,
-    description: parts.filter((part) => part !== undefined).slice(0, MAX_PARTS).join(' · '),
+    description: parts
+      .filter((part) => part !== undefined)
+      .slice(0, MAX_PARTS)
+      .join(' · '),
     icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
     context: nodeContext(cluster, node),
     target: nodeTarget(cluster, node),

@@ -1,4 +1,5 @@
 import type { ConfigChanges } from '../../../core/model/apps';
+import { joinNames } from '../../../core/model/joinNames';
 import { looksLikeTime } from '../clients/controller';
 import { configKeyProblem, configValueProblem, OTHER_TIME_FORMATS } from './appRules';
 
@@ -48,7 +49,7 @@ function timeProblem(
 ): string | undefined {
   const names = Object.keys(timesOf(config));
   if (names.length === 0) return undefined;
-  return `Deis can't release ${app} with a value that looks like a date or a time: ${names.join(', ')}. ${advice}`;
+  return `Deis can't release ${app} with a value that looks like a date or a time: ${joinNames(names)}. ${advice}`;
 }
 
 /** Why a release with this configuration would fail, or run without it. `advice` replaces the advice to change it. */

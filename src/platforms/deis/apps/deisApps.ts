@@ -8,6 +8,7 @@ import * as rules from './appRules';
 import { askController } from './askController';
 import { callController, sendOnce } from './callController';
 import { changeConfig } from './changeConfig';
+import { describeRunning } from './describeRunning';
 import { imageProblem } from './imageName';
 import { followLogs, readLogs } from './logs';
 import { rollBack } from './rollBack';
@@ -85,13 +86,7 @@ export const deisApps: PlatformApps = {
   run: runInApp,
 };
 
-/** `2 of 4 processes are up`. */
 const countRunning =
   (app: string, wanted?: App['structure']) =>
-  async (controller: Controller): Promise<string> => {
-    const all = await controller.listProcesses(app);
-    const processes = wanted === undefined ? all : all.filter(({ type }) => wanted[type] !== undefined);
-    const total =
-      wanted === undefined ? processes.length : Object.values(wanted).reduce((sum, number) => sum + number, 0);
-    return `${processes.filter(({ state }) => state === 'up').length} of ${total} processes are up`;
-  };
+  async (controller: Controller): Promise<string> =>
+    describeRunning(await controller.listProcesses(app), wanted);

@@ -1,4 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
+import { joinNames } from '../../../core/model/joinNames';
 import { nodeNamed } from '../../../core/nodes/nodes';
 import {
   isUnavailable,
@@ -32,10 +33,10 @@ export const movedUnitsStep = (name: string): Step => ({
       const platform = await readPlatform(run);
       const dead = (await deadStarts.find(platform)).filter(({ isFinal }) => isFinal).map(({ unit }) => unit);
       moving = findMoving(run, name, platform).filter((unit) => !dead.includes(unit));
-      if (moving.length > 0) run.report(`waiting for ${moving.join(', ')}`);
+      if (moving.length > 0) run.report(`waiting for ${joinNames(moving)}`);
       return moving.length === 0;
     };
-    const message = (): string => `Not running 5 minutes after ${name} was removed: ${moving.join(', ')}.`;
+    const message = (): string => `Not running 5 minutes after ${name} was removed: ${joinNames(moving)}.`;
     try {
       await waitFor(run, haveMoved, { timeoutMs: TIMEOUT_MS, message });
     } catch (error) {

@@ -44,7 +44,7 @@ function evaluateImages({ images }: Findings, spec: ClusterSpec): Verdict[] {
 }
 
 const BUILDER_WARNING = warning(
-  `Not found on Docker Hub: ${BUILDER_BASE_IMAGE}. The builder can't run without it, so "git push" can't deploy apps. "deis pull" still works.`,
+  `Not found on Docker Hub: ${BUILDER_BASE_IMAGE}. The builder can't run without it, so "git push" can't deploy apps. Deploy App still builds a folder with a Dockerfile.`,
 );
 
 /** One verdict for each archive that the nodes download, and one for all unit files. */

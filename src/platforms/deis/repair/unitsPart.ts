@@ -1,3 +1,4 @@
+import { joinNames } from '../../../core/model/joinNames';
 import { conditionOf } from '../../../core/model/unitHealth';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
@@ -146,14 +147,14 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
     refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
     const rows = notRunning(state);
     waiting = [...new Set(rows.map(({ unit }) => unit))];
-    run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${waiting.join(', ')}`);
+    run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${joinNames(waiting)}`);
     return waiting.length === 0 && watchdog.isSteady(state.rows);
   };
   await waitFor(run, areRunning, {
     timeoutMs: TIMEOUT_MS,
     maxSilenceMs: SILENCE_MS,
     frequentForMs: TIMEOUT_MS, // A crash is visible for five seconds.
-    message: () => `${waiting.join(', ')} did not start within 30 minutes. Check the journal of the unit.`,
+    message: () => `${joinNames(waiting)} did not start within 30 minutes. Check the journal of the unit.`,
     remedy: 'showLog',
   });
 }

@@ -1,5 +1,6 @@
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
+import { joinNames } from '../../../core/model/joinNames';
 import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
 import { withNode } from '../../../core/nodes/nodes';
 import { isTransient } from '../../../core/plan/retry';
@@ -37,7 +38,7 @@ export const installStep: Step = {
     const missing = notInstalled(await readPlatform(run));
     if (missing.length > 0) {
       throw new ClusterError(
-        `Units missing from fleet after the installation: ${missing.map(({ name }) => name).join(', ')}. ${tryAgain(run)}`,
+        `Units missing from fleet after the installation: ${joinNames(missing.map(({ name }) => name))}. ${tryAgain(run)}`,
         { code: 'unitFailed', remedy: 'resumeSetup' },
       );
     }
@@ -112,7 +113,7 @@ async function lastJobLines(run: Run, count: number): Promise<string[]> {
 async function notInstalledError(run: Run, missing: readonly string[]): Promise<ClusterError> {
   const lines = await lastJobLines(run, 3);
   return new ClusterError(
-    `deisctl did not install ${missing.join(', ') || 'the platform'}.` + `${describeLog(lines)} ${tryAgain(run)}`,
+    `deisctl did not install ${joinNames(missing) || 'the platform'}.` + `${describeLog(lines)} ${tryAgain(run)}`,
     { code: 'timedOut', remedy: 'resumeSetup' },
   );
 }

@@ -1,5 +1,6 @@
 import { describeUnfinished } from '../../../core/model/describeChange';
 import { ClusterError } from '../../../core/model/errors';
+import { joinNames } from '../../../core/model/joinNames';
 import type { JournalNode } from '../../../core/model/journal';
 import { isRunning } from '../../../core/model/unitHealth';
 import { onAnyNode, withNode } from '../../../core/nodes/nodes';
@@ -261,7 +262,7 @@ async function absentNodes(run: Run, state: PlatformState): Promise<ClusterError
   const { nodes, nodeChange } = run.journal.data;
   const absent = nodes.filter(({ privateAddress }) => !present.has(privateAddress ?? ''));
   const fact =
-    `${absent.map(({ name }) => name).join(', ')} ${absent.length === 1 ? 'is' : 'are'} missing from fleet, ` +
+    `${joinNames(absent.map(({ name }) => name))} ${absent.length === 1 ? 'is' : 'are'} missing from fleet, ` +
     "so the platform can't start on every node.";
   const isDeleted = await Promise.all(absent.map((node) => hasNoDroplet(run, node)));
   const deleted = absent.filter((_, i) => isDeleted[i]).map(({ name }) => name);

@@ -1,4 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
+import { joinNames } from '../../../core/model/joinNames';
 import { hasStopped } from '../../../core/model/unitHealth';
 import { SILENCE_MS, waitForNone } from '../../../core/plan/poll';
 import type { Step } from '../../../core/ports/step';
@@ -42,7 +43,7 @@ function endingStep({ verb, title, unitsLeft, words }: Ending): Step {
         timeoutMs: TIMEOUT_MS,
         maxSilenceMs: SILENCE_MS,
         onTimeout: (left) => ({
-          message: `${left.join(', ')} ${words.timedOut} within 30 minutes. Check the log, then try again.`,
+          message: `${joinNames(left)} ${words.timedOut} within 30 minutes. Check the log, then try again.`,
           remedy: 'showLog',
         }),
       });

@@ -1,5 +1,6 @@
 import { BUILDER, isPlatformUnit, isStateful, platformUnits } from '../model/platformUnits';
 import type { ClusterSpec } from '../../../core/model/cluster';
+import { joinNames } from '../../../core/model/joinNames';
 import { wantedRouters } from '../model/routerCount';
 import type { PlatformSnapshot } from '../../../core/model/snapshot';
 import type { FleetSeen } from './fleetSeen';
@@ -43,9 +44,7 @@ export function describePlatformTrouble({ state, missing, stopped }: PlatformSna
   }
 }
 
-const MAX_NAMES = 3;
-
+/** Three names, because this is part of the cluster's summary. */
 function nameSome(names: readonly string[]): string {
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return `${names.slice(0, MAX_NAMES).join(', ')}${more} ${names.length === 1 ? 'is' : 'are'}`;
+  return `${joinNames(names, 3)} ${names.length === 1 ? 'is' : 'are'}`;
 }

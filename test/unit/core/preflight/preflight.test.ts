@@ -261,7 +261,7 @@ describe('Preflight of downloads', () => {
   it('A missing image of the builder is only a warning', () => {
     const found = find({ images: images(['heroku/cedar:14'], { state: 'missing' }) });
 
-    assertOnly(found, /The builder can't run without it.*"deis pull" still works/, true);
+    assertOnly(found, /The builder can't run without it.*Deploy App still builds a folder with a Dockerfile/, true);
   });
 
   it('Without a platform, its images are not needed', () => {
@@ -278,6 +278,7 @@ describe('Preflight of downloads', () => {
 
   it('All checks that failed for the same reason share one warning', () => {
     const unknown: Finding = { state: 'unknown', reason: 'status 503' };
+    const firstTen = neededImages(SPEC).slice(0, 10);
     const found = find({ images: all(neededImages(SPEC), unknown), sizes: failure('rateLimited', 'Wait 60 seconds.') });
 
     assert.deepEqual(
@@ -286,7 +287,7 @@ describe('Preflight of downloads', () => {
         [true, 'Not checked (too many requests): size s-1vcpu-1gb.'],
         [
           true,
-          'Not checked (status 503): container image deis/builder:v1.13.4, container image deis/controller:v1.13.4, container image deis/database:v1.13.4, container image deis/logger:v1.13.4 and 10 more.',
+          `Not checked (status 503): ${firstTen.map(({ name }) => `container image ${name}`).join(', ')} and 4 more.`,
         ],
       ],
     );

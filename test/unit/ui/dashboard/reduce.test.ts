@@ -41,7 +41,9 @@ describe('The values of the dashboard', () => {
   };
 
   it('The dashboard opens on the shortest time that shows all values, from 15 minutes up', () => {
-    const opened = [[], [2, 0], [40, 0], [300], [1000, 0], [3000], [50_000, 0]].map((ago) => fittingRange(history(...ago)));
+    const opened = [[], [2, 0], [40, 0], [300], [1000, 0], [3000], [50_000, 0]].map((ago) =>
+      fittingRange(history(...ago)),
+    );
 
     assert.deepEqual(opened, ['15 minutes', '15 minutes', '1 hour', '6 hours', '24 hours', '7 days', '30 days']);
   });

@@ -48,6 +48,8 @@ export const PORTS = {
   images: 5002,
   peers: 5003,
 } as const;
+/** The only user at `PORTS.git`. */
+export const GIT_USER = 'deis-git';
 /** Where Docker publishes the processes of apps, on the private address. */
 export const TASK_PORTS = { first: 32_768, last: 60_999 } as const;
 
@@ -227,6 +229,12 @@ export const App = v.object({
 });
 export type App = v.InferOutput<typeof App>;
 
+/** `hostKey` is the public line that all nodes show at `PORTS.git`. */
+const GitAccess = v.object({
+  hostKey: v.pipe(v.string(), v.regex(/^ssh-ed25519 [\w+/]+$/)),
+  keys: v.array(v.object({ line: v.string(), comment: v.string(), fingerprint: v.string(), addedAt: v.number() })),
+});
+
 const Invitation = v.object({ swarmId: text(100), token: text(200), address: Address });
 
 /** All can be repeated, except that `createApp` then says `taken`. They end within 30 s; those of membership within 120 s. */
@@ -243,6 +251,11 @@ export const CALLS = {
   removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
   ...HTTPS_CALLS,
+
+  gitAccess: { input: Nothing, result: GitAccess },
+  /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */
+  addGitKey: { input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(whole(1, 65_535)) }), result: GitAccess },
+  removeGitKey: { input: v.object({ fingerprint: text(100) }), result: GitAccess },
 
   /** Makes this node the first manager. */
   init: { input: Nothing, result: Nothing },

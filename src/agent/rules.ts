@@ -17,6 +17,11 @@ export const LIMITS = {
   /** A Dockerfile or a Procfile. */
   textFileBytes: 256_000,
   archiveBytes: 2 ** 30,
+  /** Of one git push, packed and with its history. */
+  pushBytes: 2 ** 29,
+  /** Files and folders of a pushed commit, before .dockerignore. */
+  commitFiles: 200_000,
+  gitKeys: 50,
   requestBytes: 2 ** 21,
   logLines: 10_000,
   /** Longer lines of a log or a build are split. */

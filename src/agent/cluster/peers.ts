@@ -23,6 +23,8 @@ export type Report = v.InferOutput<typeof Report>;
 /** How far a node has followed the changes of one app. */
 const Progress = v.object({
   tags: v.array(v.string()),
+  /** Of the git keys that the node accepts. */
+  gitRevision: v.optional(v.number()),
   imageProblem: v.optional(v.string()),
   /** What the router serves. Absent while it does not run. */
   routed: v.optional(

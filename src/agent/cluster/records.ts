@@ -6,7 +6,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
-import { AppName, Domain } from '../protocol';
+import { AppName, CALLS, Domain } from '../protocol';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
@@ -49,7 +49,18 @@ const ClusterRecord = v.looseObject({
   recoveredAt: v.optional(v.number()),
 });
 
+/** The private host key is a secret. `revision` grows with each change. */
+const GitRecord = v.looseObject({
+  kind: v.literal('git'),
+  revision: v.number(),
+  hostKey: v.object({ privateFile: v.string(), publicLine: v.string() }),
+  keys: CALLS.gitAccess.result.entries.keys,
+  appPort: v.optional(v.number()),
+});
+export type GitRecord = v.InferOutput<typeof GitRecord>;
+
 export const State = v.object({
+  git: v.optional(GitRecord),
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
   domains: v.array(DomainRecord),
@@ -57,7 +68,7 @@ export const State = v.object({
   certificates: v.optional(v.array(CertificateRecord)),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord = HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+type AnyRecord = GitRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
   tag: v.string(),
@@ -82,6 +93,7 @@ export const Config = v.object({
 export const newId = (): string => randomBytes(12).toString('hex');
 
 const CLUSTER_NAME = 'deis.cluster';
+const GIT_NAME = 'deis.git';
 const appName = (app: string): string => `deis.app.${app}`;
 const releaseName = (id: string): string => `deis.release.${id}`;
 /** A name has 64 characters at most. */
@@ -128,6 +140,7 @@ export async function readState(idleMs = 10_000): Promise<State> {
   const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
   return {
     cluster: records.find((record) => v.is(ClusterRecord, record)),
+    git: records.find((record) => v.is(GitRecord, record)),
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
@@ -147,6 +160,12 @@ export const storeRecovery = (at: number): Promise<unknown> =>
     ...record,
     recoveredAt: Math.max(at, (record.recoveredAt ?? 0) + 1),
   }));
+
+export const createGitRecord = (hostKey: GitRecord['hostKey']): Promise<boolean> =>
+  createRecord(GIT_NAME, { kind: 'git', revision: 0, hostKey, keys: [] });
+
+export const updateGit = (edit: (record: GitRecord) => GitRecord): Promise<GitRecord> =>
+  update(GIT_NAME, GitRecord, edit);
 
 export const noSuchApp = (app: string): AgentError =>
   new AgentError('notFound', `There is no app named ${app}. Create it first.`);

@@ -1,5 +1,5 @@
 import { lineFailure } from '../../core/apps/buildFailure';
-import { findProblem, parseDockerfile } from '../../core/apps/dockerfile';
+import { findProblem, parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
 import { readPorts } from '../../core/apps/exposedPorts';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
 
@@ -9,7 +9,7 @@ export async function packFolder(
   { folder, dockerfile }: { readonly folder: string; readonly dockerfile: string },
   signal: AbortSignal,
   warn: (text: string) => void,
-): Promise<{ packed: PackedFolder; port: number | undefined }> {
+): Promise<{ packed: PackedFolder; port: number | undefined; instructions: readonly Instruction[] }> {
   const instructions = parseDockerfile(dockerfile);
   const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
@@ -17,5 +17,5 @@ export async function packFolder(
   if (!packed.names.includes('Procfile') && (await folders.readText(folder, 'Procfile')) !== undefined)
     warn('the Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
   // The image does not tell its own EXPOSE from that of its base.
-  return { packed, port: readPorts(dockerfile, true).port };
+  return { packed, instructions, port: readPorts(dockerfile, true).port };
 }

@@ -1,5 +1,6 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
 import { ACME_HOOK } from '../https/uacme';
+import { GIT_FILES } from '../git/sshd';
 import { BUILD_SLICE } from '../images/builder';
 import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry';
 import { AGENT_PATH, UNITS } from '../protocol';
@@ -141,6 +142,7 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },
+  ...GIT_FILES,
   {
     path: '/etc/systemd/journald.conf.d/deis.conf',
     text: '[Journal]\nSystemMaxUse=100M\nRuntimeMaxUse=16M\n',

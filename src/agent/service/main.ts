@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { runInTerminal } from '../apps/oneOff';
 import { addressesOf, readKnown } from '../cluster/clusterView';
 import { AgentError, errorEvent, messageOf } from '../errors';
+import { say } from '../git/askAgent';
 import { applyFirewall } from '../node/firewall';
 import { install } from '../node/install';
 import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, type JobEvent } from '../protocol';
@@ -56,6 +57,11 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'job':
         await relayJob();
         return 0;
+      // Loaded here, so that the service does not keep them in memory.
+      case 'git-session':
+        return await (await import('../git/session')).runSession();
+      case 'git-hook':
+        return await (await import('../git/hook')).runHook();
       case 'terminal':
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       default:
@@ -65,6 +71,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
     }
   } catch (error) {
     if (command === 'job' || command === 'install') await print(errorEvent(error));
+    else if (command.startsWith('git-')) say(`Error: ${messageOf(error)}`);
     else log(messageOf(error));
     return 1;
   }

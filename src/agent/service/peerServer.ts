@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import * as v from 'valibot';
 import type { Agent } from '../apps/agent';
 import { LogQuery, sendOwnLogs } from '../apps/ownLogs';
+import { readServedRevision } from '../git/keys';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
 import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
@@ -25,11 +26,13 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
   };
 }
 
-function readProgress({ images, router }: Agent, app: string): Progress {
+async function readProgress({ images, router }: Agent, app: string): Promise<Progress> {
+  const gitRevision = await readServedRevision();
   const { served } = router;
   const route = served?.routes.find((candidate) => candidate.app === app);
   return {
     tags: [...images.stored],
+    gitRevision,
     imageProblem: images.problem,
     routed: served && {
       domain: served.domain,
@@ -47,7 +50,7 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   const isTrusted =
     secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
   if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
-  else if (pathname === '/progress') reply.write(JSON.stringify(readProgress(agent, searchParams.get('app') ?? '')));
+  else if (pathname === '/progress') reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
   else if (pathname === '/logs' && isTrusted)
     await sendOwnLogs(v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
       reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);

@@ -17,6 +17,7 @@ import { readApp, readRelease } from '../cluster/records';
 import { AgentError } from '../errors';
 import { disableHttps, enableHttps } from '../https/httpsCalls';
 import { readTerms } from '../https/uacme';
+import { addGitKey, readGitAccess, removeGitKey } from '../git/keys';
 import type { Job } from '../job';
 import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
 import { readApps, readStatus } from './status';
@@ -38,6 +39,10 @@ const HANDLERS: Handlers = {
   readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
   enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
   disableHttps: ({ peers }) => disableHttps(peers),
+
+  gitAccess: readGitAccess,
+  addGitKey: (agent, _, input) => addGitKey(agent, input),
+  removeGitKey: (agent, _, input) => removeGitKey(agent, input),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: (agent) => invite(agent.address),

@@ -5,6 +5,7 @@ import type { Agent } from '../apps/agent';
 import { removeAbandonedCommands } from '../apps/oneOff';
 import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
 import { Peers } from '../cluster/peers';
+import { serveGit } from './gitSocket';
 import { createPeerServer } from './peerServer';
 import { Upkeep } from './upkeep';
 import { messageOf } from '../errors';
@@ -88,6 +89,7 @@ export async function serve(address: string, user: string): Promise<void> {
     walledOff = members.join();
   };
   repeat('firewall', 5 * SECOND, wallOffMembers, memberHints);
+  serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });
   await once(createSocketServer(agent).listen(SOCKET_PATH), 'listening');

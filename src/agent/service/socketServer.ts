@@ -30,7 +30,9 @@ export async function splitRequest(stream: AsyncIterable<Buffer>): Promise<{ lin
   return { line: head.toString('utf8', 0, end), body: body() };
 }
 
-async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
+type Handle = (job: Job, line: string, isJob: boolean) => Promise<unknown>;
+
+async function answer(handle: Handle, request: IncomingMessage, reply: ServerResponse): Promise<void> {
   const isJob = request.url === JOB_PATH;
   const signal = signalOf(reply);
   const send = (event: JobEvent): void => {
@@ -42,7 +44,7 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   try {
     const { line, body } = await splitRequest(request);
     const job = { signal, body, send, drained: () => drained(reply) };
-    send({ event: 'done', result: await handleRequest(agent, job, parseRequest(line, isJob ? JOBS : CALLS)) });
+    send({ event: 'done', result: await handle(job, line, isJob) });
   } catch (error) {
     send(errorEvent(error));
   } finally {
@@ -51,6 +53,10 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   }
 }
 
+/** A request is one line and a body. The reply is a line for each event. */
+export const createLineServer = (handle: Handle): Server =>
+  createServer({ requestTimeout: 0 }, (request, reply) => void answer(handle, request, reply));
+
 /** Serves calls and jobs. Jobs run here, not in the SSH session, so that one that is cut off is still undone. */
 export const createSocketServer = (agent: Agent): Server =>
-  createServer({ requestTimeout: 0 }, (request, reply) => void answer(agent, request, reply));
+  createLineServer((job, line, isJob) => handleRequest(agent, job, parseRequest(line, isJob ? JOBS : CALLS)));

@@ -1,8 +1,8 @@
+import { packFolder } from '../../../agent/images/packFolder';
 import type { Step } from '../../../agent/protocol';
 import { asksForLogin, imageNameProblem } from '../../../agent/rules';
-import { BuildFailure, lineFailure } from '../../../core/apps/buildFailure';
-import { baseImageOf, findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
-import { readPorts } from '../../../core/apps/exposedPorts';
+import { BuildFailure } from '../../../core/apps/buildFailure';
+import { baseImageOf } from '../../../core/apps/dockerfile';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
@@ -59,18 +59,10 @@ async function deployFolder(
     const reason = dockerfile === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
   }
-  const instructions = parseDockerfile(dockerfile);
-  const problem = findProblem(instructions);
-  if (problem !== undefined) throw lineFailure(problem);
   context.report('Reading the folder', 0.05);
-  const packed = await folders.pack(folder, run.signal);
-  if (!packed.names.includes('Procfile') && (await folders.readText(folder, 'Procfile')) !== undefined) {
-    context.write(
-      'Warning: the Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.\n',
-    );
-  }
-  // The image does not tell its own EXPOSE from that of its base.
-  const port = given ?? readPorts(dockerfile, true).port;
+  const warn = (text: string): void => context.write(`Warning: ${text}\n`);
+  const { packed, instructions, port: named } = await packFolder(folders, { folder, dockerfile }, run.signal, warn);
+  const port = given ?? named;
   const images = instructions.flatMap((instruction) => baseImageOf(instruction) ?? []);
   const findRefused = (error: unknown): string | undefined => {
     if (!(error instanceof BuildFailure) || !asksForLogin(error.message)) return undefined;

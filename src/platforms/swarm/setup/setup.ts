@@ -36,7 +36,7 @@ export const swarmSetup: PlatformSetup = {
   form: () => [baseStep, agentStep, swarmStep],
   install: () => [domainStep()],
   // A router without a certificate may refuse port 443.
-  answeringPorts: () => Promise.resolve([PORTS.router]),
+  answeringPorts: () => Promise.resolve([PORTS.router, PORTS.git]),
   afterBoot: {
     votes: {
       id: 'manager',

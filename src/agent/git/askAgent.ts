@@ -1,0 +1,44 @@
+import { Readable } from 'node:stream';
+import * as v from 'valibot';
+import { AgentError } from '../errors';
+import { JOB_PATH, JobEvent } from '../protocol';
+import { open } from '../system/http';
+import { jsonLines } from '../system/lines';
+import { PushResult, type PushRequest } from './pushes';
+import { GIT_SOCKET } from './sshd';
+
+/** Writes a line to the user's terminal, which a build must not control. */
+export function say(text: string): void {
+  // eslint-disable-next-line no-control-regex -- colours
+  process.stderr.write(`${text.replaceAll(/\u001b\[[\d;]*[A-Za-z]/g, '').replaceAll(/[^\P{Cc}\t]/gu, ' ')}\n`);
+}
+
+/** Shows the agent's progress. Resolves with the lines that end the push. */
+export async function askAgent(request: PushRequest, archive: AsyncIterable<Buffer> | [] = []): Promise<string[]> {
+  let failure: unknown;
+  async function* chunks(): AsyncGenerator<Buffer> {
+    yield Buffer.from(`${JSON.stringify(request)}\n`);
+    yield* archive;
+  }
+  const body = Readable.from(chunks(), { objectMode: false }).on('error', (error) => (failure = error));
+  // With keep-alive, the agent can refuse a push while its archive is still on the way.
+  const ask = { method: 'POST', headers: { connection: 'keep-alive' }, body, idleMs: 0 } as const;
+  let step = '';
+  try {
+    for await (const line of jsonLines(await open({ socketPath: GIT_SOCKET }, JOB_PATH, ask))) {
+      const event = v.parse(JobEvent, line);
+      if (event.event === 'done') return v.parse(PushResult, event.result).lines;
+      if (event.event === 'output') say(event.text);
+      if (event.event === 'warning') say(`Warning: ${event.text}`);
+      if (event.event === 'step' && event.text !== step) say(`-----> ${(step = event.text)}`);
+      if (event.event !== 'error') continue;
+      // The lines of a build or a command have been shown.
+      if (!['buildFailed', 'releaseCommandFailed'].includes(event.code)) event.lines?.forEach((text) => say(text));
+      throw new AgentError(event.code, event.message);
+    }
+  } catch (error) {
+    if (error instanceof AgentError) throw error;
+    if (failure instanceof Error) throw failure;
+  }
+  throw new AgentError('agentDown', 'The agent on this node does not answer. Look at the app, then push again.');
+}

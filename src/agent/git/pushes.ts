@@ -1,0 +1,62 @@
+/** All that the git user may ask of the agent, and the agent's answers. */
+import * as v from 'valibot';
+import type { Agent } from '../apps/agent';
+import { deployArchive } from '../apps/appJobs';
+import { readState, type State } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError } from '../errors';
+import type { Job } from '../job';
+import { AppName, JOBS } from '../protocol';
+import { defaultHost } from '../routing/routes';
+
+const { source, port } = JOBS.deployArchive.input.entries;
+
+/** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
+export const PushRequest = v.object({
+  app: AppName,
+  fingerprint: v.pipe(v.string(), v.maxLength(100)),
+  deploy: v.optional(v.object({ source, port })),
+});
+export type PushRequest = v.InferOutput<typeof PushRequest>;
+
+/** What the push ends with. */
+export const PushResult = v.object({ lines: v.array(v.string()) });
+
+/** Waits out an election, unless too few nodes live for one. */
+async function readCurrentState({ view, peers }: Agent, job: Job): Promise<State> {
+  if (!view.hasQuorum && peers.hasAskedAll && 2 * peers.living.length <= view.known.members.length) {
+    const reached = `This node reaches ${peers.living.length} of ${view.known.members.length} nodes`;
+    throw new AgentError('noQuorum', `${reached}, too few for a change. Power on the others, or push to another node.`);
+  }
+  const notice = setTimeout(() => job.send({ event: 'step', step: 'upload', text: 'Waiting for a leader' }), 2_000);
+  return await patiently(() => readState(5_000), job.signal).finally(() => clearTimeout(notice));
+}
+
+export function describeRelease(state: State, app: string, version: number): string[] {
+  const scale = state.apps.find(({ name }) => name === app)?.scale ?? {};
+  const released = `Released v${version} of ${app}`;
+  if (scale['web'] === undefined) return [`${released}. It has no web process, and so no address.`];
+  const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
+  const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
+  return [
+    scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : `${released}.`,
+    ...hosts.flat().map((host) => `http://${host}${port}`),
+  ];
+}
+
+export async function handlePush(
+  agent: Agent,
+  job: Job,
+  { app, fingerprint, deploy }: PushRequest,
+): Promise<v.InferOutput<typeof PushResult>> {
+  const state = await readCurrentState(agent, job);
+  // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
+  if (state.git?.keys.some((key) => key.fingerprint === fingerprint) !== true)
+    throw new AgentError('notFound', 'Your key was removed from the cluster. Run Add Git Key to push again.');
+  if (!state.apps.some(({ name }) => name === app))
+    throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
+  if (deploy === undefined) return { lines: [] };
+  const { version } = await deployArchive(agent, job, { app, ...deploy });
+  // The app is released: nothing may reject the push now.
+  return { lines: describeRelease(await readState().catch(() => agent.view.known.state), app, version) };
+}

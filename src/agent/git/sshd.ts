@@ -1,0 +1,73 @@
+/**
+ * git push comes in through a second sshd, which has nothing to do with the node's own. It runs without root, so it can log in its
+ * own user only, and it runs one command whatever the client asks for.
+ */
+import { AGENT_PATH, GIT_USER, PORTS } from '../protocol';
+import { RUN_FOLDER } from '../system/files';
+
+export const GIT_UNIT = 'deis-git.service';
+/** Open to the git user. It serves pushes and nothing else. */
+export const GIT_SOCKET = `${RUN_FOLDER}/git.sock`;
+/** In memory, so that a full disk can't keep a removed key. The agent writes them again at each boot. */
+export const HOST_KEY_FILE = `${RUN_FOLDER}/git-host-key`;
+export const KEYS_FILE = `${RUN_FOLDER}/git-keys`;
+/** Has the fingerprint of the key that has logged in. */
+export const KEY_VARIABLE = 'DEIS_GIT_KEY';
+
+const CONFIG_FILE = '/etc/deis/git/sshd_config';
+
+const CONFIG = `Port ${PORTS.git}
+AddressFamily inet
+HostKey ${HOST_KEY_FILE}
+PidFile none
+AllowUsers ${GIT_USER}
+AuthenticationMethods publickey
+AuthorizedKeysFile ${KEYS_FILE}
+PasswordAuthentication no
+KbdInteractiveAuthentication no
+UsePAM no
+# An ssh-agent offers all its keys.
+MaxAuthTries 30
+LoginGraceTime 60
+# Many users may share an address, as behind the port of a local cluster. One wrong key would lock them all out.
+PerSourcePenalties no
+
+ForceCommand exec /usr/bin/node ${AGENT_PATH} git-session
+DisableForwarding yes
+PermitTTY no
+PermitTunnel no
+PermitUserRC no
+PermitUserEnvironment ${KEY_VARIABLE}
+
+ClientAliveInterval 15
+ClientAliveCountMax 4
+ChannelTimeout session=10m
+UnusedConnectionTimeout 1m
+`;
+
+const UNIT = `[Unit]
+Description=SSH server for git push
+# The agent writes the file, and starts the server.
+ConditionPathExists=${HOST_KEY_FILE}
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/usr/sbin/sshd -D -e -f ${CONFIG_FILE}
+User=${GIT_USER}
+Restart=always
+RestartSec=5
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=yes
+PrivateTmp=yes
+Nice=10
+MemoryMax=50%
+OOMPolicy=continue
+OOMScoreAdjust=500
+TasksMax=512
+`;
+
+export const GIT_FILES = [
+  { path: CONFIG_FILE, text: CONFIG, unit: GIT_UNIT },
+  { path: `/etc/systemd/system/${GIT_UNIT}`, text: UNIT, unit: GIT_UNIT },
+];

@@ -1,0 +1,43 @@
+import { stat } from 'node:fs/promises';
+import { invalidInput } from '../../core/model/errors';
+import type { Repository, UserRepositories } from '../../core/ports/userTools';
+import { checkVersion, readGitFolder, runGitOrThrow } from './repository';
+import { runGit, type GitRun } from './runGit';
+
+/** `findProgram` resolves with the path of git, or with its name if it is on the PATH. */
+export const createRepositories = (findProgram: () => Promise<string>): UserRepositories => ({
+  read: async (folder, signal) => await read({ program: await findProgram(), folder, signal }),
+
+  async setRemote(folder, name, url, signal) {
+    const run = { program: await findProgram(), folder, signal };
+    if ((await read(run)).remotes.has(name)) {
+      // It fails if there is none.
+      await runGit(['config', '--unset-all', `remote.${name}.pushurl`], run);
+      await runGitOrThrow(['config', '--replace-all', `remote.${name}.url`, url], run);
+    } else await runGitOrThrow(['remote', 'add', name, url], run);
+    // There is nothing to fetch, and `git fetch --all` would fail.
+    await runGitOrThrow(['config', `remote.${name}.skipFetchAll`, 'true'], run);
+  },
+});
+
+async function read(run: GitRun): Promise<Repository> {
+  const { folder } = run;
+  if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
+    throw invalidInput(`${folder} is not a folder. Choose the folder of the app.`);
+  await checkVersion(run);
+  const found = await readGitFolder(run);
+  if (found === undefined) throw invalidInput(`${folder} is not a git repository. Run git init there, and commit.`);
+  if (found.prefix !== '')
+    throw invalidInput(
+      `${folder} is only a part of a repository, and git push sends all of it. Choose the repository's top, or use Deploy App.`,
+    );
+  const branch = (await runGit(['symbolic-ref', '--short', '--quiet', 'HEAD'], run)).stdout.trim();
+  const { stdout } = await runGit(['config', '-z', '--get-regexp', String.raw`^remote\..*\.(push)?url$`], run);
+  const entries = [...stdout.matchAll(/remote\.([^\n]*)\.(url|pushurl)\n([^\0]*)\0/g)];
+  const urls = (name: string, kind: string): string[] =>
+    entries.flatMap((entry) => (entry[1] === name && entry[2] === kind ? (entry[3] ?? '') : []));
+  const remotes = new Map(
+    entries.map(([, name = '']) => [name, urls(name, urls(name, 'pushurl').length > 0 ? 'pushurl' : 'url')]),
+  );
+  return { ...(branch !== '' && { branch }), remotes };
+}

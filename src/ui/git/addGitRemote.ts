@@ -1,0 +1,110 @@
+import path from 'node:path';
+import * as vscode from 'vscode';
+import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
+import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/remoteName';
+import { suggestAppName } from '../../core/model/appRules';
+import { invalidInput } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import { askForAppName } from '../apps/askForAppName';
+import { requireTrust } from '../apps/deployArguments';
+import type { Arguments } from '../arguments';
+import type { Command } from '../calls/services';
+import { choose } from '../dialogs';
+import { withProgress } from '../progress';
+import { Target } from '../target';
+import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
+import { ADDING_A_KEY, findGitCluster } from './gitKeys';
+
+const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'confirmed'];
+
+/** Prepares a repository and the cluster for `git push deis main`. */
+export const addGitRemote: Command = async (services, call) => {
+  if (call.by === 'program') call.args.allow(...ARGUMENTS).confirmed(ADDING_A_KEY);
+  requireTrust();
+  const cluster = await findGitCluster(services, call, 'To which cluster do you want to push?');
+  if (cluster === undefined) return undefined;
+  const core = await services.operator.get();
+  const plan = await (call.by === 'program'
+    ? readPlan(core, cluster, call.args)
+    : askForPlan(core, cluster, call.target?.app?.name));
+  if (plan === undefined) return undefined;
+  const key = await (call.by === 'program'
+    ? readKeyArgument(core, call.args)
+    : askForKey(core, core.git.keysOf(cluster.id) ?? []));
+  if (key === undefined) return undefined;
+  const added = await withProgress(`Adding the remote ${plan.name}`, (context) =>
+    core.git.addRemote(cluster.id, plan, key, context),
+  );
+  if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
+  void showNextStep(cluster, plan, key, added);
+  return undefined;
+};
+
+const planRemote = ({ git }: Operator, { id }: ClusterSnapshot, request: RemoteRequest): Promise<RemotePlan> =>
+  withProgress('Reading the repository', ({ signal }) => git.planRemote(id, request, signal));
+
+async function readPlan(core: Operator, cluster: ClusterSnapshot, args: Arguments): Promise<RemotePlan> {
+  const [app, folder, name] = [args.string('app'), args.absolutePath('folder'), args.string('remote', DEFAULT_REMOTE)];
+  const mayReplace = args.boolean('replace', false);
+  const plan = await planRemote(core, cluster, { app, folder, name });
+  if (plan.replaces === undefined || mayReplace) return plan;
+  throw invalidInput(`The remote ${name} leads to ${plan.replaces}. Pass another "remote", or "replace": true.`);
+}
+
+async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: string): Promise<RemotePlan | undefined> {
+  const folder = await askForFolder();
+  if (folder === undefined) return undefined;
+  const app = given ?? (await askForApp(core, cluster, path.basename(folder)));
+  if (app === undefined) return undefined;
+  for (let name: string | undefined = DEFAULT_REMOTE; name !== undefined; ) {
+    const plan: RemotePlan = await planRemote(core, cluster, { app, folder, name });
+    if (plan.replaces === undefined) return plan;
+    const [other, replace] = ['Use Another Name', 'Replace'];
+    const options = { modal: true, detail: `It leads to ${plan.replaces}.\nThe new one would lead to ${plan.url}.` };
+    const answer = await vscode.window.showWarningMessage(`The remote ${name} exists.`, options, other, replace);
+    if (answer !== other) return answer === replace ? plan : undefined;
+    name = await vscode.window.showInputBox({
+      title: 'Name of the Remote',
+      value: `${DEFAULT_REMOTE}-${app}`,
+      ignoreFocusOut: true,
+      validateInput: remoteNameProblem,
+    });
+  }
+  return undefined;
+}
+
+async function askForFolder(): Promise<string | undefined> {
+  const title = 'Which repository do you want to push from?';
+  const open = (vscode.workspace.workspaceFolders ?? [])
+    .filter(({ uri }) => uri.scheme === 'file')
+    .map(({ name, uri }) => ({ label: `$(folder) ${name}`, description: uri.fsPath }));
+  const other = { label: '$(folder-opened) Another folder…', description: '' };
+  const chosen = open.length === 0 ? other : await choose([...open, other], { title });
+  if (chosen !== other) return chosen?.description;
+  const options = { title, canSelectFolders: true, canSelectFiles: false, openLabel: 'Add Remote' };
+  return (await vscode.window.showOpenDialog(options))?.[0]?.fsPath;
+}
+
+async function showNextStep(
+  cluster: ClusterSnapshot,
+  { app }: RemotePlan,
+  { file, isOffered }: ChosenKey,
+  { command, isPortOpen }: AddedRemote,
+): Promise<void> {
+  const unusual =
+    isOffered === false && file !== undefined
+      ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
+      : '';
+  const next = `To deploy ${app}, commit and run "${command}".${unusual}`;
+  if (isPortOpen) {
+    const copy = 'Copy Command';
+    if ((await vscode.window.showInformationMessage(`The remote is set. ${next}`, copy)) === copy)
+      await vscode.env.clipboard.writeText(command);
+    return;
+  }
+  const buttons = cluster.exposure === undefined ? [] : ['Open Router Ports'];
+  const message = `The remote is set, but no node answers at its port. Open that in the firewall. ${next}`;
+  if ((await vscode.window.showWarningMessage(message, ...buttons)) !== undefined)
+    await vscode.commands.executeCommand('deis.admin.openPorts', new Target(cluster.id));
+}

@@ -31,6 +31,8 @@ import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
+import { addGitRemote } from './ui/git/addGitRemote';
+import { addGitKey, removeGitKey } from './ui/git/gitKeys';
 import { openGuide } from './ui/lesson/openGuide';
 import { startOver } from './ui/lesson/startOver';
 import { changeSpeed } from './ui/practice/changeSpeed';
@@ -87,6 +89,9 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.admin.changeRegistration': changeRegistration,
   'deis.admin.openPorts': openPorts,
   ...appCommands,
+  'deis.git.addRemote': addGitRemote,
+  'deis.git.addKey': addGitKey,
+  'deis.git.removeKey': removeGitKey,
   ...dnsCommands,
   'deis.drill.run': runFaultDrill,
   'deis.dashboard.open': dashboardPanels.open,

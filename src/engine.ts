@@ -2,6 +2,8 @@ import path from 'node:path';
 import { folderReader } from './adapters/folder/folderReader';
 import { findGit } from './adapters/git/findGit';
 import { createGitClient } from './adapters/git/gitClient';
+import { createRepositories } from './adapters/git/remotes';
+import { userSsh } from './adapters/git/userSsh';
 import { createProviders } from './providers/providers';
 import { readOpenSshKey } from './adapters/ssh/openSshKey';
 import { createOperator } from './core/createOperator';
@@ -26,6 +28,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     log,
     cacheFolder: path.join(storagePath, 'seen'),
   });
+  const findUsersGit = (): Promise<string> => findGit(options.settings().gitPaths ?? []);
   return await createOperator({
     openProvider: async (name) => await providers.open(name),
     platformOf: (spec) => platforms[platformNameOf(spec)],
@@ -33,7 +36,8 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     speedOf: (name) => providers.speedOf(name),
     accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
     readOpenSshKey,
-    deployTools: { folders: folderReader, git: createGitClient(() => findGit(options.settings().gitPaths ?? [])) },
+    deployTools: { folders: folderReader, git: createGitClient(findUsersGit) },
+    userTools: { ssh: userSsh, repositories: createRepositories(findUsersGit) },
     settings: () => options.settings(),
     storageFolder: storagePath,
     secrets,

@@ -7,6 +7,7 @@ import { createAppOperations } from './apps/appOperations';
 import { createDeployOperations } from './apps/deployOperations';
 import { createDnsOperations } from './dns/dnsOperations';
 import { createDrillOperations } from './drill/drillOperations';
+import { createGitOperations } from './git/gitOperations';
 import { createHistoryOperations } from './history/historyOperations';
 import { Jobs } from './cluster/jobs';
 import { createLessonOperations, withDeployStep, withDrillStep } from './lesson/lessonOperations';
@@ -74,7 +75,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   };
   const areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
-  const watched = [faults, unknown, areas.admin, areas.apps, areas.dns, areas.drills, areas.history];
+  const watched = [faults, unknown, areas.admin, areas.apps, areas.git, areas.dns, areas.drills, areas.history];
 
   return {
     ...areas,
@@ -107,6 +108,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     destroy: (clusterId, context) => clusters.destroy(clusterId, context),
     endFaults: (provider) => faults.remove(provider),
   });
+  const apps = createAppOperations(parts);
   const dns = createDnsOperations(parts);
   return {
     clusters,
@@ -119,7 +121,8 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     recovery,
     repairs: createRepairOperations(parts),
 
-    apps: createAppOperations(parts),
+    apps,
+    git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
     dns,
 

@@ -4,6 +4,7 @@ import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './apps/deployOperations';
 import type { DnsOperations } from './dns/dnsOperations';
 import type { DrillOperations } from './drill/drillOperations';
+import type { GitOperations } from './git/gitOperations';
 import type { HistoryOperations } from './history/historyOperations';
 import type { LessonOperations } from './lesson/lessonOperations';
 import type { ClusterSnapshot } from './model/snapshot';
@@ -53,6 +54,7 @@ export interface Operator extends Disposable {
 
   readonly apps: AppOperations;
   readonly deploys: DeployOperations;
+  readonly git: GitOperations;
   readonly dns: DnsOperations;
 
   readonly installation: InstallationOperations;

@@ -21,6 +21,8 @@ export interface AppTarget {
 export class Target {
   /** Recognizes targets of the tree, whose bundle has its own copy of this class. */
   readonly isTarget = true;
+  /** The fingerprint, on the row of a git key. */
+  declare readonly gitKey?: string;
 
   constructor(
     readonly clusterId: string,

@@ -157,3 +157,9 @@ export function lastSeen(thing: { readonly seenAt?: number }, now = Date.now()):
   }
   return `${age(now - thing.seenAt)} ago`;
 }
+
+/** Said wherever a git key is added. */
+export const GIT_KEY_POWER = "A git key can replace any app, and so read that app's configuration.";
+
+export const keyName = ({ comment, line }: { readonly comment: string; readonly line: string }): string =>
+  comment === '' ? (line.split(' ')[0] ?? '') : comment;

@@ -172,7 +172,7 @@ describe('The tree', () => {
 
     assert.equal(facts.description, 'leader · 203.0.113.1');
     assert.equal(find(find(clusterRow(healthy), 'deis-1'), 'Units').facts.description, '2');
-    assert.equal(facts.context, 'node.ready.practice');
+    assert.match(facts.context ?? '', /^node\.ready\.no-git.*\.practice$/);
   });
 
   it('nodes without quorum are not shown as ready', () => {
@@ -323,7 +323,7 @@ describe('The tree', () => {
     ] as const;
     const root = clusterRow({ ...healthy, state: 'setupStopped', summary: 'Setup stopped at "Log in"', steps });
 
-    assert.equal(root.facts.context, 'cluster.setupStopped.practice');
+    assert.match(root.facts.context ?? '', /^cluster\.setupStopped\.no-git.*\.practice$/);
     assert.equal(find(root, 'Setup stopped at "Log in"').facts.command?.command, 'deis.cluster.resume');
     assert.equal(find(root, 'Setup').facts.description, '1 of 2 steps done');
   });

@@ -33,11 +33,8 @@ async function read(run: GitRun): Promise<Repository> {
     );
   const branch = (await runGit(['symbolic-ref', '--short', '--quiet', 'HEAD'], run)).stdout.trim();
   const { stdout } = await runGit(['config', '-z', '--get-regexp', String.raw`^remote\..*\.(push)?url$`], run);
-  const entries = [...stdout.matchAll(/remote\.([^\n]*)\.(url|pushurl)\n([^\0]*)\0/g)];
-  const urls = (name: string, kind: string): string[] =>
-    entries.flatMap((entry) => (entry[1] === name && entry[2] === kind ? (entry[3] ?? '') : []));
-  const remotes = new Map(
-    entries.map(([, name = '']) => [name, urls(name, urls(name, 'pushurl').length > 0 ? 'pushurl' : 'url')]),
-  );
+  const remotes = new Map<string, string[]>();
+  for (const [, name = '', url = ''] of stdout.matchAll(/remote\.([^\n]*)\.(?:url|pushurl)\n([^\0]*)\0/g))
+    remotes.set(name, [...(remotes.get(name) ?? []), url]);
   return { ...(branch !== '' && { branch }), remotes };
 }

@@ -5,6 +5,7 @@ import { deployArchive } from '../apps/appJobs';
 import { readState, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
+import { addressOf } from '../https/schedule';
 import type { Job } from '../job';
 import { AppName, JOBS } from '../protocol';
 import { defaultHost } from '../routing/routes';
@@ -40,7 +41,7 @@ export function describeRelease(state: State, app: string, version: number): str
   const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
   return [
     scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : `${released}.`,
-    ...hosts.flat().map((host) => `http://${host}${port}`),
+    ...hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`)),
   ];
 }
 

@@ -11,6 +11,7 @@ import type { Log } from '../ports/log';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/secrets';
 import type { SpeedApi } from '../ports/speed';
+import type { UserTools } from '../ports/userTools';
 import type { Observer } from '../watch/tracked';
 import type { Platform } from '../ports/platform';
 
@@ -28,6 +29,8 @@ export interface OperatorDeps {
   readonly readOpenSshKey?: OpenSshReader;
   /** Reads folders and runs git for a deploy. */
   readonly deployTools: DeployTools;
+  /** Reads and changes the user's ~/.ssh and repositories, for Add Git Remote. */
+  readonly userTools: UserTools;
   /** Read again for each operation. */
   settings(): StepSettings;
   readonly storageFolder: string;

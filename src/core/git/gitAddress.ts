@@ -12,8 +12,8 @@ export interface GitAddress {
 }
 
 /** The addresses of the cluster, the most lasting first. */
-const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot, journal: Run['journal']): string[] => [
-  ...(reservedIp === undefined ? [] : [journal.data.reservedIp?.address ?? []].flat()),
+const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
+  ...(reservedIp === undefined || ['deleted', 'elsewhere'].includes(reservedIp.state) ? [] : [reservedIp.address]),
   ...nodes
     .filter(({ state }) => state !== 'gone')
     .sort((a, b) => Number(b.state === 'ready') - Number(a.state === 'ready'))
@@ -26,7 +26,7 @@ const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot, journal: Run['journ
  */
 export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port: number): Promise<GitAddress[]> {
   const { computer, names } = run.provider;
-  const addresses = addressesOf(cluster, run.journal);
+  const addresses = addressesOf(cluster);
   const [first] = addresses;
   if (first === undefined)
     throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });

@@ -65,7 +65,7 @@ type CreateApp = (clusterId: string, app: string, context: OperationContext) => 
 
 export function createGitOperations(parts: OperatorParts, createApp: CreateApp): GitOperations {
   const { deps, jobs, operations } = parts;
-  const { ssh, repositories } = deps.userTools;
+  const tools = deps.userTools;
   const known = new Map<string, readonly GitKey[]>();
 
   const withServer = <T>(id: string, signal: AbortSignal, work: (server: GitServer, run: PlatformRun) => Promise<T>) =>
@@ -117,7 +117,9 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
   return {
     watch: () => poller.watch(),
     keysOf: (id) => known.get(id),
-    ownKeys: ssh,
+    get ownKeys() {
+      return tools.ssh;
+    },
     listKeys,
     addKey,
 
@@ -133,7 +135,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
     planRemote: (id, { app, folder, name }, signal) =>
       withServer(id, signal, async ({ user, port }, run) => {
         refuse(run.platform.apps.rules.appNameProblem(app) ?? remoteNameProblem(name));
-        const present = (await repositories.read(folder, run.signal)).remotes.get(name) ?? [];
+        const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
         const urlAt = (at: GitAddress): string => `ssh://${user}@${at.host}:${at.port}/${app}.git`;
         const urls = (await findGitAddresses(run, parts.snapshotOf(id), port)).map(urlAt);
         // Another address of the same app is no loss.
@@ -149,9 +151,9 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         Promise.all([run.platform.apps.list(run), isGitPortOpen(run, parts.snapshotOf(id), port)]),
       );
       if (!apps.some((one) => one.id === app)) await createApp(id, app, context);
-      await ssh.addKnownHosts(added.knownHosts);
-      await repositories.setRemote(folder, name, url, signal);
-      const { branch } = await repositories.read(folder, signal);
+      await tools.ssh.addKnownHosts(added.knownHosts);
+      await tools.repositories.setRemote(folder, name, url, signal);
+      const { branch } = await tools.repositories.read(folder, signal);
       const refspec = branch === 'main' || branch === 'master' ? branch : `HEAD:${branch === undefined ? 'refs/heads/' : ''}main`;
       return { ...added, url, command: `git push ${name} ${refspec}`, isPortOpen };
     },

@@ -147,7 +147,7 @@ export interface UnitNames {
 }
 
 /** The optional members of `Platform` that menus depend on. */
-export const ABILITIES = ['settings', 'installation', 'units', 'users'] as const;
+export const ABILITIES = ['settings', 'installation', 'units', 'users', 'git'] as const;
 
 /** The platform that a cluster runs: its words, and what it can do. */
 export interface Software extends UnitNames {

@@ -6,6 +6,11 @@ export interface Computer {
   describe(nodes: number): readonly string[];
   /** The port on 127.0.0.1 at which the apps of the node's cluster answer. It never changes. */
   appPort(nodeAddress: string): number | undefined;
+  /** Gives the cluster an address on this computer that leads to `port` of any living node, for git push. It never changes. */
+  openGitPort(
+    cluster: { readonly tag: string; readonly nodeAddress: string; readonly port: number },
+    signal?: AbortSignal,
+  ): Promise<{ readonly host: string; readonly port: number }>;
   /** Whether anything with the cluster's tag is left. */
   has(tag: string, signal?: AbortSignal): Promise<boolean>;
   /** Removes all that has the tag, and nothing else. */

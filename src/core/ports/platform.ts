@@ -1,6 +1,7 @@
 import type { PlatformSetup } from './platformSetup';
 import type { Deployer } from './deployer';
 import type { Https } from './https';
+import type { GitServer } from './gitServer';
 import type { PlatformApps } from './platformApps';
 import type { PlatformTraits } from './platformTraits';
 import type { Settings } from './settings';
@@ -40,6 +41,8 @@ export interface Platform extends PlatformTraits {
   readonly apps: PlatformApps;
   /** Builds and releases. */
   readonly deployer: Deployer;
+  /** `git push` with the users' own keys. */
+  readonly git?: GitServer;
   /** Certificates for the domains of apps. */
   readonly https?: Https;
 

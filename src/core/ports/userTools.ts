@@ -22,7 +22,7 @@ export interface UserSsh {
 export interface Repository {
   /** Absent while HEAD is detached. */
   readonly branch?: string;
-  /** By the name of each remote, where a push goes. */
+  /** The addresses of each remote, by its name. */
   readonly remotes: ReadonlyMap<string, readonly string[]>;
 }
 

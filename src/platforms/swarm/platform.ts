@@ -3,6 +3,7 @@ import { swarmDeployer } from './apps/deployer';
 import { swarmRouting } from './apps/routing';
 import { swarmApps } from './apps/swarmApps';
 import { swarmHttps } from './apps/swarmHttps';
+import { swarmGit } from './apps/swarmGit';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
 import { domainOf } from '../../core/nodes/readDomain';
@@ -39,6 +40,7 @@ export const swarmPlatform: Platform = {
   // Apps
   apps: swarmApps,
   deployer: swarmDeployer,
+  git: swarmGit,
   routing: swarmRouting,
   https: swarmHttps,
 

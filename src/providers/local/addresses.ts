@@ -4,7 +4,7 @@ import { HTTP_PORT, SSH_PORT } from '../../core/model/portNumbers';
  * Each cluster has a block: a subnet, and a hundred ports on 127.0.0.1. Ports follow from addresses, so they need no look-up and
  * stay the same when Docker restarts. They are below those that systems give to outgoing connections.
  *
- * Block 3 has 10.213.3.0/24. Apps are at port 20300; the node 10.213.3.10 has SSH at 20310 and its router at 20360.
+ * Block 3 has 10.213.3.0/24. Apps are at port 20300, git at 20301; the node 10.213.3.10 has SSH at 20310 and its router at 20360.
  */
 export const BLOCKS = 100;
 export const LOOPBACK = '127.0.0.1';
@@ -33,6 +33,8 @@ export function blockOf(address: string): number | undefined {
 }
 
 export const appPortOf = (block: number): number => FIRST_PORT + block * PORTS_OF_BLOCK;
+
+export const gitPortOf = (block: number): number => appPortOf(block) + 1;
 
 /** The port of `http://APP.localhost:PORT`, from the address of any node of the cluster. */
 export function appPortAt(address: string): number | undefined {

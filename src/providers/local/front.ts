@@ -1,6 +1,7 @@
+import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
-import { appPortOf, LOOPBACK, MAX_NODES } from './addresses';
-import type { Docker } from './docker';
+import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
+import { ignoring, type Docker } from './docker';
 import { label, nameOf, withLabel } from './labels';
 
 /** Every node has this name in the cluster's network. Docker resolves it to those that run. */
@@ -9,7 +10,7 @@ export const NODES_NAME = 'nodes.invalid';
 const PORT = 8080;
 
 /** Long requests and WebSockets are the routers' to end. */
-const CONFIG = `global
+const COMMON = `global
   maxconn 2000
   nbthread 1
 resolvers docker
@@ -19,18 +20,40 @@ resolvers docker
   hold other 1s
   hold refused 1s
   hold timeout 5s
-listen apps
+listen front
   bind :${PORT}
-  mode http
   timeout connect 500ms
   timeout client 1d
   timeout server 1d
   retries 8
   option redispatch 1
+`;
+
+const nodesAt = (port: number): string =>
+  `server-template node ${MAX_NODES} ${NODES_NAME}:${port} resolvers docker resolve-prefer ipv4 init-addr none`;
+
+const APPS_CONFIG = `${COMMON}  mode http
   retry-on conn-failure empty-response
   http-request disable-l7-retry unless METH_GET
-  server-template node ${MAX_NODES} ${NODES_NAME}:${HTTP_PORT} resolvers docker resolve-prefer ipv4 init-addr none check inter 1s fall 2 rise 1
+  ${nodesAt(HTTP_PORT)} check inter 1s fall 2 rise 1
 `;
+
+/** No checks: each would start a process of sshd. A connection that fails goes to the next node. */
+const gitConfig = (port: number): string => `${COMMON}  mode tcp
+  ${nodesAt(port)}
+`;
+
+/** The values of the label `front`. */
+const APPS = '1';
+const GIT = 'git';
+
+interface Front {
+  readonly tag: string;
+  readonly kind: typeof APPS | typeof GIT;
+  readonly image: string;
+  readonly published: number;
+  readonly config: string;
+}
 
 /**
  * A port belongs to one container, and any node may die. So the port of the apps belongs to a small container without privileges,
@@ -38,24 +61,52 @@ listen apps
  */
 export async function ensureFront(
   docker: Docker,
-  cluster: { tag: string; block: number; image: string },
+  { tag, block, image }: { tag: string; block: number; image: string },
   signal?: AbortSignal,
 ): Promise<void> {
-  const { tag, block, image } = cluster;
-  if (await startFront(docker, tag, signal)) return;
+  await ensure(docker, { tag, kind: APPS, image, published: appPortOf(block), config: APPS_CONFIG }, signal);
+}
+
+/** The same for git push. It is made when it is first needed, so that older clusters get it too. */
+export async function ensureGitFront(
+  docker: Docker,
+  { tag, nodeAddress, port }: { readonly tag: string; readonly nodeAddress: string; readonly port: number },
+  signal?: AbortSignal,
+): Promise<{ host: string; port: number }> {
+  const block = blockOf(nodeAddress);
+  const [image] = await docker(['ps', '--all', '--format={{.Image}}', withLabel('cluster', tag)], { signal });
+  if (block === undefined || image === undefined)
+    throw new ClusterError('The containers of the cluster are gone. Create a new cluster.', { code: 'notFound' });
+  const published = gitPortOf(block);
+  await ensure(docker, { tag, kind: GIT, image, published, config: gitConfig(port) }, signal);
+  return { host: LOOPBACK, port: published };
+}
+
+async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promise<void> {
+  const { tag, kind, image, published, config } = front;
+  if (await start(docker, tag, kind, signal)) return;
+  const name = `${nameOf(tag)}-${kind === APPS ? 'front' : kind}`;
   const run = [
-    ...['run', '--detach', '--pull=never', `--name=${nameOf(tag)}-front`, label('cluster', tag), label('front', 1)],
-    ...[`--network=${nameOf(tag)}`, `--publish=${LOOPBACK}:${appPortOf(block)}:${PORT}`, '--restart=unless-stopped'],
+    ...['run', '--detach', '--pull=never', `--name=${name}`, label('cluster', tag), label('front', kind)],
+    ...[`--network=${nameOf(tag)}`, `--publish=${LOOPBACK}:${published}:${PORT}`, '--restart=unless-stopped'],
     ...['--user=haproxy', '--cap-drop=ALL', '--read-only', '--tmpfs=/tmp', '--stop-signal=SIGTERM', '--env=CONFIG'],
     ...['--log-opt=max-size=1m', '--log-driver=local'],
     ...[image, 'sh', '-c', 'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg'],
   ];
-  await docker(run, { signal, environment: { CONFIG } });
+  await docker(run, { signal, environment: { CONFIG: config } });
 }
 
 /** False if the cluster has none. */
-export async function startFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<boolean> {
-  const [known] = await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front')], { signal });
+async function start(docker: Docker, tag: string, kind: Front['kind'], signal?: AbortSignal): Promise<boolean> {
+  const filters = [withLabel('cluster', tag), withLabel('front', kind)];
+  const [known] = await docker(['ps', '--all', '--quiet', ...filters], { signal });
   if (known !== undefined) await docker(['start', known], { signal });
   return known !== undefined;
+}
+
+/** Starts those that the cluster has. */
+export async function startFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<void> {
+  await start(docker, tag, APPS, signal);
+  // Another program may have taken its port. Add Git Remote says so.
+  await start(docker, tag, GIT, signal).catch(ignoring(/port|address/i));
 }

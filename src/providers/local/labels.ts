@@ -4,7 +4,7 @@ export const LABELS = {
   cluster: 'deis.cluster',
   /** On a node: what `Machine` has, as JSON. */
   node: 'deis.node',
-  /** On the container that passes requests for apps to a living node. */
+  /** On a container that passes requests to a living node: `1` for apps, `git` for git push. */
   front: 'deis.front',
   /** On a network: the number of its block. */
   block: 'deis.block',

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { ClusterError } from '../../core/model/errors';
-import { addressesOf, appPortOf, blockOf, BLOCKS, LOOPBACK, publishedPorts, subnetOf } from './addresses';
+import { addressesOf, appPortOf, blockOf, BLOCKS, gitPortOf, LOOPBACK, publishedPorts, subnetOf } from './addresses';
 import { ignoring, type Docker } from './docker';
 import { label, nameOf, valueOf, withLabel } from './labels';
 
@@ -36,7 +36,7 @@ export async function ensureNetwork(docker: Docker, tag: string, signal?: AbortS
 }
 
 async function hasFreePorts(block: number): Promise<boolean> {
-  const ports = [appPortOf(block), ...addressesOf(block).flatMap((address) => [...publishedPorts(address).values()])];
+  const ports = [appPortOf(block), gitPortOf(block), ...addressesOf(block).flatMap((address) => [...publishedPorts(address).values()])];
   return (await Promise.all(ports.map(isFree))).every(Boolean);
 }
 

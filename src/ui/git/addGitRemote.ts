@@ -86,6 +86,18 @@ async function askForFolder(): Promise<string | undefined> {
   return (await vscode.window.showOpenDialog(options))?.[0]?.fsPath;
 }
 
+async function askForApp(core: Operator, { id, name }: ClusterSnapshot, folderName: string): Promise<string | undefined> {
+  const rules = core.apps.rulesOf(id);
+  const suggested = suggestAppName(rules, folderName) ?? 'app';
+  const apps = await withProgress(`Reading the apps of ${name}`, ({ signal }) => core.apps.list(id, signal));
+  const taken = apps.map((app) => app.id).sort((a, b) => Number(b === suggested) - Number(a === suggested));
+  const isNew = '$(add) New app…';
+  const items = taken.includes(suggested) ? [...taken, isNew] : [isNew, ...taken];
+  const chosen = taken.length === 0 ? isNew : await choose(items, { title: 'Which app does a push deploy?' });
+  if (chosen !== isNew) return chosen;
+  return await askForAppName({ rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken });
+}
+
 async function showNextStep(
   cluster: ClusterSnapshot,
   { app }: RemotePlan,

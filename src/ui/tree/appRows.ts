@@ -85,7 +85,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     label: app.id,
     description: healths.length === 0 ? 'no processes' : summarizeUnits(healths),
     icon: groupIcon('package', worstHealth(healths)),
-    context: 'app',
+    context: cluster.software.lacks.includes('git') ? 'app' : 'app.git',
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],

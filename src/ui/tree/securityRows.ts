@@ -9,6 +9,7 @@ import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { age, count, list } from '../words';
+import { gitKeysRows } from './gitKeyRows';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
 import { Row } from './row';
 
@@ -56,7 +57,7 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
     context: contextOf(cluster),
     target: new Target(cluster.id),
     tooltip: ['Who can reach the cluster and its platform.', ...wrong.map(({ explanation }) => explanation)].join('\n'),
-    children: () => facts.map((fact) => factRow(cluster, fact)),
+    children: () => [...facts.map((fact) => factRow(cluster, fact)), ...gitKeysRows(cluster, operator)],
   });
 }
 

@@ -3,6 +3,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { findGit } from '../../../src/adapters/git/findGit';
+import { createRepositories } from '../../../src/adapters/git/remotes';
+import { userSsh } from '../../../src/adapters/git/userSsh';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createOperator } from '../../../src/core/createOperator';
 import { generatePrivateKey } from '../../../src/core/keys/privateKey';
@@ -96,6 +98,7 @@ export class Harness {
       platformOf: () => world.platform,
       accountOf: () => partOf(world.provider, 'account').getAccount(),
       deployTools: { folders: folderReader, git: createGitClient(() => findGit([])) },
+      userTools: { ssh: userSsh, repositories: createRepositories(() => findGit([])) },
       settings: () => SETTINGS,
       storageFolder: folder,
       secrets,

@@ -1,5 +1,5 @@
 import { GIT_USER, PORTS } from '../../../agent/protocol';
-import { localAppPort } from '../../../core/apps/appAddresses';
+import { localPortOf } from '../../../core/apps/appAddresses';
 import type { GitServer } from '../../../core/ports/gitServer';
 import { callCluster } from '../client';
 import { withQuorum } from './agentApps';
@@ -9,6 +9,6 @@ export const swarmGit: GitServer = {
   port: PORTS.git,
   read: (run) => callCluster(run, 'gitAccess', {}),
   addKey: (run, { line, comment }) =>
-    withQuorum(run, () => callCluster(run, 'addGitKey', { key: line, comment, appPort: localAppPort(run) })),
+    withQuorum(run, () => callCluster(run, 'addGitKey', { key: line, comment, appPort: localPortOf(run) })),
   removeKey: (run, fingerprint) => withQuorum(run, () => callCluster(run, 'removeGitKey', { fingerprint })),
 };

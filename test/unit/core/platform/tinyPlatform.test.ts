@@ -31,6 +31,7 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     platformOf: () => world.platform,
     accountOf: () => assert.fail('This provider has no accounts.'),
     deployTools: unused('deployTools'),
+    userTools: unused('userTools'),
     settings: () => SETTINGS,
     storageFolder: folder,
     secrets: {

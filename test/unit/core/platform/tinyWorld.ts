@@ -98,7 +98,8 @@ export class TinyWorld {
       describe: none,
       has: () => Promise.resolve(this.machines.size > 0),
       removeAll: () => Promise.resolve(),
-      appPort: () => APP_PORT,
+      openGitPort: () => Promise.reject(new Error('The tiny platform has no git.')),
+    appPort: () => APP_PORT,
       image: {
         isBuilt: () => Promise.resolve(true),
         build: () => Promise.resolve(),

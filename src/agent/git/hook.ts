@@ -13,7 +13,7 @@ import { KEY_VARIABLE } from './sshd';
 const BRANCHES = ['refs/heads/main', 'refs/heads/master'];
 
 /** `updates` has a line `OLD NEW REF` for each ref. Others may come along, as with push.followTags. */
-export function chooseCommit(updates: string, warn: (text: string) => void): string {
+export function chooseCommit(updates: string, isShallow: boolean, warn: (text: string) => void): string {
   const all = updates.split('\n').flatMap((line) => {
     const [, commit, ref] = /^\w+ (\w+) (\S+)$/.exec(line) ?? [];
     return commit === undefined || ref === undefined ? [] : { commit, ref };
@@ -29,6 +29,9 @@ export function chooseCommit(updates: string, warn: (text: string) => void): str
   }
   if (/^0+$/.test(chosen.commit))
     throw new AgentError('invalidInput', 'The cluster keeps no branch to delete. To remove the app, run Destroy App.');
+  // git would report only the first ref, and fail after the deploy.
+  if (all.length > 1 && isShallow)
+    throw new AgentError('invalidInput', 'A clone without history can push one branch only. Add --no-follow-tags.');
   if (all.length > 1) warn(`only ${chosen.ref} is deployed. The cluster keeps no branches or tags.`);
   return chosen.commit;
 }
@@ -50,7 +53,7 @@ export async function packCommit(
 
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
-  const commit = chooseCommit(await text(process.stdin), warn);
+  const commit = chooseCommit(await text(process.stdin), 'GIT_SHALLOW_FILE' in process.env, warn);
   const { packed, port } = await packCommit(process.cwd(), commit, { ...(await readDisk()), warn });
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
   const ending = await askAgent({ ...request, deploy: { source: commit.slice(0, 7), port } }, packed.open());

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { createRepositories } from '../../../../src/adapters/git/remotes';
+import { userSsh } from '../../../../src/adapters/git/userSsh';
+
+const { signal } = new AbortController();
+const run = (program: string, ...words: string[]): string =>
+  execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe' }).trim();
+
+describe("The user's own tools", () => {
+  const before = { ...process.env };
+  let home: string;
+  const inSsh = (name: string): string => path.join(home, '.ssh', name);
+  beforeEach(() => {
+    home = mkdtempSync(path.join(os.tmpdir(), 'deis-home-'));
+    Object.assign(process.env, { HOME: home, SSH_AUTH_SOCK: path.join(home, 'agent') });
+  });
+  afterEach(() => {
+    Object.assign(process.env, before);
+    rmSync(home, { recursive: true });
+  });
+
+  it('A user without a key gets one that ssh reads, and never loses one', async () => {
+    assert.deepEqual(await userSsh.listKeys(signal), []);
+    const key = await userSsh.createKey();
+    assert.ok(run('ssh-keygen', '-y', '-f', inSsh('id_ed25519')).startsWith(key.line));
+    assert.deepEqual([statSync(inSsh('')).mode & 0o777, statSync(inSsh('id_ed25519')).mode & 0o777], [0o700, 0o600]);
+    await assert.rejects(userSsh.createKey(), /exists, and stays as it is/);
+    assert.deepEqual(await userSsh.listKeys(signal), [key]);
+    await assert.rejects(userSsh.readKeyFile(inSsh('id_ed25519')), /private key/);
+  });
+
+  it('Keys that ssh tries come first, from files and from the ssh-agent, each once', async (test) => {
+    mkdirSync(inSsh(''));
+    const files = [inSsh('a-old'), inSsh('id_ecdsa'), inSsh('work'), path.join(home, 'vault')];
+    for (const file of files) run('ssh-keygen', '-q', '-t', 'ecdsa', '-N', '', '-C', path.basename(file), '-f', file);
+    writeFileSync(inSsh('broken.pub'), 'ssh-rsa AAAA');
+    writeFileSync(inSsh('a-old.pub'), `\uFEFF${readFileSync(inSsh('a-old.pub'), 'utf8')}`, 'utf16le');
+    const agent = spawn('ssh-agent', ['-D', '-a', path.join(home, 'agent')]);
+    test.after(() => agent.kill());
+    await once(agent.stdout, 'data');
+    run('ssh-add', ...files.slice(2));
+    const listed = (await userSsh.listKeys(signal)).map(({ comment, isOffered }) => `${comment} ${isOffered}`);
+    assert.deepEqual(listed, ['id_ecdsa true', 'work true', 'vault true', 'a-old false']);
+  });
+
+  it('known_hosts keeps every byte, and gets each line once', async () => {
+    await userSsh.addKnownHosts(['a']);
+    writeFileSync(inSsh('known_hosts'), '# \xe4\r\nlast', { encoding: 'latin1', flag: 'a' });
+    await userSsh.addKnownHosts(['a', 'b']);
+    await userSsh.addKnownHosts(['a', 'b']);
+    assert.equal(readFileSync(inSsh('known_hosts'), 'latin1'), 'a\n# \xe4\r\nlast\nb\n');
+  });
+
+  it('A remote is set in the top of a repository, and takes the place of a push address', async () => {
+    const repositories = createRepositories(() => Promise.resolve('git'));
+    const [app, below] = [path.join(home, 'app'), path.join(home, 'app', 'web')];
+    await assert.rejects(repositories.read(app, signal), /is not a folder/);
+    mkdirSync(below, { recursive: true });
+    await assert.rejects(repositories.read(app, signal), /Run git init/);
+    run('git', 'init', '-b', 'trunk', app);
+    await assert.rejects(repositories.read(below, signal), /only a part of a repository/);
+
+    await repositories.setRemote(app, 'deis', 'ssh://one/a.git', signal);
+    run('git', '-C', app, 'remote', 'set-url', '--push', 'deis', 'ssh://two/a.git');
+    const remotes = new Map([['deis', ['ssh://one/a.git', 'ssh://two/a.git']]]);
+    assert.deepEqual(await repositories.read(app, signal), { branch: 'trunk', remotes });
+    await repositories.setRemote(app, 'deis', 'ssh://three/a.git', signal);
+    assert.equal(run('git', '-C', app, 'remote', 'get-url', '--push', '--all', 'deis'), 'ssh://three/a.git');
+  });
+});

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { after, describe, it } from 'node:test';
+import type { State } from '../../../src/agent/cluster/records';
+import { chooseCommit, packCommit } from '../../../src/agent/git/hook';
+import { describeRelease } from '../../../src/agent/git/pushes';
+import { appOfCommand } from '../../../src/agent/git/session';
+
+describe('The command of a git key', () => {
+  it('names the app in each spelling of the remote', () => {
+    for (const repository of ['/shop.git', 'shop.git', '/shop', '/shop.git/'])
+      assert.equal(appOfCommand(`git-receive-pack '${repository}'`), 'shop');
+  });
+
+  it('is refused unless it is a push to an app', () => {
+    for (const command of ['', 'id', "git-upload-pack '/shop.git'", "git-receive-pack '/shop.git'; id"])
+      assert.throws(() => appOfCommand(command), /can only push/);
+    for (const repository of ['/../shop.git', '/--help', '/', '/Shop.git'])
+      assert.throws(() => appOfCommand(`git-receive-pack '${repository}'`), /must end with \/APP\.git/);
+  });
+});
+
+describe('The refs of a push', () => {
+  const choose = (refs: Record<string, string>, isShallow = false): string[] => {
+    const said: string[] = [];
+    const updates = Object.entries(refs).map(([ref, commit]) => `000 ${commit} refs/${ref}\n`);
+    return [chooseCommit(updates.join(''), isShallow, (text) => said.push(text)), ...said];
+  };
+
+  it('deploy main, else master, and say that others are not kept', () => {
+    assert.deepEqual(choose({ 'heads/master': 'a' }, true), ['a']);
+    assert.match(choose({ 'tags/v1': 'a', 'heads/master': 'b', 'heads/main': 'c' }).join(), /^c,only refs\/heads\/main/);
+  });
+
+  it('are refused with what to run instead', () => {
+    assert.throws(() => choose({ 'heads/fix': 'a' }), /git push deis fix:refs\/heads\/main$/);
+    assert.throws(() => choose({ 'tags/main': 'a' }), /git push deis HEAD:refs\/heads\/main$/);
+    assert.throws(() => choose({ 'heads/main': '000' }), /Destroy App/);
+    assert.throws(() => choose({ 'heads/main': 'a', 'tags/v1': 'b' }, true), /--no-follow-tags/);
+  });
+});
+
+describe('A pushed commit', () => {
+  const root = mkdtempSync(path.join(os.tmpdir(), 'deis-commit-'));
+  after(() => rmSync(root, { recursive: true }));
+  const Dockerfile = 'FROM busybox\nARG P=8080\nEXPOSE $P\n';
+  const POINTER = `version https://git-lfs.github.com/spec/v1\noid sha256:${'a'.repeat(64)}\nsize 12345\n`;
+  const SUBMODULE = ['update-index', '--add', '--cacheinfo', `160000,${'a'.repeat(40)},theme`];
+
+  /** A text that begins with `->` makes a link. */
+  async function pack(files: Record<string, string>, { more = ['status'], freeBytes = 2 ** 32, ref = 'HEAD' } = {}) {
+    const folder = mkdtempSync(path.join(root, 'app-'));
+    const env = { PATH: process.env['PATH'], HOME: root };
+    const git = (...words: string[]) =>
+      execFileSync('git', ['-c', 'user.name=Ann', '-c', 'user.email=ann@example.com', ...words], { cwd: folder, env });
+    for (const [name, text] of Object.entries(files)) {
+      const file = path.join(folder, name);
+      mkdirSync(path.dirname(file), { recursive: true });
+      if (text.startsWith('->')) symlinkSync(text.slice(2), file);
+      else writeFileSync(file, text);
+    }
+    for (const words of [['init', '-q', '-b', 'main'], ['add', '-A'], more, ['commit', '-qm', '1'], ['tag', '-m1', 'v1']]) git(...words);
+    git('clone', '-q', '--bare', '.', `${folder}.git`);
+    const warnings: string[] = [];
+    const { packed, port } = await packCommit(`${folder}.git`, ref, { freeBytes, warn: (text) => warnings.push(text) });
+    return { names: packed.names, port, warnings };
+  }
+
+  it('is packed as its folder would be, whatever .gitattributes leaves out of archives', async () => {
+    const { names, port, warnings } = await pack({
+      dockerfile: Dockerfile,
+      '.gitattributes': 'src export-ignore\n',
+      '.dockerignore': 'Procfile\n.git*\n',
+      Procfile: 'web: true',
+      'src/ä b.js': '',
+    });
+    assert.deepEqual([names, port], [['Dockerfile', '.dockerignore', 'src', 'src/ä b.js'], 8080]);
+    assert.match(warnings.join(), /Procfile is not sent/);
+  });
+
+  it('is refused if a push leaves out files that the build would get', async () => {
+    await assert.rejects(pack({ Dockerfile, 'logo.png': POINTER }), /logo\.png, which is in Git LFS/);
+    await assert.rejects(pack({ Dockerfile }, { more: SUBMODULE }), /the submodule theme/);
+    const ignored = await pack({ Dockerfile, 'logo.png': POINTER, '.dockerignore': 'theme\n*.png' }, { more: SUBMODULE });
+    assert.deepEqual(ignored.names, ['Dockerfile', '.dockerignore']);
+  });
+
+  it('may link its Dockerfile within the commit only', async () => {
+    writeFileSync(path.join(root, 'outside'), Dockerfile);
+    assert.equal((await pack({ Dockerfile: '->ops/image', 'ops/image': Dockerfile })).port, 8080);
+    for (const name of ['Dockerfile', '.dockerignore'])
+      await assert.rejects(pack({ Dockerfile, [name]: `->${root}/outside` }), /is not a file inside the folder/);
+  });
+
+  it('is refused without a Dockerfile, without room, and as a tag', async () => {
+    await assert.rejects(pack({ 'web/Dockerfile': Dockerfile }), /no Dockerfile at its top/);
+    await assert.rejects(pack({ Dockerfile }, { freeBytes: 2 ** 20 }), { code: 'diskFull' });
+    await assert.rejects(pack({ Dockerfile }, { ref: 'v1' }), /This is a tag/);
+  });
+});
+
+describe('The end of a push', () => {
+  const stateWith = (scale: Record<string, number>): State => ({
+    cluster: { kind: 'cluster', secret: '', domain: 'example.com' },
+    apps: [{ kind: 'app', name: 'shop', releases: [], configNames: [], scale, restarts: {} }],
+    domains: ['shop', 'blog'].map((app) => ({ kind: 'domain', app, domain: `${app}.test` })),
+  });
+
+  it("has the app's addresses, or says why it does not answer", () => {
+    const addresses = ['http://shop.test', 'http://shop.example.com'];
+    assert.deepEqual(describeRelease(stateWith({ web: 3 }), 'shop', 2), ['Released v2 of shop.', ...addresses]);
+    assert.match(describeRelease(stateWith({ web: 0 }), 'shop', 2).join(), /scaled to 0/);
+    assert.match(describeRelease(stateWith({ worker: 1 }), 'shop', 2).join(), /no address\.$/);
+  });
+});

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { folderReader } from './adapters/folder/folderReader';
 import { findGit } from './adapters/git/findGit';
 import { createGitClient } from './adapters/git/gitClient';
-import { createRepositories } from './adapters/git/remotes';
+import { createRepositories } from './adapters/git/userRepositories';
 import { userSsh } from './adapters/git/userSsh';
 import { createProviders } from './providers/providers';
 import { readOpenSshKey } from './adapters/ssh/openSshKey';

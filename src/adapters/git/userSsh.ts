@@ -3,7 +3,7 @@ import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:
 import os from 'node:os';
 import path from 'node:path';
 import { generateHostKey } from '../../core/keys/hostKey';
-import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/keys/publicKey';
+import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { OwnKey, UserSsh } from '../../core/ports/userTools';

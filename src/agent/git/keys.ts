@@ -1,7 +1,7 @@
 /** The host key and the users' keys: in Swarm's records, and from there in the files of this node's sshd. */
 import { chown, rename, rm, stat } from 'node:fs/promises';
 import { generateHostKey } from '../../core/keys/hostKey';
-import { parsePublicKey } from '../../core/keys/publicKey';
+import { parsePublicKey } from '../../core/model/publicKey';
 import type { Agent } from '../apps/agent';
 import { readProgress } from '../cluster/peers';
 import { createGitRecord, readState, updateGit, type GitRecord } from '../cluster/records';

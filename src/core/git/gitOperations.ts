@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../cluster/operatorParts';
-import type { PublicKey } from '../keys/publicKey';
+import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
 import { ClusterError, invalidInput } from '../model/errors';

@@ -1,4 +1,4 @@
-import type { PublicKey } from '../keys/publicKey';
+import type { PublicKey } from '../model/publicKey';
 import type { Run } from './step';
 
 export interface GitKey extends PublicKey {

@@ -1,4 +1,4 @@
-import type { PublicKey } from '../keys/publicKey';
+import type { PublicKey } from '../model/publicKey';
 
 export interface OwnKey extends PublicKey {
   /** Absent: only the ssh-agent has it. */

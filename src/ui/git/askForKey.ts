@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { parsePublicKey, type PublicKey } from '../../core/keys/publicKey';
+import { parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { invalidInput, messageOf } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { OwnKey } from '../../core/ports/userTools';

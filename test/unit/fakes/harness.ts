@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { findGit } from '../../../src/adapters/git/findGit';
-import { createRepositories } from '../../../src/adapters/git/remotes';
+import { createRepositories } from '../../../src/adapters/git/userRepositories';
 import { userSsh } from '../../../src/adapters/git/userSsh';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createOperator } from '../../../src/core/createOperator';

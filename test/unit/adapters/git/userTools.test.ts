@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { createRepositories } from '../../../../src/adapters/git/remotes';
+import { createRepositories } from '../../../../src/adapters/git/userRepositories';
 import { userSsh } from '../../../../src/adapters/git/userSsh';
 
 const { signal } = new AbortController();

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { invalidInput } from '../model/errors';
+import { invalidInput } from './errors';
 
 export interface PublicKey {
   /** `ssh-ed25519 AAAA…`, without the comment. */

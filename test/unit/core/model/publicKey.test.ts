@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
-import { parsePublicKey } from '../../../../src/core/keys/publicKey';
+import { parsePublicKey } from '../../../../src/core/model/publicKey';
 
 const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-keys-'));
 const keygen = (...words: string[]): string => execFileSync('ssh-keygen', words, { encoding: 'utf8' });

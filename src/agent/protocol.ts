@@ -254,7 +254,10 @@ export const CALLS = {
 
   gitAccess: { input: Nothing, result: GitAccess },
   /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */
-  addGitKey: { input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(whole(1, 65_535)) }), result: GitAccess },
+  addGitKey: {
+    input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(whole(1, 65_535)) }),
+    result: GitAccess,
+  },
   removeGitKey: { input: v.object({ fingerprint: text(100) }), result: GitAccess },
 
   /** Makes this node the first manager. */

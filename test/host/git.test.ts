@@ -42,12 +42,23 @@ describe('The commands for git push', () => {
         Promise.resolve<RemotePlan>({ ...request, url: 'new', ...(request.name === 'deis' && { replaces: 'old' }) }),
       addRemote(_, { name, app }, key) {
         done.push(`${name} ${app} ${key.fingerprint}`);
-        return Promise.resolve({ url: '', command: `git push ${name} main`, isPortOpen: true, keys: [], knownHosts: [] });
+        return Promise.resolve({
+          url: '',
+          command: `git push ${name} main`,
+          isPortOpen: true,
+          keys: [],
+          knownHosts: [],
+        });
       },
       removeKey: (_, fingerprint) => Promise.resolve(void done.push(`remove ${fingerprint}`)).then(() => []),
     }),
   });
-  const services = partOf<Services>({ operator: new LazyOperator('', () => Promise.resolve(operator)) });
+  const services = partOf<Services>({
+    operator: new LazyOperator(
+      () => Promise.resolve(operator),
+      () => Promise.resolve(true),
+    ),
+  });
   const onApp = () => readCall(appTarget(cluster, { name: 'shop' }));
 
   beforeEach(() => {

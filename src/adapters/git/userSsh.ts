@@ -87,7 +87,8 @@ async function addKnownHosts(lines: readonly string[]): Promise<void> {
     const text = await readFile(file, { encoding: 'utf8', flag: 'a+' });
     const present = new Set(text.split(/\r?\n/));
     const missing = lines.filter((line) => !present.has(line));
-    if (missing.length > 0) await appendFile(file, `${/[^\n]$/.test(text.slice(-1)) ? '\n' : ''}${missing.join('\n')}\n`);
+    if (missing.length > 0)
+      await appendFile(file, `${/[^\n]$/.test(text.slice(-1)) ? '\n' : ''}${missing.join('\n')}\n`);
   } catch (error) {
     throw invalidInput(`Can't add the cluster's host key to ${file}: ${messageOf(error)}. Check its permissions.`);
   }

@@ -68,7 +68,8 @@ export const State = v.object({
   certificates: v.optional(v.array(CertificateRecord)),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord = GitRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+type AnyRecord =
+  GitRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
   tag: v.string(),

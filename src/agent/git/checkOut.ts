@@ -41,12 +41,22 @@ async function measure(repository: string, commit: string, freeBytes: number): P
  * Writes a commit into a new folder, as a clone would have it. `git archive` would leave out what is marked export-ignore.
  * Resolves with the paths of its submodules, which are empty folders.
  */
-export async function checkOut(repository: string, commit: string, folder: string, freeBytes: number): Promise<string[]> {
+export async function checkOut(
+  repository: string,
+  commit: string,
+  folder: string,
+  freeBytes: number,
+): Promise<string[]> {
   let type = '';
-  await runProgram(['git', `--git-dir=${repository}`, 'cat-file', '-t', commit], { onLine: (line) => void (type = line) });
+  await runProgram(['git', `--git-dir=${repository}`, 'cat-file', '-t', commit], {
+    onLine: (line) => void (type = line),
+  });
   // git would refuse it as a branch, but only after the deploy.
   if (type !== 'commit')
-    throw new AgentError('invalidInput', `This is a ${type}, not a commit. Run: git push deis "NAME^{commit}:refs/heads/main"`);
+    throw new AgentError(
+      'invalidInput',
+      `This is a ${type}, not a commit. Run: git push deis "NAME^{commit}:refs/heads/main"`,
+    );
   const submodules = await measure(repository, commit, freeBytes);
   await mkdir(folder);
   await mustRun(['git', `--git-dir=${repository}`, `--work-tree=${folder}`, 'read-tree', '--reset', '-u', commit]);
@@ -68,7 +78,8 @@ export async function refuseMissingFiles(
   for (const name of submodules) if (names.includes(name)) refuse(`git push does not send the submodule ${name}`);
   for (const name of names) {
     const stats = await lstat(`${folder}/${name}`).catch(() => undefined);
-    if (stats?.isFile() !== true || stats.size < LFS_POINTER_BYTES.least || stats.size > LFS_POINTER_BYTES.most) continue;
+    if (stats?.isFile() !== true || stats.size < LFS_POINTER_BYTES.least || stats.size > LFS_POINTER_BYTES.most)
+      continue;
     if ((await readFile(`${folder}/${name}`, 'latin1')).startsWith(LFS_POINTER))
       refuse(`git push does not send ${name}, which is in Git LFS`);
   }

@@ -19,7 +19,10 @@ export const APP_VARIABLE = 'DEIS_APP';
 export function appOfCommand(command: string): string {
   const [, verb, repository = ''] = /^git[- ]([a-z-]+) '([^']*)'$/.exec(command) ?? [];
   if (verb !== 'receive-pack')
-    throw new AgentError('invalidInput', 'This key can only push: git push deis main. The cluster keeps no repository.');
+    throw new AgentError(
+      'invalidInput',
+      'This key can only push: git push deis main. The cluster keeps no repository.',
+    );
   const app = repository.replace(/^\//, '').replace(/(\.git|)\/?$/, '');
   const problem = appNameProblem(app);
   if (problem !== undefined) throw new AgentError('invalidInput', `The remote must end with /APP.git. ${problem}`);

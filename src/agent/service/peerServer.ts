@@ -50,7 +50,8 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   const isTrusted =
     secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
   if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
-  else if (pathname === '/progress') reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
+  else if (pathname === '/progress')
+    reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
   else if (pathname === '/logs' && isTrusted)
     await sendOwnLogs(v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
       reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);

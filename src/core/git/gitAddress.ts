@@ -32,14 +32,19 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port:
     throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });
   const direct = addresses.map((host) => ({ host, port }));
   if (computer !== undefined)
-    return [await computer.openGitPort({ tag: clusterTag(cluster.id), nodeAddress: first, port }, run.signal), ...direct];
+    return [
+      await computer.openGitPort({ tag: clusterTag(cluster.id), nodeAddress: first, port }, run.signal),
+      ...direct,
+    ];
   const { domain } = cluster;
   if (domain === undefined || addresses.some((address) => wildcardDomain(address) === domain)) return direct;
   // The wildcard record of the apps covers it.
   const host = `deis.${domain}`;
   const found = await names.resolve(host, run.signal).catch((): string[] => []);
   run.signal.throwIfAborted();
-  return found.length > 0 && found.every((address) => addresses.includes(address)) ? [{ host, port }, ...direct] : direct;
+  return found.length > 0 && found.every((address) => addresses.includes(address))
+    ? [{ host, port }, ...direct]
+    : direct;
 }
 
 /** Whether a node that is up accepts a connection from this computer. */

@@ -129,7 +129,9 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         const message = `The cluster has no such git key. Its keys: ${all.join(', ') || 'none'}.`;
         throw new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
       }
-      return await withServer(id, signal, async (server, run) => remember(id, await server.removeKey(run, fingerprint)));
+      return await withServer(id, signal, async (server, run) =>
+        remember(id, await server.removeKey(run, fingerprint)),
+      );
     },
 
     planRemote: (id, { app, folder, name }, signal) =>
@@ -154,7 +156,8 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
       await tools.ssh.addKnownHosts(added.knownHosts);
       await tools.repositories.setRemote(folder, name, url, signal);
       const { branch } = await tools.repositories.read(folder, signal);
-      const refspec = branch === 'main' || branch === 'master' ? branch : `HEAD:${branch === undefined ? 'refs/heads/' : ''}main`;
+      const refspec =
+        branch === 'main' || branch === 'master' ? branch : `HEAD:${branch === undefined ? 'refs/heads/' : ''}main`;
       return { ...added, url, command: `git push ${name} ${refspec}`, isPortOpen };
     },
 

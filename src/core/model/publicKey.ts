@@ -49,7 +49,7 @@ export function parsePublicKey(given: string): PublicKey {
   const [type = '', ...words] = text.split(/\s+/);
   if (type.includes('-cert-')) throw invalidInput('This is a certificate. Use the key itself: the file without -cert.');
   if (!FIELDS.has(type)) throw invalidInput(`Keys of the type ${type.slice(0, 40)} are not supported. ${MAKE_ONE}`);
-  for (let encoded = ''; /^[\w+/=]+$/.test(words[0] ?? ''); ) {
+  for (let encoded = ''; /^[\w+/=]+$/.test(words[0] ?? '');) {
     encoded += words.shift() ?? '';
     const blob = Buffer.from(encoded, 'base64');
     if (!isWhole(type, blob) || /^=+$/.test(words[0] ?? '')) continue;
@@ -69,7 +69,7 @@ export function parsePublicKey(given: string): PublicKey {
 /** The strings of SSH's wire format. Undefined if the last is cut off. */
 function fieldsOf(blob: Buffer): Buffer[] | undefined {
   const fields: Buffer[] = [];
-  for (let rest = blob; rest.length > 0; ) {
+  for (let rest = blob; rest.length > 0;) {
     const end = rest.length < 4 ? Infinity : 4 + rest.readUInt32BE(0);
     if (end > rest.length) return undefined;
     fields.push(rest.subarray(4, end));

@@ -36,7 +36,11 @@ export async function ensureNetwork(docker: Docker, tag: string, signal?: AbortS
 }
 
 async function hasFreePorts(block: number): Promise<boolean> {
-  const ports = [appPortOf(block), gitPortOf(block), ...addressesOf(block).flatMap((address) => [...publishedPorts(address).values()])];
+  const ports = [
+    appPortOf(block),
+    gitPortOf(block),
+    ...addressesOf(block).flatMap((address) => [...publishedPorts(address).values()]),
+  ];
   return (await Promise.all(ports.map(isFree))).every(Boolean);
 }
 

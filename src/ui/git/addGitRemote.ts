@@ -57,7 +57,7 @@ async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: stri
   if (folder === undefined) return undefined;
   const app = given ?? (await askForApp(core, cluster, path.basename(folder)));
   if (app === undefined) return undefined;
-  for (let name: string | undefined = DEFAULT_REMOTE; name !== undefined; ) {
+  for (let name: string | undefined = DEFAULT_REMOTE; name !== undefined;) {
     const plan: RemotePlan = await planRemote(core, cluster, { app, folder, name });
     if (plan.replaces === undefined) return plan;
     const [other, replace] = ['Use Another Name', 'Replace'];
@@ -86,7 +86,11 @@ async function askForFolder(): Promise<string | undefined> {
   return (await vscode.window.showOpenDialog(options))?.[0]?.fsPath;
 }
 
-async function askForApp(core: Operator, { id, name }: ClusterSnapshot, folderName: string): Promise<string | undefined> {
+async function askForApp(
+  core: Operator,
+  { id, name }: ClusterSnapshot,
+  folderName: string,
+): Promise<string | undefined> {
   const rules = core.apps.rulesOf(id);
   const suggested = suggestAppName(rules, folderName) ?? 'app';
   const apps = await withProgress(`Reading the apps of ${name}`, ({ signal }) => core.apps.list(id, signal));

@@ -15,25 +15,27 @@ type KeyItem = vscode.QuickPickItem & { get(): Promise<ChosenKey | undefined> };
 /** `added` are the cluster's keys. Undefined: cancelled. */
 export async function askForKey({ git }: Operator, added: readonly PublicKey[]): Promise<ChosenKey | undefined> {
   const own = await withProgress('Looking for your SSH keys', ({ signal }) => git.ownKeys.listKeys(signal));
-  const items = own.map(
-    (key): KeyItem => ({
-      label: `$(key) ${key.file === undefined ? keyName(key) : path.basename(key.file)}`,
-      description: [
-        key.file === undefined ? 'in the ssh-agent' : key.comment,
-        added.some(({ line }) => line === key.line) ? 'already added' : '',
-      ]
-        .filter((part) => part !== '')
-        .join(' · '),
-      detail: key.fingerprint,
-      get: () => Promise.resolve(key),
-    }),
-  );
+  const items = own.map((key): KeyItem => ({
+    label: `$(key) ${key.file === undefined ? keyName(key) : path.basename(key.file)}`,
+    description: [
+      key.file === undefined ? 'in the ssh-agent' : key.comment,
+      added.some(({ line }) => line === key.line) ? 'already added' : '',
+    ]
+      .filter((part) => part !== '')
+      .join(' · '),
+    detail: key.fingerprint,
+    get: () => Promise.resolve(key),
+  }));
   const create: KeyItem = {
     label: '$(add) Create a key',
     detail: 'Writes ~/.ssh/id_ed25519, without a passphrase',
     get: () => git.ownKeys.createKey(),
   };
-  const paste: KeyItem = { label: '$(clippy) Paste a public key…', detail: 'Of a colleague or a CI system', get: askForText };
+  const paste: KeyItem = {
+    label: '$(clippy) Paste a public key…',
+    detail: 'Of a colleague or a CI system',
+    get: askForText,
+  };
   const file: KeyItem = {
     label: '$(file) Choose a .pub file…',
     async get() {

@@ -56,7 +56,8 @@ it('git push to Docker Swarm', async (story) => {
   const leader = (await cluster.look()).nodes.find(({ etcd }) => etcd === 'leader')?.name;
   // The death of the leader would add an election to the test's time.
   const [first = assert.fail(), second = assert.fail()] = nodes.filter(({ name }) => name !== leader);
-  const remoteAt = ({ address }: { address: string }, app = 'pushed'): string => `ssh://deis-git@${address}:2222/${app}.git`;
+  const remoteAt = ({ address }: { address: string }, app = 'pushed'): string =>
+    `ssh://deis-git@${address}:2222/${app}.git`;
   story.after(async () => {
     await containers.power(first.id, 'power_on');
     await destroyApps(cluster, 'pushed');
@@ -85,7 +86,10 @@ it('git push to Docker Swarm', async (story) => {
     assert.match(await git('ls-remote', 'deis'), /This key can only push/);
     assert.match(await git('push', remoteAt(first, 'other'), 'main'), /There is no app named other/);
     const sockets = ['/run/deis/agent.sock', '/run/docker.sock', '/run/deis/git.sock'];
-    assert.equal(await cluster.onNode(first.name, 'sudo', '-u', 'deis-git', 'env', '-C', '/', 'find', ...sockets, '-writable'), sockets[2]);
+    assert.equal(
+      await cluster.onNode(first.name, 'sudo', '-u', 'deis-git', 'env', '-C', '/', 'find', ...sockets, '-writable'),
+      sockets[2],
+    );
   });
 
   await story.test('ends the build at Ctrl-C, and leaves nothing', async () => {
@@ -97,7 +101,10 @@ it('git push to Docker Swarm', async (story) => {
 
   await story.test('is rejected when the release fails', async () => {
     await commit('broken', 'CMD echo out of order; exit 3');
-    assert.match(await git('push', remoteAt(first), 'main'), /remote: .*out of order\s*$[^]*remote rejected[^]*exit 1$/m);
+    assert.match(
+      await git('push', remoteAt(first), 'main'),
+      /remote: .*out of order\s*$[^]*remote rejected[^]*exit 1$/m,
+    );
     assert.equal(await visit(address), '200 one');
   });
 
@@ -115,6 +122,8 @@ it('git push to Docker Swarm', async (story) => {
     assert.deepEqual(await operator.git.removeKey(id, key.fingerprint, signal), []);
     assert.match(await git('push', 'deis', 'main'), /Permission denied \(publickey\)/);
     await operator.nodes.power(id, first.name, 'power_on', context);
-    await eventually(async () => assert.match(await git('ls-remote', remoteAt(first)), /Permission denied \(publickey\)/));
+    await eventually(async () =>
+      assert.match(await git('ls-remote', remoteAt(first)), /Permission denied \(publickey\)/),
+    );
   });
 });

@@ -32,7 +32,10 @@ describe('The refs of a push', () => {
 
   it('deploy main, else master, and say that others are not kept', () => {
     assert.deepEqual(choose({ 'heads/master': 'a' }, true), ['a']);
-    assert.match(choose({ 'tags/v1': 'a', 'heads/master': 'b', 'heads/main': 'c' }).join(), /^c,only refs\/heads\/main/);
+    assert.match(
+      choose({ 'tags/v1': 'a', 'heads/master': 'b', 'heads/main': 'c' }).join(),
+      /^c,only refs\/heads\/main/,
+    );
   });
 
   it('are refused with what to run instead', () => {
@@ -62,7 +65,14 @@ describe('A pushed commit', () => {
       if (text.startsWith('->')) symlinkSync(text.slice(2), file);
       else writeFileSync(file, text);
     }
-    for (const words of [['init', '-q', '-b', 'main'], ['add', '-A'], more, ['commit', '-qm', '1'], ['tag', '-m1', 'v1']]) git(...words);
+    for (const words of [
+      ['init', '-q', '-b', 'main'],
+      ['add', '-A'],
+      more,
+      ['commit', '-qm', '1'],
+      ['tag', '-m1', 'v1'],
+    ])
+      git(...words);
     git('clone', '-q', '--bare', '.', `${folder}.git`);
     const warnings: string[] = [];
     const { packed, port } = await packCommit(`${folder}.git`, ref, { freeBytes, warn: (text) => warnings.push(text) });
@@ -84,7 +94,10 @@ describe('A pushed commit', () => {
   it('is refused if a push leaves out files that the build would get', async () => {
     await assert.rejects(pack({ Dockerfile, 'logo.png': POINTER }), /logo\.png, which is in Git LFS/);
     await assert.rejects(pack({ Dockerfile }, { more: SUBMODULE }), /the submodule theme/);
-    const ignored = await pack({ Dockerfile, 'logo.png': POINTER, '.dockerignore': 'theme\n*.png' }, { more: SUBMODULE });
+    const ignored = await pack(
+      { Dockerfile, 'logo.png': POINTER, '.dockerignore': 'theme\n*.png' },
+      { more: SUBMODULE },
+    );
     assert.deepEqual(ignored.names, ['Dockerfile', '.dockerignore']);
   });
 

@@ -4,9 +4,13 @@ import { findGitAddresses } from '../../../../src/core/git/gitAddress';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
 import type { Run } from '../../../../src/core/ports/step';
 
-const nodes = (['off', 'ready', 'gone'] as const).map(
-  (state, index): NodeSnapshot => ({ name: '', dropletId: index, state, etcd: 'unknown', publicAddress: `192.0.2.${index}` }),
-);
+const nodes = (['off', 'ready', 'gone'] as const).map((state, index): NodeSnapshot => ({
+  name: '',
+  dropletId: index,
+  state,
+  etcd: 'unknown',
+  publicAddress: `192.0.2.${index}`,
+}));
 const reservedIp = { address: '192.0.2.9', state: 'assigned', movesByItself: false } as const;
 
 async function hostsOf(changes: Partial<ClusterSnapshot>, resolved: string[] = []): Promise<string[]> {
@@ -18,7 +22,12 @@ async function hostsOf(changes: Partial<ClusterSnapshot>, resolved: string[] = [
 describe('The host of a git remote', () => {
   it("is the cluster's name, while that points to the cluster", async () => {
     const cluster = { domain: 'example.com', reservedIp };
-    assert.deepEqual(await hostsOf(cluster, ['192.0.2.9']), ['deis.example.com', '192.0.2.9', '192.0.2.1', '192.0.2.0']);
+    assert.deepEqual(await hostsOf(cluster, ['192.0.2.9']), [
+      'deis.example.com',
+      '192.0.2.9',
+      '192.0.2.1',
+      '192.0.2.0',
+    ]);
     for (const resolved of [[], ['198.51.100.1']]) assert.equal((await hostsOf(cluster, resolved))[0], '192.0.2.9');
   });
 

@@ -61,6 +61,7 @@ describe('A public key', () => {
       ['', /not a public SSH key/],
       ['x'.repeat(20_000), /at most 16384/],
     ];
-    for (const [given, message] of refused) assert.throws(() => parsePublicKey(given), { code: 'invalidInput', message });
+    for (const [given, message] of refused)
+      assert.throws(() => parsePublicKey(given), { code: 'invalidInput', message });
   });
 });

@@ -99,7 +99,7 @@ export class TinyWorld {
       has: () => Promise.resolve(this.machines.size > 0),
       removeAll: () => Promise.resolve(),
       openGitPort: () => Promise.reject(new Error('The tiny platform has no git.')),
-    appPort: () => APP_PORT,
+      appPort: () => APP_PORT,
       image: {
         isBuilt: () => Promise.resolve(true),
         build: () => Promise.resolve(),

@@ -1,6 +1,7 @@
 import { createAccess } from './access/access';
 import { UnknownClusters } from './access/unknownClusters';
 import { ClusterError } from './model/errors';
+import { AddressKeeper } from './cluster/addressKeeper';
 import { ClusterStore } from './cluster/clusterStore';
 import { createAdminOperations } from './manage/adminOperations';
 import { createAppOperations } from './apps/appOperations';
@@ -75,6 +76,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   };
   const areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
+  const keeper = new AddressKeeper(parts);
   const watched = [faults, unknown, areas.admin, areas.apps, areas.git, areas.dns, areas.drills, areas.history];
 
   return {
@@ -91,7 +93,8 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
       await Promise.all(clusterId === undefined ? [...refreshes, unknown.refresh()] : refreshes);
     },
     dispose() {
-      for (const part of [...watched, areas.quorum, areas.lessons, operations, clusterStore, observer]) part.dispose();
+      for (const part of [...watched, keeper, areas.quorum, areas.lessons, operations, clusterStore, observer])
+        part.dispose();
     },
   };
 }

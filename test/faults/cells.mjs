@@ -5,6 +5,7 @@ import { API_FAILURES } from './meddler.mjs';
 import { evaluate, OPERATIONS } from './operations.mjs';
 
 export const FAILURES = Object.keys(API_FAILURES);
+export const CREATE_IP = 'POST /v2/reserved_ips';
 /** What can happen to the connections of all nodes … */
 const CONNECTION_FAILURES = ['refused before send', 'reply lost', 'time-out', 'cancel'];
 /** … and to a call in them: fleet, etcd and the controller have no quota, and only the controller checks a token. */
@@ -72,7 +73,8 @@ async function breakOnce(cell, { states, clusters, before }, numbers) {
     if (failed === 'unforeseen') throw new Error(`an error without a cause for the user: ${message}`);
     if (!window.hasFailed()) return message ?? 'the operation succeeded';
     computer.meddler.heal();
-    await evaluate(computer, operation, before, seen);
+    // Without quota for a reserved IP, the create goes on without one.
+    await evaluate(computer, operation, before, seen, !(cell.effect === CREATE_IP && cell.failure === 'quota'));
     if (computer.errors !== '') throw new Error(`the practice cloud reported: ${computer.errors.slice(0, 500)}`);
     return undefined;
   } finally {

@@ -20,6 +20,7 @@ export const ZONE = 'example.com';
 const OWNERS = [
   ['/v2/account/keys', { name: 'mine', public_key: '' }],
   ['/v2/tags', { name: 'mine' }],
+  ['/v2/reserved_ips', { region: 'nyc3' }],
   ['/v2/domains', { name: ZONE, ip_address: '203.0.113.7' }],
   [
     '/v2/droplets',
@@ -110,12 +111,13 @@ export class Computer {
   /** What the account holds, and what the ledger still bills. */
   async holdings() {
     const list = async (target, key) => (await this.call('GET', `/v2/${target}?per_page=200`))[key];
-    const [droplets, keys, firewalls, tags, records, { charges }] = await Promise.all([
+    const [droplets, keys, firewalls, tags, records, ips, { charges }] = await Promise.all([
       list('droplets', 'droplets'),
       list('account/keys', 'ssh_keys'),
       list('firewalls', 'firewalls'),
       list('tags', 'tags'),
       list(`domains/${ZONE}/records`, 'domain_records'),
+      list('reserved_ips', 'reserved_ips'),
       this.call('GET', '/practice/ledger'),
     ]);
     /** A droplet's name instead of its address, which is another one each time. */
@@ -126,6 +128,7 @@ export class Computer {
       firewalls: firewalls.map(({ name }) => name).sort(),
       tags: tags.map(({ name }) => name).sort(),
       records: records.map(({ type, name, data }) => `${type} ${name} ${leadsTo(data) ?? data}`).sort(),
+      reservedIps: ips.map(({ ip, droplet }) => (droplet === null ? ip : `at ${droplet.tags.join()}`)).sort(),
       billed: charges.filter(({ to }) => to === null).length,
     };
   }

@@ -8,7 +8,7 @@ export const kindOf = (method, url) => {
   const parts = pathname
     .split('/')
     .map((part) =>
-      /^(\d+|[0-9a-f]{12,16}|[0-9a-f]{2}(:[0-9a-f]{2}){15}|[0-9a-f-]{36}|deis-cluster.*)$/i.test(
+      /^([\d.]+|[0-9a-f]{12,16}|[0-9a-f]{2}(:[0-9a-f]{2}){15}|[0-9a-f-]{36}|deis-cluster.*)$/i.test(
         decodeURIComponent(part),
       )
         ? '*'

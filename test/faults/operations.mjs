@@ -1,4 +1,5 @@
 /** The operations that are broken, how each starts, and how the user goes on after a failure. */
+import { setTimeout } from 'node:timers/promises';
 import { Computer, ZONE } from './computer.mjs';
 import { recordEffects } from './effects.mjs';
 
@@ -11,6 +12,7 @@ export const SPEC = {
   instances: 3,
   domain: `apps.${ZONE}`,
   dnsZone: ZONE,
+  reservedIp: true,
   bootstrap: 'discovery',
   routerMeshSize: 3,
   swapSizeMb: 4096,
@@ -73,7 +75,7 @@ export async function goOn(computer, operation, known) {
 }
 
 /** The account with exactly this cluster, besides what the owner had. */
-export function expected(before, id) {
+export function expected(before, id, hasReservedIp) {
   if (id === undefined) return before;
   const names = Array.from({ length: SPEC.instances }, (_, i) => `${SPEC.prefix}-${i + 1}`);
   return {
@@ -82,6 +84,7 @@ export function expected(before, id) {
     firewalls: [...before.firewalls, `deis-cluster-${id}`].sort(),
     tags: [...before.tags, `deis-cluster:${id}`].sort(),
     records: [...before.records, ...names.map((name) => `A apps ${name}`), `CNAME *.apps ${SPEC.domain}`].sort(),
+    reservedIps: [...before.reservedIps, ...(hasReservedIp ? [`at deis-cluster:${id}`] : [])].sort(),
     billed: before.billed + SPEC.instances,
   };
 }
@@ -95,7 +98,7 @@ export function compare(what, actual, wanted) {
 const MAX_LOOKS = 10;
 
 /** Exactly the planned cluster, and after a destroy nothing of ours and all that was there before. */
-export async function evaluate(computer, operation, before, known) {
+export async function evaluate(computer, operation, before, known, hasReservedIp = true) {
   let clusters = await goOn(computer, operation, known);
   if (operation.leaves === 'cluster') {
     // One look may end before a busy computer has heard from each node.
@@ -105,7 +108,8 @@ export async function evaluate(computer, operation, before, known) {
     const [cluster, ...others] = clusters;
     compare('clusters on this computer', others.length, 0);
     compare('state', cluster.state, 'healthy');
-    compare('the account after it worked', await computer.holdings(), expected(before, cluster.id));
+    compare('the account after it worked', await computer.holdings(), expected(before, cluster.id, hasReservedIp));
+    compare('says that it has no reserved IP', /has no reserved IP/.test(cluster.problem ?? ''), !hasReservedIp);
   }
   await goOn(computer, OPERATIONS.destroy, clusters);
   compare('the account after the destroy', await computer.holdings(), before);
@@ -133,6 +137,10 @@ export async function saveStates(folder, publicKey) {
   await second.dispose();
   const third = await Computer.open(states.get('ready'));
   const lost = created.clusters[0].nodes.find(({ name }) => name === LOST);
+  // The lost node takes the reserved IP with it, so that the replace has to move it.
+  const ip = `/v2/reserved_ips/${created.clusters[0].reservedIp.address}`;
+  await third.call('POST', `${ip}/actions`, { type: 'assign', droplet_id: lost.dropletId });
+  while ((await third.call('GET', ip)).reserved_ip.locked) await setTimeout(50);
   await third.call('DELETE', `/v2/droplets/${lost.dropletId}`);
   await save('lost', third);
   await third.dispose();

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { findEffects, listCells, runCell } from './cells.mjs';
+import { CREATE_IP, findEffects, listCells, runCell } from './cells.mjs';
 import { runKill } from './kills.mjs';
 import { saveStates } from './operations.mjs';
 import { PAIRS, runRace } from './races.mjs';
@@ -13,13 +13,17 @@ import { describeTable } from './table.mjs';
 const FULL = { kills: 200, races: 100, replies: 10_000 };
 const SHORT = { kills: 1, races: 1, replies: 300, cells: 1 };
 /**
- * The short form breaks no step of a create, which takes longest. It skips the clean runs that find all effects of replace and
- * destroy: each has this one.
+ * The short form skips the clean runs that find all effects of replace and destroy: each has this one.
  */
 const SHORT_EFFECTS = {
   destroy: { calls: [{ kind: 'DELETE /v2/droplets/*', hasBody: false }], steps: [], tookMs: 1_500 },
   replace: { calls: [{ kind: 'POST /v2/droplets', hasBody: true }], steps: [] },
 };
+/** In each short run: they could leave a reserved IP behind. The first is its only create, which takes longest. */
+const SHORT_CELLS = [
+  { operation: 'create', effect: CREATE_IP, failure: 'reply lost' },
+  { operation: 'destroy', effect: 'DELETE /v2/reserved_ips/*', failure: 'quota' },
+].map((cell) => ({ ...cell, apiCalls: [{ kind: cell.effect }] }));
 
 export async function run({ short, only, seed, lanes, table }) {
   const started = performance.now();
@@ -67,12 +71,13 @@ async function prepare({ folder, short, amount, only, seed }) {
   const { replace, destroy } = short ? SHORT_EFFECTS : await findAllEffects(saved);
   const found = Object.entries({
     destroy,
-    create: { ...saved.createEffects, ...(short ? { steps: [] } : {}) },
+    create: { ...saved.createEffects, ...(short ? { calls: [], steps: [] } : {}) },
     replace,
   });
   for (const [operation, effects] of found) {
     const cells = listCells(operation, effects);
-    for (const cell of amount.cells === undefined ? cells : sample(cells, amount.cells, random(operation))) {
+    const fixed = SHORT_CELLS.filter((cell) => cell.operation === operation);
+    for (const cell of short ? [...sample(cells, amount.cells, random(operation)), ...fixed] : cells) {
       add(operation, `${cell.effect} / ${cell.failure}`, (numbers) => runCell(cell, saved, numbers));
     }
   }

@@ -16,7 +16,27 @@ export interface Evidence {
  */
 export async function mergeRecords(here: Journal, file: Journal, evidence: Evidence): Promise<Journal> {
   refuseUnfinished(here, file);
-  return withDnsRecords(await mergeNodes(here, file, evidence), here);
+  return withReservedIp(withDnsRecords(await mergeNodes(here, file, evidence), here), here);
+}
+
+/** Keeps the reserved IP that this computer has created: nothing in the account says whose it is. */
+function withReservedIp(merged: Journal, here: Journal): Journal {
+  const { reservedIp: own, reservedIpRequest = merged.reservedIpRequest } = here;
+  const isReplaced = own !== undefined && merged.reservedIp?.replaces?.includes(own.address) === true;
+  const isSame = own?.address === merged.reservedIp?.address;
+  // If each computer has another address, the account tells at the destroy whether the file's still exists.
+  const keepsOwn = own !== undefined && !isSame && !isReplaced;
+  const others = [
+    ...(here.otherReservedIps ?? []),
+    ...(merged.otherReservedIps ?? []),
+    ...(keepsOwn && merged.reservedIp !== undefined ? [merged.reservedIp.address] : []),
+  ];
+  return {
+    ...merged,
+    ...(keepsOwn && { reservedIp: own, spec: { ...merged.spec, reservedIp: true } }),
+    ...(reservedIpRequest !== undefined && { reservedIpRequest }),
+    ...(others.length > 0 && { otherReservedIps: [...new Set(others)] }),
+  };
 }
 
 /** Keeps the DNS records that this computer has created: a destroy must find them. */

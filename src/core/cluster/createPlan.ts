@@ -1,3 +1,4 @@
+import { optionalReservedIpStep, placeReservedIpStep } from '../address/addressSteps';
 import { dnsSteps } from '../dns/records/dnsSteps';
 import { activeStep } from '../machines/activeStep';
 import { dropletsStep } from '../machines/dropletsStep';
@@ -14,7 +15,7 @@ import { hostFirewallStep } from '../servers/hostFirewall';
 import { setupSteps } from '../servers/setupSteps';
 
 /** The steps of a setup. The firewall comes before the droplets, the public ports come last. */
-export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[] {
+export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platform): Step[] {
   const portCheck = createPortCheck(setup);
   return [
     ...(setup.first?.(spec) ?? []),
@@ -24,8 +25,10 @@ export function createPlan(spec: ClusterSpec, { setup, ports }: Platform): Step[
     firewallStep,
     ...(setup.beforeMachines?.(spec) ?? []),
     ...(isOnServers(spec) ? [...setupSteps, hostFirewallStep] : [dropletsStep(setup), activeStep, hostKeyStep]),
+    ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
     ...setup.form(spec),
     ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),
+    ...(spec.reservedIp === true ? [placeReservedIpStep(settings)] : []),
     // Without the platform, nothing listens on these ports.
     ...(spec.openPorts && spec.installPlatform ? [openPortsStep(ports.public)] : []),
     ...(spec.installPlatform ? dnsSteps(spec) : []),

@@ -1,3 +1,5 @@
+import { deleteReservedIpStep, rememberOtherIps } from '../address/deleteReservedIp';
+import { findUnassigned, tellOtherIps } from '../address/leftReservedIps';
 import { destroyDamaged } from './destroyDamaged';
 import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError, DESTROYING } from '../model/errors';
@@ -8,6 +10,7 @@ import { deleteSecrets, destroyPlan } from '../machines/destroySteps';
 import { beginDestroy, endFailedDestroy } from '../machines/partlyDeleted';
 import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
+import { mayHaveReservedIp } from '../model/reservedIp';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from './operatorParts';
 import { isOnServers } from '../model/cluster';
@@ -33,6 +36,7 @@ export async function destroyCluster(
   }
   const cloud = await openOwnAccount(parts, journal, context.signal);
   await operations.cancel(clusterId, DESTROYING);
+  const teller = { ...context, clusterId, log: deps.log };
   const deletions = new Deletions();
   const addresses = new Set(journal.nodes.flatMap(({ publicAddress }) => publicAddress ?? []));
   let droplets: readonly number[] = [];
@@ -43,14 +47,20 @@ export async function destroyCluster(
     steps: ({ data }) =>
       isOnServers(data.spec)
         ? [undoServersStep(deletions, context.onLeft), deleteSecrets]
-        : destroyPlan(deletions, addresses),
+        : [
+            ...(mayHaveReservedIp(data) ? [deleteReservedIpStep(deletions, addresses, teller)] : []),
+            ...destroyPlan(deletions, addresses),
+          ],
     async before(run) {
       // Checked before the journal records the destroy: it must not begin with the token of another team.
       await ensureSameAccount(run);
+      await rememberOtherIps(run);
       droplets = await beginDestroy(run, deletions);
     },
     onFailure: (run, error) => endFailedDestroy(run, deletions, { droplets, error }),
   });
+  const others = await findUnassigned(cloud, clusterStore.get(clusterId)?.otherReservedIps ?? [], context.signal);
+  tellOtherIps(teller, others);
   await clusterStore.remove(clusterId);
   // Another computer may have created records since this one imported the cluster.
   await noteDangling(clusterId, [...addresses], { cloud, log: deps.log, signal: context.signal });

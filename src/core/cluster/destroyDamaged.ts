@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { deleteWithoutJournal } from '../address/deleteReservedIp';
 import { noteDangling } from '../machines/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../machines/owner';
@@ -22,6 +23,8 @@ interface Lost {
   readonly id: string;
   /** The droplets that a damaged journal still names. They are found although their tag was deleted. */
   readonly dropletIds: readonly number[];
+  /** The reserved IP that a damaged journal still names. */
+  readonly reservedIp: string | undefined;
   /** The damaged journal. Absent if there is none. */
   readonly file?: string;
 }
@@ -48,6 +51,7 @@ export async function destroyDamaged(
   const lost: Lost = {
     id,
     dropletIds: [...new Set(dropletIds)],
+    reservedIp: /"reservedIp"\s*:\s*\{\s*"address"\s*:\s*"([\d.]{7,15})"/.exec(text)?.[1],
     ...(damage.code === 'journalDamaged' ? { file } : {}),
   };
   const searched: string[] = [];
@@ -133,6 +137,8 @@ async function destroyFound(
     return false;
   }
   const billedNote = isBilled({ provider: name }) ? ' and are still billed' : '';
+  const ids = droplets.map(({ id }) => id);
+  await deleteWithoutJournal({ cloud, clock, provider: name }, { ...lost, ids }, context);
   context.report(`Deleting ${droplets.length} droplets`);
   await waitUntil(() => deleteDroplets(cloud, lost, signal), {
     clock,
@@ -157,7 +163,7 @@ async function destroyFound(
   }
   await cloud.deleteTag?.(tag, signal);
   await computer?.removeAll(tag, signal);
-  const addresses = droplets.map(({ publicAddress }) => publicAddress);
+  const addresses = [...droplets.map(({ publicAddress }) => publicAddress), lost.reservedIp];
   await noteDangling(lost.id, addresses, { cloud, log: context.log, signal });
   return true;
 }

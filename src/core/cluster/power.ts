@@ -1,4 +1,5 @@
 import pLimit, { type LimitFunction } from 'p-limit';
+import { moveAway } from '../address/moveReservedIp';
 import { readMemberStatus } from '../machines/memberStatus';
 import { nodeNamed } from '../nodes/nodes';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
@@ -41,11 +42,13 @@ export class Power {
     decision: PowerDecision = { breakQuorum: false },
   ): Promise<void> {
     const { nodes, decide } = this.#stateOf(clusterId);
-    const guard = (run: Run): Promise<void> =>
-      decide(async () => {
+    const guard = async (run: Run): Promise<void> => {
+      await decide(async () => {
         if (!decision.breakQuorum) await ensureQuorumHolds(run, nodeName, [...nodes]);
         nodes.add(nodeName);
       });
+      await moveAway(run, nodeName, [...nodes]);
+    };
     try {
       const before = (run: Run): Promise<void> => refuseWithoutPower(run, nodeName, verb);
       await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context, { before });

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { holderOf, readReservedIp } from '../address/readReservedIp';
 import type { Remedy } from '../model/errors';
 import { HTTP_PORT } from '../model/portNumbers';
+import { describeMoving } from '../model/reservedIp';
 import { HEALTH_CHECK_PATH } from '../model/routers';
 import { hasOpenedPorts } from '../machines/firewall';
 import type { Journal } from '../model/journal';
@@ -50,6 +52,7 @@ export interface DnsFacts {
   /** The addresses to which the names should point. */
   readonly nodes: readonly string[];
   readonly arePortsOpened: boolean;
+  readonly reservedIp?: Journal['reservedIp'];
 }
 
 type Verdict = Pick<DnsReport, 'state' | 'message' | 'remedy'>;
@@ -65,7 +68,7 @@ export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoi
   const servers = await Promise.all(
     [...new Set([...main, ...app])].map(async (address): Promise<DnsServer> => {
       const status = await names.ask({ address, host: appName, path: HEALTH_CHECK_PATH }, run.signal);
-      const node = nodeAt(data, address);
+      const node = address === data.reservedIp?.address ? await findHolder(run) : nodeAt(data, address);
       return { address, answers: status === 200, ...(node === undefined ? {} : { node }) };
     }),
   );
@@ -88,6 +91,7 @@ export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoi
     silentApi: isUp ? undefined : api?.title,
     nodes: data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []),
     arePortsOpened: hasOpenedPorts(data),
+    reservedIp: data.reservedIp,
   };
   const localUrl = router && api && (await localUrlOf(run, router.address, api.name));
   return {
@@ -105,6 +109,9 @@ export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoi
 
 const nodeAt = ({ nodes }: Readonly<Journal>, address: string): string | undefined =>
   nodes.find(({ publicAddress }) => publicAddress === address)?.name;
+
+const findHolder = async (run: Run): Promise<string | undefined> =>
+  holderOf(run, await readReservedIp(run).catch(() => undefined))?.name;
 
 /** Browsers resolve every name below `localhost` to this computer, and routers only read the first part of a name. */
 export async function localUrlOf(run: Run, address: string, name: string): Promise<string | undefined> {
@@ -160,7 +167,15 @@ function checkName({ domain, name, choice, main, app }: DnsFacts): Verdict | und
 const describe = (servers: readonly DnsServer[]): string =>
   servers.map(({ address, node }) => node ?? address).join(', ');
 
-function checkAnswers({ domain, name, choice, servers, nodes, arePortsOpened }: DnsFacts): Verdict | undefined {
+function checkAnswers({
+  domain,
+  name,
+  choice,
+  servers,
+  nodes,
+  arePortsOpened,
+  reservedIp,
+}: DnsFacts): Verdict | undefined {
   if (servers.some(({ answers }) => answers)) return undefined;
   const pointsTo = `${name} points to ${describe(servers)}`;
   if (servers.some(({ node }) => node !== undefined)) {
@@ -172,6 +187,9 @@ function checkAnswers({ domain, name, choice, servers, nodes, arePortsOpened }: 
         : `${pointsTo}, but port 80 is closed. Run Open Router Ports.`,
       'openRouterPorts',
     );
+  }
+  if (servers.some(({ address }) => address === reservedIp?.address)) {
+    return failed(`${pointsTo}, the reserved IP, which leads to no node. Run Repair Cluster.`, 'repairCluster');
   }
   return failed(`${pointsTo}, outside of this cluster. ${describeCorrection(choice, nodes)}`);
 }
@@ -219,10 +237,15 @@ function checkSilentServers({ name, choice, servers, silentApi }: DnsFacts): Ver
       );
 }
 
-function describeWorking({ domain, name, servers, apps }: DnsFacts): Verdict {
+function describeWorking({ domain, name, servers, apps, reservedIp }: DnsFacts): Verdict {
   const names = `${name} and ${apps === undefined ? `*.${domain}` : 'the names of all apps'}`;
   const unknown = apps === undefined ? " The apps can't be listed now, so their own names were not checked." : '';
   const [only] = servers;
+  if (servers.length === 1 && reservedIp !== undefined && only?.address === reservedIp.address) {
+    const { address, movesByItself = false } = reservedIp;
+    const message = `${names} point to the reserved IP ${address}, which ${describeMoving({ movesByItself })}.${unknown}`;
+    return { state: movesByItself ? 'working' : 'limited', message };
+  }
   if (servers.length === 1 && only?.node !== undefined) {
     return limited(
       `${names} point to ${only.node}. They can't be reached while this node is down. Use DNS records for several nodes to be fault tolerant.${unknown}`,

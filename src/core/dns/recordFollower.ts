@@ -9,6 +9,7 @@ import type { Run } from '../ports/step';
 import type { Disposable } from '../ports/disposable';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { dnsRecordsStep } from './records/dnsSteps';
+import { selfMovingAddress } from '../model/reservedIp';
 import { isRouter, isStarted } from '../model/routers';
 import { managedDomain } from './records/syncRecords';
 
@@ -120,7 +121,11 @@ export function areRecordsOutdated(
   const routers = units
     .filter((unit) => isRouter({ software }, unit.name) && isStarted(unit) && !unit.isStale)
     .map(({ node }) => node);
-  const wanted = nodes.filter(({ name }) => routers.includes(name)).flatMap(({ publicAddress }) => publicAddress ?? []);
+  const reserved = selfMovingAddress(data);
+  const wanted =
+    reserved === undefined
+      ? nodes.filter(({ name }) => routers.includes(name)).flatMap(({ publicAddress }) => publicAddress ?? [])
+      : [reserved];
   const present = data.dnsRecords.filter(({ type, name }) => type === 'A' && name === target.domain);
   return (
     wanted.length > 0 && (wanted.length !== present.length || !present.every((record) => wanted.includes(record.data)))

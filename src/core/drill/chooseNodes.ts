@@ -12,18 +12,19 @@ export interface Choice {
   readonly reason: string;
 }
 
-interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software'> {
+interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 'reservedIp'> {
   readonly units: readonly DrillUnit[];
   readonly drill: DrillSupport;
 }
 
 /** More than all units of a node weigh together. */
 const LEADER = 1_000;
+const RESERVED_IP = 10_000;
 const ALL_STOPS = 1_000_000;
 
 /**
- * Chooses the nodes whose loss interrupts the most. Nodes that run all web processes or all routers come first, then a pair with the
- * leader, then those with the platform's most important parts or most processes.
+ * Chooses the nodes whose loss interrupts the most. Nodes that run all web processes or all routers come first, then that with the
+ * reserved IP, then a pair with the leader, then those with the platform's most important parts or most processes.
  */
 export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp): Choice {
   const ready = cluster.nodes.filter(({ state }) => state === 'ready');
@@ -51,7 +52,8 @@ function lossOfAll(cluster: Cluster, nodes: readonly NodeSnapshot[], app: DrillA
     runOnlyHere(units.filter(({ isRouter }) => isRouter));
   const hasLeader = nodes.length > 1 && nodes.some(isLeader);
   const loss = nodes.reduce((sum, node) => sum + lossOf(cluster, node, app), 0);
-  return loss + (hasLeader ? LEADER : 0) + (stopsAll ? ALL_STOPS : 0);
+  const hasAddress = nodes.some(({ name }) => name === cluster.reservedIp?.node);
+  return loss + (hasAddress ? RESERVED_IP : 0) + (hasLeader ? LEADER : 0) + (stopsAll ? ALL_STOPS : 0);
 }
 
 const unitsOn = ({ units }: Cluster, { name }: NodeSnapshot): DrillUnit[] =>
@@ -102,6 +104,7 @@ function describeRoles(cluster: Cluster, node: NodeSnapshot, app: DrillApp | und
   const processes = countProcesses(units, app);
   const roles = [
     ...(isLeader(node) ? [`${software.consensus} leader`] : []),
+    ...(node.name === cluster.reservedIp?.node ? ['reserved IP'] : []),
     ...units.flatMap(({ name }) => drill.describeUnit?.(name)?.role ?? []),
     ...(processes === 0 ? [] : [`${processes} ${processes === 1 ? 'process' : 'processes'} of ${app?.name ?? ''}`]),
   ];

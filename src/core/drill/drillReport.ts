@@ -24,7 +24,20 @@ export interface DrillReport {
   readonly notBack: readonly string[];
   /** The platform's data after the nodes were on again. Absent: the platform has no storage of its own. */
   readonly data?: DataReport;
+  /** Absent: the cluster has no reserved IP, or its node stayed on. */
+  readonly reservedIp?: AddressReport;
   readonly markdown: string;
+}
+
+export interface AddressReport {
+  readonly address: string;
+  /** The extension moves it before the power-off, the cluster after it. */
+  readonly by: 'extension' | 'cluster';
+  readonly from: string;
+  /** Null: it did not move. */
+  readonly to: string | null;
+  /** Until the provider showed it at the new node: from the beginning of the move, or by the cluster from the power-off. */
+  readonly seconds: number | null;
 }
 
 export interface DataReport {

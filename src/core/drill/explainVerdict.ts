@@ -3,11 +3,11 @@ import { joinNames } from '../model/joinNames';
 import { findApps } from './drillUnit';
 import type { DrillMeasurement } from './measurement';
 import { lostUnits, type Placement } from './moves';
-import { describeAddresses, namesOf, type VisitedName } from './visitedName';
+import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
 export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement): string {
-  if (visited.port !== undefined) return `${describeAddresses(visited)}.`;
+  if (visited.port !== undefined || visitedReservedIp(visited) !== undefined) return `${describeAddresses(visited)}.`;
   const names = namesOf(visited, visited.addresses);
   const off = names.filter((name) => plan.nodes.includes(name));
   const changes = nameChanges.map(({ at, addresses }) => {
@@ -37,12 +37,12 @@ export function findAdvice(measured: DrillMeasurement): string[] {
 
 function adviseOnName({ visited, plan }: DrillMeasurement): string | undefined {
   const { addresses, nodes, isManaged, port } = visited;
-  if (port !== undefined) return undefined;
+  if (port !== undefined || visitedReservedIp(visited) !== undefined) return undefined;
   if (addresses.length === 0 || addresses.some((address) => !nodes.has(address))) {
     return 'Run Check DNS to see whether the name leads to the routers.';
   }
   if (isOneNode(visited) && !isManaged) {
-    return 'Run Configure Platform and choose DNS records at DigitalOcean. Then a lost node fails only its share of the requests, until its address is removed.';
+    return 'Run Configure Platform and choose DNS records at DigitalOcean. Then a lost node fails only its share of the requests, until its address is removed. Or get a reserved IP there, which moves to a living node.';
   }
   if (!namesOf(visited, addresses).some((name) => plan.nodes.includes(name))) return undefined;
   return isManaged

@@ -1,4 +1,4 @@
-import type { DataReport } from './drillReport';
+import type { AddressReport, DataReport } from './drillReport';
 import type { MovedUnit } from './monitor';
 import type { PreparedDrill } from './prepareDrill';
 import type { Sample } from './samples';
@@ -24,4 +24,5 @@ export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placemen
   /** What ran before and did not run at the end. */
   readonly notBack: readonly string[];
   readonly data?: DataReport;
+  readonly reservedIp?: AddressReport;
 }

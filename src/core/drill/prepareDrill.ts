@@ -174,7 +174,7 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
 }
 
 /** Without an app, the name `deis` leads to the routers. */
-async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
+async function findVisitedName(run: Run, { nodes, reservedIp }: ClusterSnapshot, app = 'deis'): Promise<VisitedName> {
   const domain = (await readDomain(run)) ?? domainOf(run);
   const name = `${app}.${domain}`;
   const port = run.provider.computer?.appPort(
@@ -185,8 +185,11 @@ async function findVisitedName(run: Run, { nodes }: ClusterSnapshot, app = 'deis
     ...(port === undefined ? {} : { port }),
     addresses: (await lookUp(run, name)) ?? [],
     nodes: new Map(
-      nodes.flatMap((node) => (node.publicAddress === undefined ? [] : [[node.publicAddress, node.name]])),
+      [...nodes, { name: 'the reserved IP', publicAddress: reservedIp?.address }].flatMap((node) =>
+        node.publicAddress === undefined ? [] : [[node.publicAddress, node.name]],
+      ),
     ),
+    ...(reservedIp && { reservedIp }),
     isManaged: dnsChoiceOf(run.journal.data, domain).kind === 'digitalocean',
   };
 }

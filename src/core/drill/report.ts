@@ -1,5 +1,6 @@
 import { isBilled, isSimulated, type ClusterSpec } from '../model/cluster';
 import type { Speed } from '../ports/speed';
+import { describeAddressMove } from './addressMove';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf } from './parts';
@@ -32,6 +33,7 @@ export function createReport(
     keptAnswering: web.requests > 0 && web.failed === 0,
     summary: [
       summarize(measured, web, livingRouters),
+      ...(measured.reservedIp === undefined ? [] : [describeAddressMove(measured.reservedIp)]),
       ...(unmeasuredMs === 0 || web.requests === 0
         ? []
         : [`${formatGap(gapSeconds(unmeasuredMs))} were not measured, because this computer was asleep or offline.`]),
@@ -44,6 +46,7 @@ export function createReport(
     notMoved: [...measured.notMoved, ...stopping.filter((name) => !moved.some(({ unit }) => unit === name))],
     notBack: measured.notBack,
     ...(measured.data === undefined ? {} : { data: measured.data }),
+    ...(measured.reservedIp && { reservedIp: measured.reservedIp }),
   };
   const markdown = renderReport({
     facts,

@@ -9,6 +9,7 @@ import { untilDestroyed } from '../plan/untilDestroyed';
 import { offers } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
 import { AdaptiveTimeout } from './adaptiveTimeout';
+import { AddressMove } from './addressMove';
 import { checkTarget } from './checkTarget';
 import type { DrillMeasurement } from './measurement';
 import { Monitor } from './monitor';
@@ -53,12 +54,15 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
     await waitForRecovery(run, { maxMs: MAX_BASELINE_MS, isDone: () => monitor.silentParts().length === 0 });
     ensureAnswering(prepared, monitor.silentParts());
     drill.report('Preparing the power-off', 0.1);
+    const hadVisitors = monitor.isAnswering('web');
+    const address = new AddressMove(run, nodes);
+    await address.beforePowerOff();
     // Another node may have failed during the measurement.
     forecastDrill(await readMemberStatus(run), nodes);
     const record = await recordDrillStart(run, records, prepared);
     const off = new Set<string>();
     try {
-      const times = await powerOffAndOn(drill, monitor, off);
+      const times = await powerOffAndOn({ ...drill, address, hadVisitors }, monitor, off);
       await monitor.stop();
       const data = await waitForData(run, {
         onAt: times.onAt,
@@ -76,6 +80,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
         samples,
         nameChanges,
         moved: [...moved.values()],
+        ...(address.report && { reservedIp: address.report }),
       };
       return data === undefined ? measured : { ...measured, data };
     } catch (error) {
@@ -115,11 +120,14 @@ function ensureAnswering({ plan }: PreparedDrill, silent: readonly string[]): vo
 type Times = Pick<DrillMeasurement, 'offAt' | 'onAt' | 'endedAt' | 'notMoved' | 'notBack'>;
 
 /** Adds the nodes whose power-off has completed to `off`. */
-async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): Promise<Times> {
-  const { run, prepared } = drill;
+async function powerOffAndOn(
+  drill: Drill & { address: AddressMove; hadVisitors: boolean },
+  monitor: Monitor,
+  off: Set<string>,
+): Promise<Times> {
+  const { run, prepared, address, hadVisitors } = drill;
   const { placement, plan } = prepared;
   const names = plan.nodes.join(' and ');
-  const hadVisitors = monitor.isAnswering('web');
   drill.report(`Powering off ${names}`, 0.1);
   const powerOffs = plan.nodes.map(async (name) => {
     const at = await powerOff(run, name);
@@ -129,6 +137,7 @@ async function powerOffAndOn(drill: Drill, monitor: Monitor, off: Set<string>): 
   // When one fails, the nodes are powered on again. The other must not go off after that.
   await Promise.allSettled(powerOffs);
   const offAt = Math.min(...(await Promise.all(powerOffs)));
+  await address.afterPowerOff(offAt);
 
   const waiting = (): string[] => findWaiting(placement, [...monitor.moved.keys()]);
   await waitForRecovery(run, {

@@ -1,4 +1,6 @@
 import { joinNames } from '../model/joinNames';
+import { describeMoving } from '../model/reservedIp';
+import type { ReservedIpSnapshot } from '../model/snapshot';
 
 /** The name that a visitor types, and where it leads before the drill. */
 export interface VisitedName {
@@ -11,7 +13,13 @@ export interface VisitedName {
   readonly nodes: ReadonlyMap<string, string>;
   /** Whether the extension manages its DNS records. */
   readonly isManaged: boolean;
+  /** The cluster's. `nodes` has its address too. */
+  readonly reservedIp?: ReservedIpSnapshot;
 }
+
+/** The reserved IP, if the name leads there and nowhere else. */
+export const visitedReservedIp = ({ addresses, reservedIp }: VisitedName): ReservedIpSnapshot | undefined =>
+  addresses.join() === reservedIp?.address ? reservedIp : undefined;
 
 /** As a browser shows it. */
 export const hostOf = ({ name, port }: VisitedName): string => (port === undefined ? name : `${name}:${port}`);
@@ -23,6 +31,8 @@ export const namesOf = ({ nodes }: VisitedName, addresses: readonly string[]): s
 export function describeAddresses(visited: VisitedName): string {
   if (visited.port !== undefined)
     return `${hostOf(visited)} leads to this computer, which passes each request to a living node`;
+  const ip = visitedReservedIp(visited);
+  if (ip !== undefined) return `${visited.name} points to the reserved IP ${ip.address}, which ${describeMoving(ip)}`;
   const names = namesOf(visited, visited.addresses);
   if (names.length === 0) return `${visited.name} does not resolve on this computer`;
   return `${visited.name} points ${names.length === 1 ? 'only ' : ''}to ${joinNames(names)}`;

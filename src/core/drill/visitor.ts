@@ -80,7 +80,8 @@ export class Visitor {
         const limit = provider.clock.deadline(CONNECT_MS, until);
         return provider.dialer.connect(address, this.visited.port ?? port, limit.signal).finally(() => limit.dispose());
       };
-      return await readStatus(connect, { host: hostOf(this.visited), path: pageOf(address, target.host).path }, until);
+      // Without an app, the routers would pass the name to the platform's API, which has no health check.
+      return await readStatus(connect, pageOf(address, target.host && hostOf(this.visited)), until);
     });
   }
 

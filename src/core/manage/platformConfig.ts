@@ -1,5 +1,6 @@
+import { placeReservedIpStep, renameStep, reservedIpStep } from '../address/addressSteps';
 import type { OperatorParts } from '../cluster/operatorParts';
-import { dnsChoiceOf } from '../dns/dnsChoice';
+import { dnsChoiceOf, isAutomaticDomain } from '../dns/dnsChoice';
 import { dnsRecordsStep } from '../dns/records/dnsSteps';
 import { hasOwnersDomain, managedDomain, refuseTaken } from '../dns/records/syncRecords';
 import { convertPrivateKey, readPrivateKey } from '../keys/privateKey';
@@ -9,7 +10,9 @@ import { invalidInput } from '../model/errors';
 import { wildcardDomain } from '../model/names';
 import type { OperationContext, OwnKey } from '../model/requests';
 import { PLATFORM_COMMANDS } from '../plan/tryAgain';
-import type { Step } from '../ports/step';
+import { offers } from '../ports/cloud';
+import type { Settings } from '../ports/settings';
+import type { Run, Step } from '../ports/step';
 import { required } from './required';
 
 export interface PlatformSettings {
@@ -17,8 +20,10 @@ export interface PlatformSettings {
   readonly domain: string;
   /** The domain of the DigitalOcean account in which the extension manages the DNS records. Absent: it manages none. */
   readonly dnsZone?: string;
-  /** A name that needs no DNS records: the sslip.io name of a node. Absent while no node has an address. */
+  /** A name that needs no DNS records: the sslip.io name of the reserved IP or of a node. Absent while no node has an address. */
   readonly automaticDomain?: string;
+  /** Absent: the provider has no reserved IPs. */
+  readonly hasReservedIp?: boolean;
   /** The platform's SSH key: the cluster's own, another one, or none. Absent: it needs none. */
   readonly key?: 'cluster' | 'other' | 'none';
 }
@@ -32,6 +37,8 @@ export interface PlatformChanges {
    */
   readonly dnsZone?: string | null;
   readonly key?: 'cluster' | OwnKey;
+  /** Get a reserved IP. Without `domain`, an sslip.io name is replaced by that of the reserved IP. */
+  readonly reservedIp?: boolean;
 }
 
 /** The domain and the SSH key of a platform. */
@@ -48,16 +55,19 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
       const { domain, privateKey } = await explained(run, settings.read(run));
       const key = privateKey === undefined ? 'none' : privateKey === (await readPrivateKey(run)) ? 'cluster' : 'other';
       const choice = dnsChoiceOf(run.journal.data, domain);
-      const address = run.journal.data.nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
+      const { reservedIp, nodes } = run.journal.data;
+      const address =
+        reservedIp?.address ?? nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
       return {
         domain,
         ...(choice.kind === 'digitalocean' ? { dnsZone: choice.zone } : {}),
         ...(address === undefined ? {} : { automaticDomain: wildcardDomain(address) }),
+        ...(offers(run.provider.cloud, 'reservedIps') && { hasReservedIp: reservedIp !== undefined }),
         ...(settings.hasKey ? { key } : {}),
       };
     },
 
-    async change(clusterId, { domain, dnsZone, key }, context) {
+    async change(clusterId, { domain, dnsZone, key, reservedIp }, context) {
       const parsed = domain === undefined ? undefined : parseDomain(domain);
       if (parsed !== undefined && 'problem' in parsed) {
         throw invalidInput(parsed.problem);
@@ -75,18 +85,41 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
         async before(run) {
           // Checked before the platform gets the new domain.
           if (name?.dnsZone != null) await refuseTaken(run, { domain: name.domain, zone: name.dnsZone });
+          await checkReservedIp(run, reservedIp);
         },
         steps(_, platform) {
           const settings = required(platform, 'settings');
           if (key !== undefined && !settings.hasKey)
             throw invalidInput(`${platform.title} needs no SSH key. Leave it out.`);
-          return [...settings.steps(changes), ...(name === undefined ? [] : [chooseZoneStep(name)]), dnsRecordsStep];
+          return [
+            ...(reservedIp === true ? reservedIpSteps(settings, name === undefined) : []),
+            ...settings.steps(changes),
+            ...(name === undefined ? [] : [chooseZoneStep(name)]),
+            dnsRecordsStep,
+          ];
         },
       });
       await deps.observer.refresh(clusterId);
     },
   };
 }
+
+async function checkReservedIp({ clusterId, provider, journal }: Run, isWanted: boolean | undefined): Promise<void> {
+  if (isWanted === true && !offers(provider.cloud, 'reservedIps')) {
+    throw invalidInput(`The provider of ${clusterId} has no reserved IPs. Leave out "reservedIp".`);
+  }
+  if (isWanted === false && journal.data.reservedIp !== undefined) {
+    throw invalidInput(`Only Destroy Cluster deletes the reserved IP of ${clusterId}. Leave out "reservedIp".`);
+  }
+  // The user has seen it, and gets a reserved IP now or goes on without.
+  if (journal.data.reservedIpProblem !== undefined) await journal.change((data) => delete data.reservedIpProblem);
+}
+
+const reservedIpSteps = (settings: Settings, mayRename: boolean): Step[] => [
+  reservedIpStep,
+  placeReservedIpStep(settings),
+  ...(mayRename ? [renameStep(settings, (_, domain) => isAutomaticDomain(domain ?? ''))] : []),
+];
 
 /** A domain for the platform, and where its DNS records are managed. Null: nowhere. Undefined: as before if it is the same domain. */
 interface ChosenName {

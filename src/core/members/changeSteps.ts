@@ -1,3 +1,4 @@
+import { leaveReservedIpStep } from '../address/addressSteps';
 import { followNodesStep, leaveDnsStep } from '../dns/records/dnsSteps';
 import { ClusterError } from '../model/errors';
 import { findDroplets, findNamesakes, mayStillAppear } from '../machines/droplets';
@@ -44,6 +45,7 @@ export function changePlan(
     : [deleteDropletStep(node, spec)];
   return [
     beginStep(wanted, platform, given),
+    ...(verb !== 'add' && spec.reservedIp === true ? [leaveReservedIpStep(node)] : []),
     ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, ...endMachine]),
     ...between,
     ...(verb === 'remove' ? [] : [nodeImageStep, sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),

@@ -1,3 +1,5 @@
+import { rememberOtherIps } from '../address/deleteReservedIp';
+import { findUnassigned } from '../address/leftReservedIps';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { dnsChoiceOf } from '../dns/dnsChoice';
 import { findNamesakes } from '../machines/droplets';
@@ -10,6 +12,7 @@ import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal, NodeChange } from '../model/journal';
 import { nodeName } from '../model/names';
 import type { OperationContext, PlanPreview } from '../model/requests';
+import { describeOtherIps } from '../model/reservedIp';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { nodeNamed } from '../nodes/nodes';
 import { readDomain } from '../nodes/readDomain';
@@ -44,7 +47,7 @@ export interface NodeChangeResult {
   readonly node: string;
   /** What the user has to do, because DNS names still point to the old address. */
   readonly advice?: MovedNode;
-  /** What is left on the user's server that the node had, with what to do. */
+  /** What the change has left, on the user's server or in the account, with what to do. */
   readonly notes?: readonly string[];
 }
 
@@ -97,7 +100,10 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
           data.nodeChange?.leaving?.publicAddress ?? data.nodes.find(({ name }) => name === node)?.publicAddress;
         return changePlan(wanted, data.spec, platform, { server, onLeft: (note) => notes.push(note) });
       },
-      before: refusePartlyDeleted,
+      async before(run) {
+        await refusePartlyDeleted(run);
+        if (wanted?.verb !== 'add') await rememberOtherIps(run);
+      },
       correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
       async onFailure({ journal }, error) {
         // The account does not allow the droplet, so Resume Setup could not finish the change.
@@ -109,6 +115,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const node = wanted?.node ?? '';
     const run = await jobs.open(clusterId, context.signal);
     const advice = oldAddress === undefined ? undefined : await adviseOnAddress(run, node, oldAddress);
+    const ips = await findUnassigned(run.provider.cloud, run.journal.data.otherReservedIps ?? [], run.signal);
+    if (ips.length > 0) notes.push(describeOtherIps(ips));
     return {
       cluster: parts.snapshotOf(clusterId),
       node,

@@ -104,10 +104,19 @@ export const journalSchema = v.object({
   /** The DNS records that were created for this cluster. Records of the user are never in the list. */
   dnsRecords: v.optional(v.array(dnsRecord)),
   /** The reserved IP that was created for this cluster, never one of the user. Only the provider knows which node has it. */
-  reservedIp: v.optional(v.object({ address: v.string(), movesByItself: v.optional(v.boolean()) })),
+  reservedIp: v.optional(
+    v.object({
+      address: v.string(),
+      movesByItself: v.optional(v.boolean()),
+      /** Earlier addresses that were deleted, until the domain and the DNS records have the new one. */
+      replaces: v.optional(v.array(v.string())),
+    }),
+  ),
+  /** Reserved IPs that may be the user's, and that are billed once the cluster is gone. They are named, never deleted. */
+  otherReservedIps: v.optional(v.array(v.string())),
   /** A create call for this droplet has no reply yet. `others`: the account's reserved IPs before the call. */
   reservedIpRequest: v.optional(v.object({ dropletId: v.number(), at: v.number(), others: v.array(v.string()) })),
-  /** Why the provider gave the cluster no reserved IP. The setup continues without one. */
+  /** What went wrong with the reserved IP without failing the setup. Configure Platform clears it. */
   reservedIpProblem: v.optional(v.string()),
   /** The public host key that the first login accepts. */
   bootstrapHostKey: v.optional(v.string()),

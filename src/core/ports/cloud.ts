@@ -98,6 +98,8 @@ interface Domains {
 }
 
 export interface ReservedIps {
+  /** How many the account may have. Undefined if it does not tell. */
+  getReservedIpLimit(signal?: AbortSignal): Promise<number | undefined>;
   listReservedIps(signal?: AbortSignal): Promise<ReservedIp[]>;
   getReservedIp(address: string, signal?: AbortSignal): Promise<ReservedIp | undefined>;
   /** Always for a droplet, by which it is found if the reply is lost. A droplet can have only one. */

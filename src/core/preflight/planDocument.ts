@@ -2,6 +2,7 @@ import type { Account, Size } from '../model/cloud';
 import { isBilled, isOnServers, reachedFrom, type ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
 import { failureTolerance, quorumSize } from '../model/quorum';
+import { UNASSIGNED_COST } from '../model/reservedIp';
 import { UNCHECKED_SCOPE } from '../model/scopes';
 import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
@@ -74,6 +75,9 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
           ['Image', `${plain(spec.image)}, set up as ${texts.baseTitle}`],
           ['Team', account === undefined ? 'unknown' : plain(describeTeam(account))],
           ...texts.resources,
+          ...(spec.reservedIp === true
+            ? [['Reserved IP', 'one address that moves to a living node; free while it is assigned']]
+            : []),
           ...(spec.installPlatform ? [['Domain', describeDomain(spec)]] : []),
         ]
       : [
@@ -85,8 +89,8 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
   return `## Resources\n\n| | |\n| --- | --- |\n${rows.map((row) => `| ${row.join(' | ')} |`).join('\n')}`;
 }
 
-export function describeDomain({ domain, dnsZone }: ClusterSpec): string {
-  if (domain === undefined) return 'sslip.io name of the first node';
+export function describeDomain({ domain, dnsZone, reservedIp }: ClusterSpec): string {
+  if (domain === undefined) return `sslip.io name of the ${reservedIp === true ? 'reserved IP' : 'first node'}`;
   return dnsZone === undefined
     ? `${plain(domain)}, with DNS records that you create`
     : `${plain(domain)}, with DNS records at DigitalOcean`;
@@ -112,6 +116,11 @@ function renderBilling({ spec }: PlanFacts): string {
     bullets([
       'Billing starts when a droplet is created and ends when it is **destroyed**. Powered-off droplets are still billed. A month costs at most 672 hours.',
       'The tag, the firewall and the SSH key are free. A custom image is billed separately, and Destroy Cluster does not delete it.',
+      ...(spec.reservedIp === true
+        ? [
+            `The reserved IP is free while a droplet has it, and costs ${UNASSIGNED_COST} without one, for example after you delete the droplets by hand.`,
+          ]
+        : []),
     ]),
   ].join('\n\n');
 }
@@ -132,9 +141,13 @@ export function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): st
   const { instances, installPlatform } = spec;
   const tolerance = failureTolerance(instances);
   const failures = tolerance === 1 ? 'any one node fails' : `any ${tolerance} nodes fail at the same time`;
+  const single =
+    spec.reservedIp === true
+      ? 'The reserved IP moves to a living node when its node is down. At first it moves only while VS Code is open.'
+      : 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.';
   const name =
     spec.dnsZone === undefined
-      ? 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.'
+      ? single
       : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.';
   const reach = isOnServers(spec)
     ? WHEN_A_NODE_DIES
@@ -157,6 +170,7 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
       ? [`GET /new?size=${spec.instances}: get a URL from the discovery service`]
       : []),
     `POST /v2/droplets: create ${spec.instances} droplets with user data`,
+    ...(spec.reservedIp === true ? ['POST /v2/reserved_ips: create a reserved IP, assigned to a droplet'] : []),
     ...texts.calls,
     ...(spec.openPorts && spec.installPlatform ? [`POST /v2/firewalls/…/rules: allow ${ports} from anywhere`] : []),
     ...(spec.dnsZone !== undefined && spec.installPlatform
@@ -183,7 +197,7 @@ function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string 
       ...(spec.installPlatform && onComputer === undefined ? [firewall] : []),
       'You can cancel the setup at any time. Run Resume Setup to continue.',
       onComputer === undefined
-        ? `**Destroy Cluster** deletes the droplets, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? 'no droplet is still billed' : 'nothing is left'}.`
+        ? `**Destroy Cluster** deletes ${spec.reservedIp === true ? 'the reserved IP, ' : ''}the droplets, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? 'no droplet is still billed' : 'nothing is left'}.`
         : '**Destroy Cluster** removes the containers, volumes and network of this cluster and nothing else. It offers to remove the image.',
     ]),
   ].join('\n\n');

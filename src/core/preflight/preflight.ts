@@ -11,6 +11,7 @@ import type { Provider } from '../ports/provider';
 import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';
 import { checkImage } from './imageRules';
 import { checkRegion, checkSize } from './placeRules';
+import { evaluateReservedIps } from './reservedIpRules';
 import { checkSpec } from './specRules';
 import { takeSurvey, type Survey } from './survey';
 import { evaluate, lacksToken } from './verdict';
@@ -102,6 +103,7 @@ function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict
   return [
     owner,
     evaluateLimit(survey, spec),
+    ...(survey.reservedIps === undefined ? [] : [evaluateReservedIps(survey.reservedIps)]),
     evaluateNames(dropletNames, spec, known),
     evaluate({ subject: 'Region', name: spec.regionSlug }, regions, (all) => checkRegion(all, spec, size)),
     evaluate({ subject: 'Size', name: spec.sizeSlug }, sizes, (all) => checkSize(all, spec, planning)),

@@ -6,6 +6,7 @@ import { offers } from '../ports/cloud';
 import type { Provider } from '../ports/provider';
 import { renderPlanDocument } from './planDocument';
 import { runPreflight, type Known } from './preflight';
+import { lacksReservedIp } from './reservedIpRules';
 import { renderServersPlan } from './serversPlan';
 
 /** Runs the preflight and renders the plan document from its results. */
@@ -21,7 +22,7 @@ export async function previewPlan(
   const texts = known.platform.planning.describe(spec);
   const ports = listPorts(known.platform.ports.public);
   const facts = {
-    spec,
+    spec: lacksReservedIp(verdicts) ? { ...spec, reservedIp: false } : spec,
     obstacles,
     verdicts,
     texts,

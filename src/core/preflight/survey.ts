@@ -27,6 +27,8 @@ export interface Survey extends Findings {
   readonly discovery: Answer<unknown>;
   /** The DNS records of the domain in `dnsZone`. Undefined: the account has no such domain. Not asked without `dnsZone`. */
   readonly dnsRecords?: Answer<readonly DomainRecord[] | undefined>;
+  /** Only asked for a cluster that wants one. */
+  readonly reservedIps?: Answer<{ readonly count: number; readonly limit: number | undefined }>;
 }
 
 /**
@@ -75,9 +77,16 @@ async function askAll(
     availableBases: answer(signal, () => findOffered(provider, bases, signal)),
     discovery: answer(signal, () => (spec.bootstrap === 'discovery' ? discovery.check?.(signal) : undefined)),
     dnsRecords: answer(signal, () => (dnsZone === undefined ? undefined : cloud.listDomainRecords?.(dnsZone, signal))),
+    ...(spec.reservedIp === true && { reservedIps: answer(signal, () => countReservedIps(provider, signal)) }),
     images: findEach(signal, downloads?.images(spec) ?? [], ({ name }) => outside.findImage(name, signal)),
     files: findEach(signal, downloads?.files(spec) ?? [], ({ url }) => outside.findFile(url, signal)),
   });
+}
+
+async function countReservedIps(provider: Provider, signal: AbortSignal) {
+  const cloud = partOf(provider, 'reservedIps');
+  const [ips, limit] = await Promise.all([cloud.listReservedIps(signal), cloud.getReservedIpLimit(signal)]);
+  return { count: ips.length, limit };
 }
 
 /** Those of the images that the provider has. */

@@ -10,13 +10,15 @@ import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { SSH_PORT } from '../model/portNumbers';
 import type { OperationContext } from '../model/requests';
+import { mayHaveReservedIp } from '../model/reservedIp';
 import { isTransient } from '../plan/retry';
 import { REPAIR_COMMAND } from '../plan/tryAgain';
 import type { Platform, PlatformRun } from '../ports/platform';
 import type { PlatformSetup } from '../ports/platformSetup';
 import type { Findings, Part } from '../ports/repairs';
-import type { Run, Step } from '../ports/step';
+import type { OpenJournal, Run, Step } from '../ports/step';
 import { hostFirewallPart } from '../servers/hostFirewall';
+import { addressNamePart, reservedIpPart } from './reservedIpParts';
 
 const tagPart: Part = {
   id: 'tag',
@@ -71,19 +73,26 @@ export interface RepairOperations {
   keepRouters(clusterId: string, context: OperationContext): Promise<void>;
 }
 
-const partsOf = ({ repairs }: Platform): Part[] => [tagPart, firewallPart, hostFirewallPart, ...repairs.parts];
+const partsOf = ({ repairs, settings }: Platform, { data }: OpenJournal): Part[] => [
+  tagPart,
+  firewallPart,
+  hostFirewallPart,
+  ...(mayHaveReservedIp(data) ? [reservedIpPart, ...repairs.parts, addressNamePart(settings)] : repairs.parts),
+];
 
 export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs' | 'deps'>): RepairOperations {
   const work = async (clusterId: string, context: OperationContext, restores: boolean): Promise<Findings> => {
     let checked: Checked = { findings: { missing: [], left: [] }, skipped: [] };
-    const isSkipped = (part: Part): boolean => checked.skipped.includes(part);
+    const isSkipped = (part: Part): boolean => checked.skipped.some(({ id }) => id === part.id);
     await jobs.run({
       clusterId,
       activity: 'working',
       context,
       command: REPAIR_COMMAND,
-      steps: (_journal, platform) =>
-        restores ? [...partsOf(platform).map((part) => toStep(part, isSkipped)), checkPortsStep(platform.setup)] : [],
+      steps: (journal, platform) =>
+        restores
+          ? [...partsOf(platform, journal).map((part) => toStep(part, isSkipped)), checkPortsStep(platform.setup)]
+          : [],
       async before(run) {
         await refusePartlyDeleted(run);
         await ensureSameAccount(run);
@@ -125,7 +134,7 @@ async function findAll(run: PlatformRun, { isSilent, inQuorum }: MemberStatus): 
   const hasQuorum = inQuorum.length > 0;
   const found: Findings[] = [];
   const skipped: Part[] = [];
-  for (const part of partsOf(run.platform)) {
+  for (const part of partsOf(run.platform, run.journal)) {
     run.signal.throwIfAborted();
     const isSkipped = skipped.length > 0 || (part.needsQuorum && !hasQuorum);
     const findings = isSkipped ? undefined : await findIfAnswered(run, part);

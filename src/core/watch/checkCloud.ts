@@ -22,7 +22,14 @@ export async function checkCloud(check: Check, firewalls: FirewallList): Promise
     );
     // After the droplets, so the token is of the right team.
     const rules = await tryToRead(check, 'the firewalls', () => readFirewalls(check, firewalls, droplets));
-    const news = { droplets, ...rules, ...(await checkNamesakes(check, droplets)), cloudSeenAt: check.time.now() };
+    const address = await tryToRead(check, 'the reserved IP', () => readAddress(check));
+    const news = {
+      droplets,
+      ...rules,
+      ...address,
+      ...(await checkNamesakes(check, droplets)),
+      cloudSeenAt: check.time.now(),
+    };
     check.update((seen) => ({ ...without(seen, 'cloudProblem'), ...news }));
   } catch (error) {
     check.signal.throwIfAborted();
@@ -31,6 +38,14 @@ export async function checkCloud(check: Check, firewalls: FirewallList): Promise
     const cloudProblem = ClusterError.is(error) ? error.message : `Can't read ${machines} from the provider.`;
     check.update((seen) => ({ ...seen, cloudProblem }));
   }
+}
+
+async function readAddress(check: Check): Promise<Partial<Observation>> {
+  const { cloud } = check.provider;
+  const { address } = check.cluster.journal?.reservedIp ?? {};
+  if (address === undefined || !offers(cloud, 'reservedIps')) return {};
+  const ip = await withDeadline(check, CLOUD_MS, (until) => cloud.getReservedIp(address, until));
+  return { reservedIp: ip === undefined ? { address, isDeleted: true } : without(ip, 'regionSlug') };
 }
 
 async function readFirewalls(

@@ -2,6 +2,7 @@ import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { joinNames } from '../model/joinNames';
 import { quorumSize, remainingTolerance } from '../model/quorum';
+import { UNASSIGNED_PRICE } from '../model/reservedIp';
 import {
   ABILITIES,
   voteOf,
@@ -15,6 +16,7 @@ import {
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
+import { describeReservedIp } from './describeReservedIp';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -36,7 +38,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const units = cluster.platform.watch.describe(seen.units, { ...cluster, nodes, isCurrent, isRemembered });
   const firewall = describeFirewall(cluster, seen, { nodes, isInstalled: units.isInstalled });
   const isFinished = cluster.activity === undefined && cluster.steps.every(({ state }) => state === 'done');
-  const losses = isFinished ? [...findTagLosses(seen), ...units.losses] : [];
+  const address = describeReservedIp(cluster, seen, nodes);
+  const losses = isFinished ? [...findTagLosses(seen), ...address.losses, ...units.losses] : [];
   // An operation that runs may be the repair.
   const repair =
     losses.length === 0 || cluster.isBusy === true
@@ -46,6 +49,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const problem = describeProblems(cluster, seen, nodes, [
     cluster.isBusy === true ? undefined : firewall?.problem,
     repair,
+    cluster.journal?.reservedIpProblem,
   ]);
   const seenAt = lastSeen(seen);
   return {
@@ -55,6 +59,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     software: describeSoftware(cluster.platform),
     ...verdict,
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
+    ...(address.snapshot && { reservedIp: address.snapshot }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),
     nodes,
     units: units.units,
@@ -65,7 +70,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(units.platform === undefined ? {} : { platform: units.platform }),
     steps: cluster.steps,
     cost: {
-      ...describeCost(seen.droplets, providerNow),
+      ...describeCost(seen.droplets, providerNow, address.snapshot?.state === 'unassigned' ? [UNASSIGNED_PRICE] : []),
       ...(isPriceUnknown(cluster, seen) ? { isUnknown: true } : {}),
     },
     ...(seen.exposure === undefined ? {} : { exposure: seen.exposure }),
@@ -110,7 +115,11 @@ function lastSeen(seen: Observation): number | undefined {
 }
 
 /** Powered-off droplets are still billed; deleted ones are not. */
-export function describeCost(droplets: readonly DropletSeen[], providerNow: number): CostSnapshot {
+export function describeCost(
+  droplets: readonly DropletSeen[],
+  providerNow: number,
+  others: readonly Price[] = [],
+): CostSnapshot {
   const priceOf = ({ priceHourly: hourly, priceMonthly: monthly }: DropletSeen): Price => ({ hourly, monthly });
   const sinceCreation = droplets
     .map((droplet) =>
@@ -126,7 +135,7 @@ export function describeCost(droplets: readonly DropletSeen[], providerNow: numb
     ({ pastPrices = [], priceHourly, listedOn, goneOn = listedOn }) =>
       pastPrices.some(({ isGuess }) => isGuess) || isWorthACent(priceHourly, goneOn - listedOn),
   );
-  const price = addPrices(droplets.filter(({ status }) => status !== 'gone').map(priceOf));
+  const price = addPrices([...droplets.filter(({ status }) => status !== 'gone').map(priceOf), ...others]);
   return { ...price, sinceCreation, ...(isEstimate && { isEstimate }) };
 }
 

@@ -88,6 +88,14 @@ const exposure = v.object({
 /** The part of an observation that the next window gets. */
 export const cachedObservation = v.object({
   droplets: list(droplet),
+  reservedIp: v.exactOptional(
+    v.object({
+      address: text,
+      dropletId: someNumber,
+      isLocked: v.exactOptional(v.boolean()),
+      isDeleted: v.exactOptional(v.boolean()),
+    }),
+  ),
   cloudSeenAt: someNumber,
   cloudProblem: someText,
   /** Absent until the firewalls have been read. */

@@ -26,6 +26,8 @@ const reservedIp = v.pipe(
 );
 const OneReply = v.object({ reserved_ip: reservedIp });
 const ListReply = v.object({ reserved_ips: v.array(reservedIp) });
+const limit = v.nullish(v.number());
+const LimitReply = v.object({ account: v.object({ reserved_ip_limit: limit, floating_ip_limit: limit }) });
 
 function pathOf(address: string): string {
   if (!isIPv4(address)) throw invalidInput(`Invalid reserved IP: "${address}".`);
@@ -34,6 +36,15 @@ function pathOf(address: string): string {
 
 export function reservedIps(access: Access): ReservedIps {
   return {
+    async getReservedIpLimit(signal) {
+      const spec: CallSpec = {
+        what: 'reading the account',
+        request: ({ account }) => account.getUserInformation(),
+        signal,
+      };
+      const { account } = (await call(access, spec)).parse(LimitReply);
+      return account.reserved_ip_limit ?? account.floating_ip_limit ?? undefined;
+    },
     async listReservedIps(signal) {
       const spec: CallSpec = { what: 'listing the reserved IPs', request: ({ http }) => http.get(PATH), signal };
       return (await callAllPages(access, spec, ListReply)).flatMap((page) => page.reserved_ips);

@@ -47,9 +47,13 @@ async function withZone(
 
 /** Without `domain` and `key`, only missing values are set. */
 async function readChanges(args: Arguments): Promise<PlatformChanges & { readonly dns: DnsManager | undefined }> {
-  args.allow('cluster', 'domain', 'dns', 'key', 'keyFile', 'passphrase', 'confirmed');
+  args.allow('cluster', 'domain', 'dns', 'reservedIp', 'key', 'keyFile', 'passphrase', 'confirmed');
   const dns = readDns(args);
-  const domain = { dns, ...(args.has('domain') ? { domain: args.string('domain') } : {}) };
+  const domain = {
+    dns,
+    ...(args.has('reservedIp') && { reservedIp: args.boolean('reservedIp', false) }),
+    ...(args.has('domain') ? { domain: args.string('domain') } : {}),
+  };
   if (args.has('keyFile')) {
     const privateKey = await readKeyFile(args.string('keyFile'));
     const passphrase = args.value('passphrase');

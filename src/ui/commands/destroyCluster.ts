@@ -26,21 +26,20 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
     const unknown = await findUnknown(core);
     const id = unknown.length === 0 ? undefined : await pickAny(operator.snapshots(), unknown);
     if (unknown.length > 0 && id === undefined) {
-      return;
+      return undefined;
     }
     if (id !== undefined) call.target = new Target(id);
   }
   const given = call.by === 'program' ? call.args.string('cluster') : call.target?.clusterId;
   if (given !== undefined && operator.find(given) === undefined) {
-    await destroyUnknown(core, given, isInteractive);
-    return;
+    return await destroyUnknown(core, given, isInteractive);
   }
   const found = await resolveTarget(operator, call, { question: QUESTION });
   if (found === undefined || (isInteractive && !(await isConfirmed(found.cluster)))) {
-    return;
+    return undefined;
   }
   const { cluster } = found;
-  await withProgress(`Destroying ${cluster.name}`, (context) => core.clusters.destroy(cluster.id, context));
+  const left = await destroy(core, cluster, isInteractive);
   if (!isOnComputer(cluster)) {
     if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
   } else if (isInteractive) {
@@ -48,7 +47,26 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   } else if (removesImage) {
     await (await core.clusters.unusedImages(cluster.provider))?.remove();
   }
+  return left;
 };
+
+type Left = { readonly notes: readonly string[] } | undefined;
+
+/** What is left may be billed, so the warning has a button and stays on the screen. A program gets the sentences. */
+async function destroy(
+  core: Operator,
+  { id, name }: { id: string; name: string },
+  isInteractive: boolean,
+): Promise<Left> {
+  const notes: string[] = [];
+  const onLeft = (note: string): void => void notes.push(note);
+  try {
+    await withProgress(`Destroying ${name}`, (context) => core.clusters.destroy(id, { ...context, onLeft }));
+  } finally {
+    if (isInteractive && notes.length > 0) void vscode.window.showWarningMessage(notes.join(' '), 'OK');
+  }
+  return notes.length === 0 ? undefined : { notes };
+}
 
 async function offerToRemoveImage(core: Operator, { name, provider }: ClusterSnapshot): Promise<void> {
   const done = `${name} is destroyed. Its containers, volumes and network are removed.`;
@@ -93,15 +111,16 @@ async function pickAny(
 }
 
 /** Destroys a cluster without a journal on this computer: deletes the droplets that have its tag. */
-async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<void> {
+async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<Left> {
   const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
   const price = known === undefined ? '' : `This stops the cost of ${formatPrice(known)}. `;
   const prompt = `This computer has no record of the cluster. This permanently deletes all droplets with its tag. ${price}Type ${id} to confirm.`;
   if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, prompt))) {
-    return;
+    return undefined;
   }
-  await withProgress(`Destroying ${id}`, (context) => core.clusters.destroy(id, context));
+  const left = await destroy(core, { id, name: id }, isInteractive);
   if (isInteractive) showDestroyed(id, true, describeLeftRecords(core.dns, id));
+  return left;
 }
 
 function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
@@ -113,7 +132,8 @@ async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const { name, nodes } = cluster;
   const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
   const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
-  const prompt = `This permanently deletes ${droplets}. ${describeSavings(cluster)} Type ${name} to confirm.`;
+  const address = cluster.reservedIp === undefined ? '' : `, and the reserved IP ${cluster.reservedIp.address}`;
+  const prompt = `This permanently deletes ${droplets}${address}. ${describeSavings(cluster)} Type ${name} to confirm.`;
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);
 }
 

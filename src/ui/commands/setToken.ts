@@ -63,7 +63,7 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
   box.title = 'Set DigitalOcean Token';
   box.prompt =
     'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
-    `or these scopes: ${describeScopes()}. The token is stored only in VS Code's secret storage.`;
+    `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all). The token is stored only in VS Code's secret storage.`;
   box.placeholder = 'dop_v1_…';
   box.password = true;
   box.ignoreFocusOut = true;

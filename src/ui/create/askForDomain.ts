@@ -12,6 +12,8 @@ import { ask, pick, type Choice, type Outcome, type StepInfo } from '../wizard';
 export interface DomainAnswer {
   readonly domain?: string;
   readonly dnsZone?: string;
+  /** The user wants a reserved IP instead of another domain. */
+  readonly reservedIp?: boolean;
 }
 
 export interface DomainQuestion {
@@ -23,9 +25,11 @@ export interface DomainQuestion {
   readonly automaticDomain?: string | undefined;
   /** An existing cluster, whose own DNS records don't count as taken. */
   readonly clusterId?: string;
+  /** False: an existing cluster could get one, which is offered too. */
+  readonly hasReservedIp?: boolean | undefined;
 }
 
-type Kind = 'automatic' | 'digitalocean' | 'own';
+type Kind = 'automatic' | 'digitalocean' | 'own' | 'reservedIp';
 
 /** Asks where the names of the platform and its apps come from. */
 export async function askForDomain(question: DomainQuestion, info: StepInfo): Promise<Outcome<DomainAnswer>> {
@@ -39,6 +43,7 @@ export async function askForDomain(question: DomainQuestion, info: StepInfo): Pr
       active: (value) => value === current,
     });
     if (typeof kind !== 'object') return kind;
+    if (kind.value === 'reservedIp') return { value: { reservedIp: true } };
     if (kind.value === 'automatic') {
       return { value: automaticDomain === undefined ? {} : { domain: automaticDomain } };
     }
@@ -62,14 +67,25 @@ const accountItem = (provider: ProviderName): Choice<Kind> => ({
   value: 'digitalocean',
 });
 
+const RESERVED_IP_ITEM: Choice<Kind> = {
+  label: '$(pin) Get a reserved IP',
+  description: 'free while assigned',
+  detail: 'One address that moves to a living node. With sslip.io, all apps get new names; another domain stays.',
+  value: 'reservedIp',
+};
+
 export const kindItems = ({
   provider,
   automaticDomain,
-}: Pick<DomainQuestion, 'provider' | 'automaticDomain'>): Choice<Kind>[] => [
+  hasReservedIp,
+}: Pick<DomainQuestion, 'provider' | 'automaticDomain' | 'hasReservedIp'>): Choice<Kind>[] => [
   {
     label: '$(globe) Automatic (sslip.io)',
     description: automaticDomain ?? '203-0-113-7.sslip.io',
-    detail: 'No DNS setup needed. All requests go to one node: not fault tolerant, but enough for a demo.',
+    detail:
+      hasReservedIp === true
+        ? 'No DNS setup needed. Requests go to the reserved IP, which moves to a living node.'
+        : 'No DNS setup needed. All requests go to one node: not fault tolerant, but enough for a demo.',
     value: 'automatic',
   },
   ...(isOnServers({ provider }) ? [] : [accountItem(provider)]),
@@ -78,6 +94,7 @@ export const kindItems = ({
     detail: 'You create the DNS records, and change them when nodes change. Copy DNS Records has them ready.',
     value: 'own',
   },
+  ...(hasReservedIp === false ? [RESERVED_IP_ITEM] : []),
 ];
 
 /** `value` is the initial text of the input box. */

@@ -16,14 +16,14 @@ interface State {
 export async function askForPlatform(
   operator: Operator,
   { id: clusterId, name, provider }: Pick<ClusterSnapshot, 'id' | 'name' | 'provider'>,
-  { domain, dnsZone, automaticDomain, key: currentKey }: PlatformSettings,
+  { domain, dnsZone, automaticDomain, hasReservedIp, key: currentKey }: PlatformSettings,
 ): Promise<PlatformChanges | undefined> {
   const totalSteps = currentKey === undefined ? 1 : 2;
   const stepInfo = (step: number): StepInfo => ({ title: `Configure the Platform of ${name}`, step, totalSteps });
   const current = { domain, ...(dnsZone === undefined ? {} : { dnsZone }) };
   const answers = await runSteps<State>({ name: current }, [
     async ({ name: before }) => {
-      const question = { provider, dns: operator.dns, before, automaticDomain, clusterId };
+      const question = { provider, dns: operator.dns, before, automaticDomain, clusterId, hasReservedIp };
       const answer = await askForDomain(question, stepInfo(1));
       return typeof answer === 'object' ? { value: { name: answer.value } } : answer;
     },

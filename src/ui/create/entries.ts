@@ -10,6 +10,7 @@ import {
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
 import { failureTolerance } from '../../core/model/quorum';
+import { UNASSIGNED_COST, WITHOUT_RESERVED_IP } from '../../core/model/reservedIp';
 import type { Choices, OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
@@ -155,8 +156,33 @@ const DOMAIN: Entry = {
       ? 'automatic (sslip.io)'
       : `${domain} · ${dnsZone === undefined ? 'you create the DNS records' : 'DNS records at DigitalOcean'}`,
   async ask({ operator, spec }, info) {
-    const outcome = await askForDomain({ provider: spec.provider, dns: operator.dns, before: spec }, info);
+    const question = { provider: spec.provider, dns: operator.dns, before: spec };
+    const outcome = await askForDomain({ ...question, ...(spec.reservedIp === true && { hasReservedIp: true }) }, info);
     return toChanges(outcome, ({ domain, dnsZone }) => ({ domain, dnsZone }));
+  },
+};
+
+const RESERVED_IP: Entry = {
+  label: 'Reserved IP',
+  icon: 'pin',
+  isFor: hasDroplets,
+  defaults: { reservedIp: true },
+  describe: ({ spec }) => (spec.reservedIp === true ? 'yes · free while assigned' : 'no'),
+  async ask({ spec }, info) {
+    const outcome = await pick<boolean>({
+      ...info,
+      placeholder: 'Do you want one address that moves to a living node?',
+      items: [
+        {
+          label: 'With a reserved IP',
+          detail: `Free while a droplet has it, otherwise ${UNASSIGNED_COST}. Destroy Cluster deletes it.`,
+          value: true,
+        },
+        { label: 'Without', detail: WITHOUT_RESERVED_IP, value: false },
+      ],
+      active: (value) => value === (spec.reservedIp === true),
+    });
+    return toChanges(outcome, (reservedIp) => ({ reservedIp }));
   },
 };
 
@@ -170,4 +196,4 @@ const KEY: Entry = {
 };
 
 /** In the order of the list. */
-export const ENTRIES: readonly Entry[] = [NAME, NODES, SERVERS, REGION, SIZE, DOMAIN, KEY];
+export const ENTRIES: readonly Entry[] = [NAME, NODES, SERVERS, REGION, SIZE, DOMAIN, RESERVED_IP, KEY];

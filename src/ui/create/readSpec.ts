@@ -30,6 +30,7 @@ const ARGUMENTS = [
   'instances',
   'domain',
   'dns',
+  'reservedIp',
   'bootstrap',
   'routerMeshSize',
   'swapSizeMb',
@@ -41,7 +42,7 @@ const ARGUMENTS = [
 ];
 
 const ONLY_DEIS = ['bootstrap', 'routerMeshSize', 'release', 'installPlatform'];
-const ONLY_DROPLETS = ['region', 'size', 'image', 'domain', 'dns', 'swapSizeMb', 'openPorts'];
+const ONLY_DROPLETS = ['region', 'size', 'image', 'domain', 'dns', 'reservedIp', 'swapSizeMb', 'openPorts'];
 
 /** Reads the argument object of `deis.cluster.create`. Missing arguments get the preselected answers of the questions. */
 export async function readSpec(args: Arguments, operator: Operator): Promise<ClusterSpec> {
@@ -61,6 +62,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
     prefix: args.string('prefix', fallback.prefix),
     instances,
     ...(args.has('domain') ? { domain: args.string('domain') } : {}),
+    ...(args.boolean('reservedIp', false) && { reservedIp: true }),
     routerMeshSize: args.integer('routerMeshSize', { min: 1, max: 255, fallback: fallback.routerMeshSize }),
     swapSizeMb: args.integer('swapSizeMb', { min: 0, max: MAX_SWAP_MB, fallback: fallback.swapSizeMb }),
     release: args.string('release', fallback.release),

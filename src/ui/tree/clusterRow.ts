@@ -9,6 +9,7 @@ import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
+import { reservedIpRow } from './reservedIpRow';
 import { Row } from './row';
 import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
@@ -55,6 +56,7 @@ function clusterChildren(cluster: ClusterSnapshot, operator: Operator | undefine
     nodesRow(cluster),
     isBuilding ? undefined : platformRow(cluster),
     otherUnitsRow(cluster),
+    reservedIpRow(cluster),
     operator && securityRow(cluster, operator),
     isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),
@@ -130,6 +132,11 @@ function costRow(cluster: ClusterSnapshot): Row {
                 ['Hourly', `$${cost.hourly.toFixed(4)}`],
                 ['Monthly', formatMoney(cost.monthly)],
                 ['Since creation', formatCostSoFar(cost)],
+                [
+                  'Reserved IP',
+                  cluster.reservedIp &&
+                    (cluster.reservedIp.state === 'unassigned' ? 'billed while unassigned' : 'free while assigned'),
+                ],
               ],
           'DigitalOcean bills droplets per second until you destroy the cluster. Powered-off droplets are still billed.',
         )

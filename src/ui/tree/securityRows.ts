@@ -4,6 +4,8 @@ import type { DnsChoice } from '../../core/dns/dnsChoice';
 import type { SecuritySeen } from '../../core/manage/securityWatch';
 import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
+import { wildcardDomain } from '../../core/model/names';
+import { describeMoving } from '../../core/model/reservedIp';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
@@ -281,13 +283,19 @@ const CHOICES: Readonly<Record<DnsChoice['kind'], string>> = {
 };
 
 /** The domain of the platform, as a row of the Security section. Empty before the platform has a domain. */
-function dnsFacts({ id, domain }: Pick<ClusterSnapshot, 'id' | 'domain'>, { dns }: Pick<Operator, 'dns'>) {
+function dnsFacts({ id, domain, reservedIp }: ClusterSnapshot, { dns }: Pick<Operator, 'dns'>) {
   const choice = dns.choiceOf(id);
   if (domain === undefined || choice === undefined) return [];
   const report = dns.lastCheck(id);
   const row = { id: 'dns', label: 'DNS', remedy: { command: 'deis.dns.check', title: 'Check DNS' } };
   if (report?.domain !== domain) {
-    return [{ ...row, text: domain, state: 'unknown' as const, explanation: CHOICES[choice.kind] }];
+    const isReserved =
+      reservedIp !== undefined &&
+      (domain === wildcardDomain(reservedIp.address) || (choice.kind === 'digitalocean' && reservedIp.movesByItself));
+    const explanation = isReserved
+      ? `It points to the reserved IP, which ${describeMoving(reservedIp)}.`
+      : CHOICES[choice.kind];
+    return [{ ...row, text: domain, state: 'unknown' as const, explanation }];
   }
   const { text, state } = STATES[report.state];
   return [{ ...row, text: `${text} · ${domain}`, state, explanation: report.message }];

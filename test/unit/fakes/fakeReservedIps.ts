@@ -55,6 +55,7 @@ export class FakeReservedIps {
   }
 
   readonly api: ReservedIps = {
+    getReservedIpLimit: () => this.call('getReservedIpLimit', () => this.limit),
     listReservedIps: () => this.call('listReservedIps', () => this.list()),
     getReservedIp: (address) => this.call('getReservedIp', () => this.#find(address)),
     createReservedIp: (dropletId) =>

@@ -1,3 +1,4 @@
+import { selfMovingAddress } from '../../model/reservedIp';
 import { onAnyNode } from '../../nodes/nodes';
 import type { Run } from '../../ports/step';
 
@@ -10,9 +11,11 @@ interface Options {
 
 /**
  * The public addresses of the nodes on which a router runs. While none runs, for example because the platform is stopped, the
- * records stay as they are.
+ * records stay as they are. A reserved IP that moves by itself stands for all routers.
  */
 export async function routerAddresses(run: Run, { current, without }: Options): Promise<string[]> {
+  const reserved = selfMovingAddress(run.journal.data);
+  if (reserved !== undefined) return [reserved];
   const { routers } = await onAnyNode(run, (node) => run.platform.routing.readRunning(node, run.signal));
   const nodes = run.journal.data.nodes.filter(({ name }) => name !== without);
   const withRouter = nodes.filter(({ privateAddress = '' }) => routers.includes(privateAddress));

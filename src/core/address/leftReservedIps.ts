@@ -1,0 +1,46 @@
+import type { OperationContext } from '../model/requests';
+import { describeOtherIps } from '../model/reservedIp';
+import { offers, type Cloud } from '../ports/cloud';
+import type { Run } from '../ports/step';
+
+type Context = Pick<Run, 'clusterId' | 'log' | 'signal'>;
+
+export type Teller = Pick<Run, 'clusterId' | 'log'> & Pick<OperationContext, 'onLeft'>;
+
+function tell({ clusterId, log, onLeft }: Teller, note: string): void {
+  log.warn(`${clusterId}: ${note}`);
+  onLeft?.(note);
+}
+
+/** Those that are not known to be the cluster's. They have no droplet now, and are billed. */
+export function tellOtherIps(teller: Teller, addresses: readonly string[]): void {
+  if (addresses.length > 0) tell(teller, describeOtherIps(addresses));
+}
+
+export const tellGivenIp = (teller: Teller, address: string): void =>
+  tell(teller, `You assigned the reserved IP ${address} to another droplet, so it was kept.`);
+
+/** The reserved IPs that these droplets have. Empty if they can't be read: a token needs no scope for what the cluster does not use. */
+export async function findAtDroplets(
+  cloud: Cloud,
+  readIds: () => Promise<readonly number[]> | readonly number[],
+  { clusterId, log, signal }: Context,
+): Promise<string[]> {
+  if (!offers(cloud, 'reservedIps')) return [];
+  try {
+    const ips = await cloud.listReservedIps(signal);
+    const ids = ips.length === 0 ? [] : await readIds();
+    return ips.flatMap(({ address, dropletId }) => (dropletId !== undefined && ids.includes(dropletId) ? address : []));
+  } catch (error) {
+    signal.throwIfAborted();
+    log.info(`${clusterId}: can't look for reserved IPs at its droplets: ${String(error)}`);
+    return [];
+  }
+}
+
+/** Those of the addresses that the account still has without a droplet, or all if it does not tell. */
+export async function findUnassigned(cloud: Cloud, addresses: readonly string[], signal: AbortSignal) {
+  if (addresses.length === 0) return [];
+  const ips = await cloud.listReservedIps?.(signal).catch(() => undefined);
+  return addresses.filter((one) => ips?.some((ip) => ip.address === one && ip.dropletId === undefined) ?? true);
+}

@@ -1,0 +1,31 @@
+import { HOURS_PER_MONTH, type Price } from './cost';
+import type { Journal } from './journal';
+import { joinNames } from './joinNames';
+import type { ReservedIpSnapshot } from './snapshot';
+
+/** While it has no droplet. The API does not tell this price. */
+export const UNASSIGNED_PRICE: Price = { monthly: 5, hourly: 5 / HOURS_PER_MONTH };
+export const UNASSIGNED_COST = `about $${UNASSIGNED_PRICE.monthly} a month`;
+
+export const describeMoving = ({ movesByItself }: Pick<ReservedIpSnapshot, 'movesByItself'>): string =>
+  movesByItself ? 'moves by itself' : 'moves only while VS Code is open';
+
+/** The address for DNS records. One that waits for an editor may lead to a dead node for days, which is worse than a list of routers. */
+export const selfMovingAddress = ({ reservedIp }: Pick<Journal, 'reservedIp'>): string | undefined =>
+  reservedIp?.movesByItself === true ? reservedIp.address : undefined;
+
+/** Also true while the reply to a create call is missing. */
+export const mayHaveReservedIp = (journal: Pick<Journal, 'reservedIp' | 'reservedIpRequest'>): boolean =>
+  journal.reservedIp !== undefined || journal.reservedIpRequest !== undefined;
+
+export const WITHOUT_RESERVED_IP =
+  'Without a reserved IP, an sslip.io name points to one node, and apps are unreachable while that node is down.';
+
+/** Reserved IPs without a droplet that are not known to be the cluster's. */
+export function describeOtherIps(addresses: readonly string[]): string {
+  const [ips, were, it] = addresses.length === 1 ? ['IP', 'was', 'it'] : ['IPs', 'were', 'them'];
+  return (
+    `The reserved ${ips} ${joinNames(addresses)} ${were} kept, because this computer has no record of creating ${it}. ` +
+    `An unassigned reserved IP costs ${UNASSIGNED_COST}: delete ${it} in the control panel, or assign ${it}.`
+  );
+}

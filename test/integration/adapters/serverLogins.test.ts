@@ -280,6 +280,18 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
     await assert.rejects(logIn(), /no usable key\. .*key6\.pub is only a public key.*typo does not exist/);
   });
 
+  it('while the accepted key is away, polling does not offer a rejected key again', async (t) => {
+    const sshd = await startOther(t, '');
+    user.makeKey('id_ecdsa', 'ecdsa');
+    const login = await logIn({}, at(sshd));
+    rmSync(user.file('id_ed25519'));
+    const rejected = { code: 'sshAuthFailed', message: /rejected .*id_ecdsa.*Restore the key/ };
+
+    await assert.rejects(logins.connect(login, signal), rejected);
+    await sshd.stop();
+    await assert.rejects(logins.connect(login, signal), rejected);
+  });
+
   it('an agent that is gone does not stop a login with a key file, and Windows has its pipe', async () => {
     user.env['SSH_AUTH_SOCK'] = path.join(user.home, 'gone');
     const login = await logIn();

@@ -10,6 +10,8 @@ import type { Passphrases } from './passphrases';
 /** Of a first login that tries many keys. sshd and fail2ban block an address that keeps failing. */
 const MAX_REJECTIONS = 4;
 const MAX_PASSPHRASES = 3;
+/** Nodes are polled, so a key that never worked is left out for as long as fail2ban counts failures. */
+const REJECTED_MS = 10 * 60_000;
 
 export interface KeyLogin {
   readonly hop: SshHop;
@@ -17,15 +19,21 @@ export interface KeyLogin {
   readonly passphrases: Passphrases;
   /** Absent: a later login, which asks nothing and connects once. */
   readonly answers?: LoginAnswers;
+  /** Of later logins: when a host last rejected a key. */
+  readonly rejectedAt?: Map<string, number>;
   /** Connects, verifies the host key and offers keys. */
   open(offer: Offer): Promise<Transport>;
 }
 
 /** Tries the user's keys until one is accepted. No connection waits while a passphrase is typed. */
 export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Transport; key: string | undefined }> {
-  const { hop, answers } = login;
-  const { keys, problems } = await findKeys(hop, login.user, login.passphrases);
-  const rejected: UserKey[] = [];
+  const { hop, answers, rejectedAt } = login;
+  const { keys: all, problems } = await findKeys(hop, login.user, login.passphrases);
+  const nameOf = (key: UserKey): string => `${describeHop(hop)} ${lineOf(key) ?? ''}`;
+  const rejected = all.filter(
+    (key) => lineOf(key) !== hop.acceptedKey && performance.now() - (rejectedAt?.get(nameOf(key)) ?? -Infinity) < REJECTED_MS,
+  );
+  const keys = all.filter((key) => !rejected.includes(key));
   const unlockOrSkip = async (key: LockedKey): Promise<void> => {
     const unlocked = await unlock(key, login);
     if (unlocked !== undefined) keys.unshift(unlocked);
@@ -50,7 +58,10 @@ export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Trans
     }
     if (offer.otherMethods !== undefined) throw needsMoreThanKey(hop, offer.otherMethods);
     const unsigned = offer.isUnsigned ? offer.last : undefined;
-    rejected.push(...before.filter((key) => !keys.includes(key) && key !== unsigned));
+    for (const key of before.filter((one) => !keys.includes(one) && one !== unsigned)) {
+      rejected.push(key);
+      rejectedAt?.set(nameOf(key), performance.now());
+    }
     if (unsigned !== undefined && 'block' in unsigned) await unlockOrSkip(unsigned);
     else rejections += 1;
     if (unsigned !== undefined && !('block' in unsigned)) problems.push('Your SSH agent refused to sign.');

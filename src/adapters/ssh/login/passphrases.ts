@@ -11,8 +11,8 @@ const storedSchema = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.st
 /** The passphrases of the user's key files: in memory, and in SecretStorage for as long as a cluster needs them. */
 export class Passphrases {
   readonly #byFile = new Map<string, string>();
-  /** Decrypting blocks for up to a second, so it is done once. By the text of the key. */
-  readonly #opened = new Map<string, ParsedKey>();
+  /** Decrypting blocks for up to a second, so it is done once. By key and passphrase. */
+  readonly #opened = new Map<string, ParsedKey | undefined>();
   readonly #inTurn = pLimit(1);
 
   constructor(private readonly secrets: SecretStore) {}
@@ -20,17 +20,17 @@ export class Passphrases {
   /** The private key, if it is not encrypted or its passphrase is known. */
   open(file: string, block: KeyBlock): ParsedKey | undefined {
     if (!block.isLocked) return openKey(block);
-    const [opened, passphrase] = [this.#opened.get(block.pem), this.#byFile.get(file)];
-    if (passphrase === undefined) return undefined;
-    return opened ?? this.unlock(file, block, passphrase);
+    const passphrase = this.#byFile.get(file);
+    return passphrase === undefined ? undefined : this.unlock(file, block, passphrase);
   }
 
   /** Undefined if the passphrase is wrong. */
   unlock(file: string, block: KeyBlock, passphrase: string): ParsedKey | undefined {
-    const key = openKey(block, passphrase);
-    if (key === undefined) return undefined;
-    this.#opened.set(block.pem, key);
-    this.#byFile.set(file, passphrase);
+    const attempt = block.pem + passphrase;
+    if (!this.#opened.has(attempt)) this.#opened.set(attempt, openKey(block, passphrase));
+    const key = this.#opened.get(attempt);
+    if (key === undefined) this.#byFile.delete(file);
+    else this.#byFile.set(file, passphrase);
     return key;
   }
 

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, hasCode } from '../../../core/model/errors';
 import { describeHop, type ServerLogin, type SshHop } from '../../../core/model/serverLogin';
 import type { NamedServer } from '../../../core/model/serverNames';
 import type { Clock } from '../../../core/ports/clock';
@@ -36,6 +36,7 @@ class Logins implements SshLogins {
   readonly #user: SshUser;
   readonly #passphrases: Passphrases;
   readonly #jumps: JumpHosts;
+  readonly #rejectedAt = new Map<string, number>();
 
   constructor(private readonly deps: Deps) {
     this.#user = deps.user ?? currentUser();
@@ -101,6 +102,8 @@ class Logins implements SshLogins {
     const { transport, key } = await logInWithKeys({
       ...{ hop, answers, user: this.#user, passphrases: this.#passphrases },
       open: (offer) => trust.verify((pinned) => this.#open({ endpoint, hop, jumps, offer, pinned }, signal)),
+    }).catch((error: unknown) => {
+      throw withAdvice(error, hop);
     });
     transport.client.end();
     transport.socket.destroy();
@@ -114,7 +117,7 @@ class Logins implements SshLogins {
     signal: AbortSignal,
   ): Promise<Transport> {
     const open = (offer: Offer): Promise<Transport> => this.#open({ endpoint, hop, jumps, offer }, signal);
-    return (await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, open })).transport;
+    return (await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, rejectedAt: this.#rejectedAt, open })).transport;
   }
 
   async #open({ hop, jumps, offer, ...peer }: Attempt, signal: AbortSignal): Promise<Transport> {
@@ -130,6 +133,15 @@ interface Attempt {
   readonly jumps: readonly SshHop[];
   readonly offer: Offer;
   readonly pinned?: PinnedKeys;
+}
+
+/** At a first login, the likely cause is a typing error. */
+function withAdvice(error: unknown, { host }: SshHop): unknown {
+  if (!ClusterError.is(error, 'sshUnreachable') || error.cause === undefined) return error;
+  const message = hasCode(error.cause, 'ENOTFOUND')
+    ? `The name ${host} is not in DNS. Check it, or give it a HostName in ~/.ssh/config.`
+    : `${error.message} Check its address and SSH port, and its firewall.`;
+  return new ClusterError(message, { code: 'sshUnreachable', cause: error.cause });
 }
 
 /** For a host that is no node. */

@@ -1,0 +1,79 @@
+/** Choosing servers in the wizard. They are OpenSSH servers on loopback that run no command. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { launch } from '../../scripts/serve/window.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
+import { importTypeScript } from './savedCluster.mjs';
+import * as ui from './recipes.mjs';
+
+const { startOpenSsh, whyNot } = await importTypeScript('test/integration/adapters/openssh.ts');
+const { SshHome } = await importTypeScript('test/integration/adapters/sshHome.ts');
+
+const SERVERS = 'Create Cheap Cluster: Servers';
+
+describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => {
+  let user;
+  let server;
+  let jump;
+  let window;
+  let page;
+  const box = () => page.locator('.quick-input-widget');
+  const picture = (name) => page.screenshot({ path: path.join(ROOT, 'test-results', 'screenshots', `servers-${name}.png`) });
+
+  before(async () => {
+    user = new SshHome();
+    const key = user.makeKey('id_ed25519', 'ed25519', 'open sesame');
+    [server, jump] = await Promise.all([1, 2].map(() => startOpenSsh(key, 'ForceCommand false')));
+    user.write('known_hosts', `[127.0.0.1]:${server.port} ${server.hostKeys.ed25519}\n`);
+    user.write('hosts', `Host web2\n  ProxyJump 127.0.0.1:${jump.port}\nHost cloud\n  ProxyCommand tunnel %h\n`);
+    user.write('config', `Include hosts\nHost web1 web2\n  HostName 127.0.0.1\n  Port ${server.port}\n`);
+    window = await launch({ extension: ROOT, env: { HOME: user.home, SSH_AUTH_SOCK: '' } });
+    ({ page } = window);
+    await ui.openContainer(page, 'Deis');
+    await page.getByText('No cluster yet.').waitFor();
+  });
+  after(async () => {
+    await window?.close();
+    await Promise.all([server?.stop(), jump?.stop()]);
+    user?.remove();
+  });
+
+  it('servers are picked and typed, and a host key and a passphrase are asked once', async () => {
+    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
+    await ui.question(page, ui.WHERE);
+    await picture('where');
+    await ui.pick(page, 'My own servers');
+    await ui.question(page, SERVERS);
+    await box().getByText('this ProxyCommand is not supported').waitFor();
+    for (const name of ['web1', 'web2']) await box().locator('.monaco-list-row').filter({ hasText: name }).click();
+    await picture('list');
+    await box().getByRole('button', { name: 'OK' }).click();
+    await ui.inputMessage(page, 'A cluster needs 3 to 9 servers, not 2');
+    assert.equal(await box().locator('.quick-input-box input').inputValue(), 'web2, web1');
+    await picture('typed');
+    await ui.answer(page, `web1, web2, no-such-user@127.0.0.1:${server.port}`);
+
+    await box().getByText('Passphrase of').first().waitFor();
+    await picture('passphrase');
+    assert.equal(await ui.answer(page, 'open sesame'), 'password');
+    const [, fingerprint] = user.run('ssh-keygen', '-lf', path.join(jump.folder, 'host_ed25519.pub')).split(' ');
+    await ui.dialog(page).waitFor();
+    await picture('trust');
+    const trust = await ui.answerDialog(page, 'Trust');
+    assert.ok(trust.includes('Trust the jump host') && trust.includes(fingerprint), trust);
+
+    await ui.dialog(page).filter({ hasText: "Can't use the servers" }).waitFor();
+    await picture('problems');
+    // The other servers are checked too, so that all problems are in one list.
+    assert.match(await ui.answerDialog(page, 'Change Servers'), /login as no-such-user@.* failed: it rejected[^]*web1[^]*web2/);
+    await ui.inputMessage(page, 'as user@host:port');
+    await ui.answer(page, `web1, web2, 127.0.0.1:${server.port}`);
+
+    await ui.question(page, ui.ANSWERS);
+    await box().getByRole('option', { name: /Servers, web1, web2, 127\.0\.0\.1:\d+ · 1 may fail/ }).waitFor();
+    await picture('answers');
+    assert.doesNotMatch(fs.readFileSync(user.file('known_hosts'), 'utf8'), new RegExp(`:${jump.port} `));
+  });
+});

@@ -20,7 +20,8 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
   let window;
   let page;
   const box = () => page.locator('.quick-input-widget');
-  const picture = (name) => page.screenshot({ path: path.join(ROOT, 'test-results', 'screenshots', `servers-${name}.png`) });
+  const picture = (name) =>
+    page.screenshot({ path: path.join(ROOT, 'test-results', 'screenshots', `servers-${name}.png`) });
 
   before(async () => {
     user = new SshHome();
@@ -67,12 +68,17 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
     await ui.dialog(page).filter({ hasText: "Can't use the servers" }).waitFor();
     await picture('problems');
     // The other servers are checked too, so that all problems are in one list.
-    assert.match(await ui.answerDialog(page, 'Change Servers'), /login as no-such-user@.* failed: it rejected[^]*web1[^]*web2/);
+    assert.match(
+      await ui.answerDialog(page, 'Change Servers'),
+      /login as no-such-user@.* failed: it rejected[^]*web1[^]*web2/,
+    );
     await ui.inputMessage(page, 'as user@host:port');
     await ui.answer(page, `web1, web2, 127.0.0.1:${server.port}`);
 
     await ui.question(page, ui.ANSWERS);
-    await box().getByRole('option', { name: /Servers, web1, web2, 127\.0\.0\.1:\d+ · 1 may fail/ }).waitFor();
+    await box()
+      .getByRole('option', { name: /Servers, web1, web2, 127\.0\.0\.1:\d+ · 1 may fail/ })
+      .waitFor();
     await picture('answers');
     assert.doesNotMatch(fs.readFileSync(user.file('known_hosts'), 'utf8'), new RegExp(`:${jump.port} `));
   });

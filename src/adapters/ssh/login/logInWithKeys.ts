@@ -31,7 +31,8 @@ export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Trans
   const { keys: all, problems } = await findKeys(hop, login.user, login.passphrases);
   const nameOf = (key: UserKey): string => `${describeHop(hop)} ${lineOf(key) ?? ''}`;
   const rejected = all.filter(
-    (key) => lineOf(key) !== hop.acceptedKey && performance.now() - (rejectedAt?.get(nameOf(key)) ?? -Infinity) < REJECTED_MS,
+    (key) =>
+      lineOf(key) !== hop.acceptedKey && performance.now() - (rejectedAt?.get(nameOf(key)) ?? -Infinity) < REJECTED_MS,
   );
   const keys = all.filter((key) => !rejected.includes(key));
   const unlockOrSkip = async (key: LockedKey): Promise<void> => {

@@ -117,7 +117,9 @@ class Logins implements SshLogins {
     signal: AbortSignal,
   ): Promise<Transport> {
     const open = (offer: Offer): Promise<Transport> => this.#open({ endpoint, hop, jumps, offer }, signal);
-    return (await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, rejectedAt: this.#rejectedAt, open })).transport;
+    return (
+      await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, rejectedAt: this.#rejectedAt, open })
+    ).transport;
   }
 
   async #open({ hop, jumps, offer, ...peer }: Attempt, signal: AbortSignal): Promise<Transport> {

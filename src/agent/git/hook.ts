@@ -54,7 +54,7 @@ export async function packCommit(
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
   const commit = chooseCommit(await text(process.stdin), 'GIT_SHALLOW_FILE' in process.env, warn);
-  const { packed, port } = await packCommit(process.cwd(), commit, { ...(await readDisk()), warn });
+  const { packed, port } = await packCommit(process.cwd(), commit, { ...(await readDisk('.')), warn });
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
   const ending = await askAgent({ ...request, deploy: { source: commit.slice(0, 7), port } }, packed.open());
   for (const [index, line] of ending.entries()) say(index === 0 ? `-----> ${line}` : line);

@@ -29,8 +29,8 @@ export function appOfCommand(command: string): string {
   return app;
 }
 
-/** Also removes those of sessions that were killed. */
-async function makeFolder(): Promise<string> {
+/** Also removes the folders of sessions that were killed. */
+async function nameFolder(): Promise<string> {
   await mkdir(FOLDER, { recursive: true });
   for (const name of await readdir(FOLDER))
     if (name === `${process.pid}` || !existsSync(`/proc/${name}`))
@@ -47,11 +47,11 @@ export async function runSession(): Promise<number> {
   process.stderr.on('error', () => gone.abort());
   await askAgent({ app, fingerprint: process.env[KEY_VARIABLE] ?? '' });
 
-  const { freeBytes } = await readDisk();
+  const folder = await nameFolder();
+  const { freeBytes } = await readDisk(FOLDER);
   const most = Math.min(LIMITS.pushBytes, Math.floor((freeBytes - LIMITS.diskReserveBytes) / 2));
   if (most <= 0)
     throw new AgentError('diskFull', `This node has only ${megabytes(freeBytes)} of disk free. Push to another node.`);
-  const folder = await makeFolder();
   try {
     await mustRun(['git', 'init', '--quiet', '--bare', '--template=', folder]);
     await mkdir(`${folder}/hooks`);
@@ -93,7 +93,7 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     tail = (tail + chunk.toString('latin1')).slice(-1_000);
     if (tail.includes('pack exceeds maximum allowed size')) {
       tail = '';
-      say(`The push has more than ${megabytes(mostBytes)}. Push from a clone without history: git clone --depth 1.`);
+      say(`The push has more than the ${megabytes(mostBytes)} that this node takes. Push from a clone without history: git clone --depth 1.`);
     }
     if (!gone.aborted) process.stdout.write(chunk);
   });

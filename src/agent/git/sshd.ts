@@ -49,6 +49,8 @@ const UNIT = `[Unit]
 Description=SSH server for git push
 # The agent writes the file, and starts the server.
 ConditionPathExists=${HOST_KEY_FILE}
+# An update of OpenSSH restarts the node's own sshd. An old listener may not work with the new programs.
+PartOf=ssh.service
 StartLimitIntervalSec=0
 
 [Service]

@@ -17,9 +17,9 @@ export async function replaceFile(file: string, text: string, mode = 0o644): Pro
   await rename(`${file}.next`, file);
 }
 
-/** The disk that holds the images. */
-export async function readDisk(): Promise<{ freeBytes: number; totalBytes: number }> {
-  const { bavail, blocks, bsize } = await statfs('/var/lib/docker');
+/** Without `folder`, the disk that holds the images. */
+export async function readDisk(folder = '/var/lib/docker'): Promise<{ freeBytes: number; totalBytes: number }> {
+  const { bavail, blocks, bsize } = await statfs(folder);
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 

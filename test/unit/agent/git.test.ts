@@ -4,10 +4,12 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
+import type { Agent } from '../../../src/agent/apps/agent';
 import type { State } from '../../../src/agent/cluster/records';
 import { chooseCommit, packCommit } from '../../../src/agent/git/hook';
-import { describeRelease } from '../../../src/agent/git/pushes';
+import { describeRelease, handlePush } from '../../../src/agent/git/pushes';
 import { appOfCommand } from '../../../src/agent/git/session';
+import type { Job } from '../../../src/agent/job';
 
 describe('The command of a git key', () => {
   it('names the app in each spelling of the remote', () => {
@@ -113,6 +115,12 @@ describe('A pushed commit', () => {
     await assert.rejects(pack({ Dockerfile }, { freeBytes: 2 ** 20 }), { code: 'diskFull' });
     await assert.rejects(pack({ Dockerfile }, { ref: 'v1' }), /This is a tag/);
   });
+});
+
+it('A push to a node that reaches too few others is refused at once', async () => {
+  const view = { hasQuorum: false, known: { members: Array<unknown>(5) } };
+  const agent = { view, peers: { hasAskedAll: true, living: ['a', 'b'] } } as unknown as Agent;
+  await assert.rejects(handlePush(agent, {} as Job, { app: 'shop', fingerprint: '' }), /reaches 2 of 5 nodes/);
 });
 
 describe('The end of a push', () => {

@@ -93,7 +93,9 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     tail = (tail + chunk.toString('latin1')).slice(-1_000);
     if (tail.includes('pack exceeds maximum allowed size')) {
       tail = '';
-      say(`The push has more than the ${megabytes(mostBytes)} that this node takes. Push from a clone without history: git clone --depth 1.`);
+      say(
+        `The push has more than the ${megabytes(mostBytes)} that this node takes. Push from a clone without history: git clone --depth 1.`,
+      );
     }
     if (!gone.aborted) process.stdout.write(chunk);
   });

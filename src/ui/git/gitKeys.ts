@@ -50,7 +50,10 @@ export const removeGitKey: Command = async (services, call) => {
   let fingerprint = call.by === 'program' ? call.args.string('fingerprint') : call.target?.gitKey;
   if (fingerprint === undefined) {
     const keys = await withProgress('Reading the git keys', ({ signal }) => git.listKeys(cluster.id, signal));
-    if (keys.length === 0) return tell(call, `${cluster.name} has no git keys.`);
+    if (keys.length === 0) {
+      tell(call, `${cluster.name} has no git keys.`);
+      return undefined;
+    }
     const items = keys.map((key) => ({ label: keyName(key), description: key.fingerprint }));
     fingerprint = (await choose(items, { title: 'Which git key do you want to remove?' }))?.description;
   }

@@ -39,6 +39,7 @@ import { changeSpeed } from './ui/practice/changeSpeed';
 import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
+import { updateNodes } from './ui/commands/updateNodes';
 
 export { dashboardPanels, quorumPanels };
 
@@ -57,6 +58,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.node.replace': replaceNode,
   'deis.node.remove': removeNode,
   'deis.cluster.addNode': addNode,
+  'deis.cluster.updateNodes': updateNodes,
   'deis.node.openTerminal': openTerminal,
   'deis.node.copyAddress': copyAddress,
   'deis.node.copyId': copyDropletId,

@@ -21,6 +21,7 @@ import {
   LIMITS,
   processTypeProblem,
 } from './rules';
+import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 
 /** Raise it with every released change of the agent. */
 export const VERSION = 1;
@@ -160,6 +161,9 @@ export const Member = v.object({
   isReachable: v.boolean(),
   /** Swarm's word: `ready`, `down`, `unknown` or `disconnected`. It lags up to 30 s. */
   state: v.string(),
+  /** Swarm's word for whether it takes processes: `active`, `pause` or `drain`. `isHeld`: the leader has set it, not the owner. */
+  availability: v.optional(v.string()),
+  isHeld: v.optional(v.boolean()),
   /** Its agent has answered this node in the last seconds. */
   answers: v.boolean(),
 });
@@ -187,6 +191,10 @@ export const NodeStatus = v.object({
   /** Images of kept releases that this node has yet to copy. */
   missingImages: v.number(),
   disk: v.object({ freeBytes: v.number(), totalBytes: v.number() }),
+  /** Absent: the agent is too old to drain and update its node. */
+  upkeep: v.optional(UpkeepStatus),
+  /** Present if the cluster has a token to move its reserved IP. */
+  mover: v.optional(MoverStatus),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 
@@ -259,6 +267,7 @@ export const CALLS = {
     result: GitAccess,
   },
   removeGitKey: { input: v.object({ fingerprint: text(100) }), result: GitAccess },
+  ...UPKEEP_CALLS,
 
   /** Makes this node the first manager. */
   init: { input: Nothing, result: Nothing },

@@ -33,8 +33,10 @@ export const LIMITS = {
   startSeconds: { default: 60, most: 120 },
   buildMinutes: 60,
   releaseCommandMinutes: 30,
-  /** A deploy must leave this much free on every node. */
+  /** A deploy must leave this much free on most nodes. */
   diskReserveBytes: 500 * 2 ** 20,
+  /** With less than this, a node takes no new image or process: Swarm needs the rest for its own log. */
+  fullDiskBytes: 250 * 2 ** 20,
 } as const;
 
 /** So that any two nodes may die. */

@@ -33,6 +33,7 @@ import { createAccountOperations } from './access/accountOperations';
 import { createFaultOperations, withFaults } from './practice/faultOperations';
 import { createInstallationOperations } from './manage/installationOperations';
 import { Listeners } from './watch/listeners';
+import { createUpdateOperations } from './members/updateOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -122,6 +123,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     members,
     servers: createServerOperations(parts.deps, parts.clusterStore),
     recovery,
+    updates: createUpdateOperations(parts),
     repairs: createRepairOperations(parts),
 
     apps,

@@ -23,6 +23,7 @@ import type { NodeOperations } from './cluster/nodeOperations';
 import type { AccountOperations } from './access/accountOperations';
 import type { FaultOperations } from './practice/faultOperations';
 import type { InstallationOperations } from './manage/installationOperations';
+import type { UpdateOperations } from './members/updateOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -49,6 +50,8 @@ export interface Operator extends Disposable {
   readonly servers: ServerOperations;
   /** Recover Quorum. */
   readonly recovery: RecoveryOperations;
+  /** Update Nodes. */
+  readonly updates: UpdateOperations;
   /** Repair Cluster. */
   readonly repairs: RepairOperations;
 

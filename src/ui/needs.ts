@@ -39,6 +39,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   https: ({ cluster }) => canHaveHttps(cluster),
   network: ({ cluster }) => !isOnComputer(cluster),
   public: ({ cluster }) => isPublic(cluster),
+  updates: ({ cluster }) => cluster.software.hasUpdates === true,
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),

@@ -28,6 +28,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   uninstallPlatform: { title: 'Uninstall Platform', command: 'deis.platform.uninstall' },
   registerSwap: { title: 'Register swapon.service', command: 'deis.swap.register' },
   repairCluster: { title: 'Repair Cluster', command: 'deis.cluster.repair' },
+  updateNodes: { title: 'Update Nodes', command: 'deis.cluster.updateNodes' },
   recoverQuorum: { title: 'Recover Quorum', command: 'deis.cluster.recoverQuorum' },
   openRouterPorts: { title: 'Open Router Ports', command: 'deis.admin.openPorts' },
   logIn: { title: 'Log In as Administrator', command: 'deis.admin.logIn' },

@@ -24,6 +24,7 @@ const TITLES = {
   'deis.node.replace': 'Replace Node',
   'deis.node.remove': 'Remove Node',
   'deis.cluster.addNode': 'Add Node',
+  'deis.cluster.updateNodes': 'Update Nodes',
   'deis.node.openTerminal': 'Open SSH Terminal',
   'deis.swap.register': 'Register swapon.service',
   'deis.platform.configure': 'Configure Platform',

@@ -12,18 +12,31 @@ const UNPACKED_AND_PACKED = 1.5;
 const nameOf = ({ view }: Agent, address: string): string =>
   view.known.members.find((member) => member.address === address)?.hostname ?? address;
 
-/** @throws AgentError diskFull unless every living node has room for an image of `bytes`, which this node has unpacked */
+const isMost = ({ view }: Agent, count: number): boolean =>
+  count > view.known.members.filter(({ isManager }) => isManager).length / 2;
+
+/** @throws AgentError diskFull unless this node and most others have room for an image of `bytes`, which this node has unpacked */
 export function checkRoom(agent: Agent, bytes: number): void {
-  for (const address of agent.peers.living) {
+  const { living } = agent.peers;
+  const short = living.flatMap((address) => {
     const free = agent.peers.lastReport(address)?.freeBytes ?? Infinity;
     const needed = bytes * (UNPACKED_AND_PACKED - (address === agent.address ? 1 : 0)) + LIMITS.diskReserveBytes;
-    if (free < needed)
-      throw new AgentError(
-        'diskFull',
-        `Not enough disk on ${nameOf(agent, address)}: ${megabytes(free)} free, ${megabytes(needed)} needed. Make the image smaller, or destroy an app.`,
-      );
-  }
+    return free < needed ? [{ address, free, needed }] : [];
+  });
+  const isEnough = isMost(agent, living.length - short.length);
+  const blamed = short.find(({ address }) => address === agent.address || !isEnough);
+  if (blamed === undefined) return;
+  const advice = isEnough ? 'Free its disk, or deploy through another node.' : 'Make the image smaller, or destroy an app.';
+  throw new AgentError(
+    'diskFull',
+    `Not enough disk on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,
+  );
 }
+
+/** The leader pauses such a node, so that it gets no process whose image it lacks. */
+const isLeftOut = ({ view, peers }: Agent, address: string): boolean =>
+  peers.lastReport(address)?.isFull === true &&
+  view.known.members.some((member) => member.address === address && member.availability !== 'active');
 
 /** Waits until every living node has the image. A node that fails to copy it is left behind, if most members have it. */
 export async function waitForCopies(agent: Agent, job: Job, app: string, tag: string): Promise<void> {
@@ -35,8 +48,12 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
     );
     const lacking = nodes.filter(({ progress }) => progress?.tags.includes(tag) !== true);
     const holders = nodes.length - lacking.length;
-    const isEnough = holders > agent.view.known.members.filter(({ isManager }) => isManager).length / 2;
-    if (lacking.length === 0 && isEnough) return;
+    const isEnough = isMost(agent, holders);
+    if (isEnough && lacking.every(({ address }) => isLeftOut(agent, address))) {
+      for (const { address } of lacking)
+        job.send({ event: 'warning', text: `The disk of ${nameOf(agent, address)} is full. It gets no new process.` });
+      return;
+    }
 
     const text = `Copying the image: on ${holders} of ${nodes.length} nodes`;
     if (text !== shown) job.send({ event: 'step', step: 'copy', text: (shown = text) });

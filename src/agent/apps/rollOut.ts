@@ -18,9 +18,9 @@ export const tasksOf = (app: AppRecord): Promise<Task[]> => {
 const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
   task.type === type && task.generation === generation;
 
-/** A node that has just returned rejects tasks until it has copied the image. That is no fault of the release. */
+/** A node that has yet to copy the image, or whose disk has just run full, is no fault of the release. */
 const hasFailed = ({ state, error }: Task): boolean =>
-  state === 'failed' || state === 'complete' || (state === 'rejected' && !error.includes('No such image'));
+  ['failed', 'complete', 'rejected'].includes(state) && !/No such image|no space left on device/i.test(error);
 
 /** How many of the wanted processes run, and whether nothing else does. */
 export function countReady(targets: readonly ServiceTarget[], tasks: readonly Task[]) {

@@ -1,11 +1,14 @@
 import * as v from 'valibot';
-import { readDocker, Version } from '../docker/api';
+import { Labels, readDocker, Version } from '../docker/api';
 import type { Member } from '../protocol';
+
+/** On a node that the leader has paused or drained. */
+export const HELD_LABEL = 'deis.held';
 
 export const SwarmNode = v.object({
   ID: v.string(),
   Version,
-  Spec: v.looseObject({ Role: v.string() }),
+  Spec: v.looseObject({ Role: v.string(), Availability: v.optional(v.string()), Labels }),
   Description: v.optional(v.object({ Hostname: v.optional(v.string(), '') }), {}),
   Status: v.object({ State: v.string(), Addr: v.optional(v.string(), '') }),
   ManagerStatus: v.optional(
@@ -18,7 +21,7 @@ export type SwarmMember = Omit<Member, 'answers'>;
 export async function readMembers(idleMs = 10_000): Promise<SwarmMember[]> {
   const nodes = await readDocker(v.array(SwarmNode), '/nodes', { idleMs });
   return nodes
-    .map(({ ID, Description, Status, ManagerStatus }) => ({
+    .map(({ ID, Spec, Description, Status, ManagerStatus }) => ({
       id: ID,
       hostname: Description.Hostname,
       address: (ManagerStatus ?? Status).Addr.replace(/:\d+$/, '').replace(/^0\.0\.0\.0$/, ''),
@@ -26,6 +29,8 @@ export async function readMembers(idleMs = 10_000): Promise<SwarmMember[]> {
       isLeader: ManagerStatus?.Leader === true,
       isReachable: ManagerStatus?.Reachability === 'reachable',
       state: Status.State,
+      availability: Spec.Availability,
+      isHeld: HELD_LABEL in Spec.Labels,
     }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }

@@ -15,6 +15,8 @@ const Report = v.object({
   /** The ids of the changes of apps that the node is working on. */
   changes: v.array(v.string()),
   freeBytes: v.number(),
+  /** Its disk has no room for new images or processes. */
+  isFull: v.optional(v.boolean()),
   missingImages: v.number(),
   recoveredAt: v.optional(v.number()),
 });

@@ -8,6 +8,7 @@ import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDo
 import { AgentError } from '../errors';
 import { AppName, CALLS, Domain } from '../protocol';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
+import { MoverSettings, Purpose } from '../upkeepProtocol';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 const RECORD = 'deis.record';
@@ -59,8 +60,29 @@ const GitRecord = v.looseObject({
 });
 export type GitRecord = v.InferOutput<typeof GitRecord>;
 
+/** The one node that may go down now, by its address. */
+const TurnRecord = v.looseObject({
+  kind: v.literal('turn'),
+  address: v.optional(v.string()),
+  purposes: v.array(Purpose),
+  drains: v.boolean(),
+  renewedAt: v.number(),
+});
+export type TurnRecord = v.InferOutput<typeof TurnRecord>;
+
+/** What the leader needs to move the reserved IP. `tries` counts its calls to do so. */
+const MoverRecord = v.looseObject({
+  kind: v.literal('mover'),
+  ...MoverSettings.entries,
+  tries: v.number(),
+  problem: v.optional(v.string()),
+});
+export type MoverRecord = v.InferOutput<typeof MoverRecord>;
+
 export const State = v.object({
   git: v.optional(GitRecord),
+  turn: v.optional(TurnRecord),
+  mover: v.optional(MoverRecord),
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
   domains: v.array(DomainRecord),
@@ -68,8 +90,7 @@ export const State = v.object({
   certificates: v.optional(v.array(CertificateRecord)),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord =
-  GitRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+type AnyRecord = GitRecord | TurnRecord | MoverRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
   tag: v.string(),
@@ -140,6 +161,8 @@ export async function readState(idleMs = 10_000): Promise<State> {
   const configs = await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
   const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
   return {
+    turn: records.find((record) => v.is(TurnRecord, record)),
+    mover: records.find((record) => v.is(MoverRecord, record)),
     cluster: records.find((record) => v.is(ClusterRecord, record)),
     git: records.find((record) => v.is(GitRecord, record)),
     apps: records.filter((record) => v.is(AppRecord, record)),
@@ -167,6 +190,27 @@ export const createGitRecord = (hostKey: GitRecord['hostKey']): Promise<boolean>
 
 export const updateGit = (edit: (record: GitRecord) => GitRecord): Promise<GitRecord> =>
   update(GIT_NAME, GitRecord, edit);
+
+const TURN_NAME = 'deis.turn';
+const MOVER_NAME = 'deis.mover';
+
+export const updateTurn = (edit: (turn: TurnRecord) => TurnRecord): Promise<TurnRecord> =>
+  update(TURN_NAME, TurnRecord, edit).catch(async (error: unknown) => {
+    ignoreMissing(error);
+    await createRecord(TURN_NAME, { kind: 'turn', purposes: [], drains: false, renewedAt: 0 });
+    return await update(TURN_NAME, TurnRecord, edit);
+  });
+
+/** Undefined if the cluster has no token. */
+export const updateMover = (edit: (mover: MoverRecord) => MoverRecord): Promise<MoverRecord | undefined> =>
+  update(MOVER_NAME, MoverRecord, edit).catch(ignoreMissing);
+
+export async function storeMover(settings: v.InferOutput<typeof MoverSettings>): Promise<void> {
+  const record = { kind: 'mover', ...settings, tries: 0 } as const;
+  if (!(await createRecord(MOVER_NAME, record))) await updateMover(() => record);
+}
+
+export const removeMover = (): Promise<void> => removeFromDocker(`/configs/${MOVER_NAME}`);
 
 export const noSuchApp = (app: string): AgentError =>
   new AgentError('notFound', `There is no app named ${app}. Create it first.`);

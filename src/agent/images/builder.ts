@@ -46,7 +46,7 @@ export class Builder {
     });
     repeat('build cache', MINUTE, () => this.makeRoom());
     repeat('disk', SECOND, async () => {
-      if (this.#running !== undefined && (await readDisk()).freeBytes < LIMITS.diskReserveBytes / 2)
+      if (this.#running !== undefined && (await readDisk()).freeBytes < LIMITS.fullDiskBytes)
         this.#running.abort(
           new AgentError(
             'diskFull',

@@ -3,9 +3,14 @@ import type { Peers } from '../cluster/peers';
 import { readState, type State } from '../cluster/records';
 import { tellDocker } from '../docker/api';
 import { listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
-import { messageOf } from '../errors';
+import { AgentError, messageOf } from '../errors';
+import { LIMITS } from '../rules';
+import { megabytes, readDisk } from '../system/files';
 import { Changes, MINUTE, now, Queue } from '../system/timing';
 import { copyImage, imageName, listStoredTags, peerHasImage, removeStoredImages, REPOSITORY } from './registry';
+
+/** A node keeps an image packed, and unpacked to about twice that. */
+const PACKED_AND_UNPACKED = 3;
 
 /** `kept` is in the order of need: what a deploy waits for, what runs, what a rollback would use. */
 export function wantedTags({ apps }: State): { kept: string[]; current: string[] } {
@@ -26,14 +31,26 @@ export class ImageStore {
   readonly #view: ClusterView;
   readonly #peers: Peers;
   #synced = { wanted: '', at: -Infinity };
+  /** What the images that found no room would take. */
+  readonly #waitingBytes = new Map<string, number>();
 
   constructor(view: ClusterView, peers: Peers) {
     this.#view = view;
     this.#peers = peers;
   }
 
+  /** Without those that find no room: there is no use in waiting for them. */
   get missing(): number {
-    return wantedTags(this.#view.known.state).kept.filter((tag) => !this.stored.has(tag)).length;
+    const { kept } = wantedTags(this.#view.known.state);
+    return kept.filter((tag) => !this.stored.has(tag) && !this.#waitingBytes.has(tag)).length;
+  }
+
+  /** An image for a rollback that finds no room does not count: the node can still run every app. */
+  async isFull(): Promise<boolean> {
+    const { apps } = this.#view.known.state;
+    const needed = apps.flatMap(({ releases, change }) => [releases[0]?.tag, change?.tag]);
+    const bytes = needed.map((tag = '') => (this.stored.has(tag) ? 0 : (this.#waitingBytes.get(tag) ?? 0)));
+    return (await readDisk()).freeBytes < LIMITS.fullDiskBytes + Math.max(0, ...bytes);
   }
 
   /** Puts an image of the local Docker into the registry. `claim` writes its tag into a record before a clean-up can run. */
@@ -59,13 +76,18 @@ export class ImageStore {
         const unpacked = await listTags(REPOSITORY);
         await this.#removeOthers(kept, unpacked);
         await this.#copyMissing(kept);
-        for (const tag of current) if (!unpacked.includes(tag)) await pullImage(imageName(tag));
+        for (const tag of current) if (!unpacked.includes(tag)) await this.#unpack(tag);
         this.#synced = { wanted, at: now() };
       } catch (error) {
         this.problem = messageOf(error);
         throw error;
       }
     });
+  }
+
+  async #unpack(tag: string): Promise<void> {
+    if (await this.isFull()) throw new AgentError('diskFull', 'The disk is full.');
+    await pullImage(imageName(tag));
   }
 
   async #removeOthers(kept: readonly string[], unpacked: readonly string[]): Promise<void> {
@@ -92,7 +114,13 @@ export class ImageStore {
     const sources = living.filter((_, index) => have[index]);
     const source = sources[Math.floor(Math.random() * sources.length)];
     if (source === undefined) throw new Error(`No living node has the image ${tag}.`);
-    await copyImage(source, tag);
+    await copyImage(source, tag, async (packed) => {
+      const [bytes, { freeBytes }] = [packed * PACKED_AND_UNPACKED, await readDisk()];
+      if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;
+      this.#waitingBytes.set(tag, bytes);
+      throw new AgentError('diskFull', `The disk is full: ${megabytes(LIMITS.fullDiskBytes + bytes)} must be free.`);
+    });
+    this.#waitingBytes.delete(tag);
     this.stored = new Set([...this.stored, tag]);
   }
 }

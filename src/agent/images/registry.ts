@@ -45,13 +45,16 @@ export async function listStoredTags(): Promise<string[]> {
 export const peerHasImage = (host: string, tag: string): Promise<boolean> =>
   answersOk(peerRegistry(host), `${BASE}/manifests/${tag}`, { method: 'HEAD', headers: ACCEPT });
 
-/** Copies the layers that this node lacks. The registry checks their digests. */
-export async function copyImage(host: string, tag: string): Promise<void> {
+/** Copies the layers that this node lacks, unless `checkRoom` refuses their size. The registry checks their digests. */
+export async function copyImage(host: string, tag: string, checkRoom: (bytes: number) => Promise<void>): Promise<void> {
   const peer = peerRegistry(host);
   const manifest = await readAll(await ask(peer, `${BASE}/manifests/${tag}`));
   const { config, layers } = v.parse(Manifest, JSON.parse(manifest.toString()));
-  for (const { digest, size } of [config, ...layers]) {
-    if (await answersOk(OWN_REGISTRY, `${BASE}/blobs/${digest}`, { method: 'HEAD' })) continue;
+  const lacking = [];
+  for (const blob of [config, ...layers])
+    if (!(await answersOk(OWN_REGISTRY, `${BASE}/blobs/${blob.digest}`, { method: 'HEAD' }))) lacking.push(blob);
+  await checkRoom(lacking.reduce((sum, { size }) => sum + size, 0));
+  for (const { digest, size } of lacking) {
     const upload = (await ask(OWN_REGISTRY, `${BASE}/blobs/uploads/`, { method: 'POST' })).resume();
     const { pathname, search } = new URL(upload.headers.location ?? '');
     const body = await ask(peer, `${BASE}/blobs/${digest}`, { idleMs: MINUTE / 4 });

@@ -2,13 +2,14 @@ import { readFile, rm } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import * as v from 'valibot';
 import { AgentError } from '../errors';
-import { AGENT_PATH, CALL_PATH, encodeRequest, NodeStatus, SOCKET_PATH, UNITS } from '../protocol';
+import { AGENT_PATH, UNITS } from '../protocol';
 import { readIfPresent, replaceFile, RUN_FOLDER } from '../system/files';
-import { open, readJson } from '../system/http';
+import { callOwnAgent } from '../system/callOwnAgent';
 import { mustRun } from '../system/program';
 import { every, MINUTE } from '../system/timing';
 import { needsNameRelay } from './nameRelay';
 import { DAEMON_JSON, nodeFiles, type NodeFile } from './nodeFiles';
+import { addMissingPackages } from '../upkeep/apt';
 
 /** The units that an install has yet to restart. One that is cut off leaves the file for the next; a reboot settles it too. */
 const PENDING = `${RUN_FOLDER}/restarts`;
@@ -18,11 +19,7 @@ const systemctl = (...words: string[]): Promise<void> => mustRun(['systemctl', .
 /** The parts that don't answer. */
 async function findSilentParts(): Promise<string[]> {
   try {
-    const reply = await open({ socketPath: SOCKET_PATH }, CALL_PATH, {
-      method: 'POST',
-      body: encodeRequest('status', {}),
-    });
-    const { parts } = v.parse(v.object({ result: NodeStatus }), await readJson(reply)).result;
+    const { parts } = await callOwnAgent('status', {});
     return Object.entries(parts).flatMap(([part, answers]) => (answers ? [] : part));
   } catch {
     return ['agent'];
@@ -33,6 +30,7 @@ async function findSilentParts(): Promise<string[]> {
 export async function install(program: string, address: string, user: string): Promise<void> {
   if (!Object.values(networkInterfaces()).some((card) => card?.some((entry) => entry.address === address)))
     throw new AgentError('invalidInput', `${address} is not an address of this node. Give its private address.`);
+  await addMissingPackages();
   const docker = v.parse(v.record(v.string(), v.unknown()), JSON.parse((await readIfPresent(DAEMON_JSON)) ?? '{}'));
   const files: NodeFile[] = [
     { path: AGENT_PATH, text: await readFile(program, 'utf8'), unit: UNITS.agent },

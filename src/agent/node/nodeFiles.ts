@@ -6,6 +6,7 @@ import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry
 import { AGENT_PATH, UNITS } from '../protocol';
 import { HAPROXY_CONFIG, MASTER_SOCKET } from '../routing/haproxyConfig';
 import { STATE_FOLDER } from '../system/files';
+import { UPDATE_TIMER, updateFiles } from './updateFiles';
 
 export const DAEMON_JSON = '/etc/docker/daemon.json';
 export const JOURNAL_UNIT = 'systemd-journald.service';
@@ -59,7 +60,7 @@ const REGISTRY_SETTINGS = {
 const agentUnit = (address: string, user: string): string => `[Unit]
 Description=Deis agent
 # Not after Docker, which starts slowly without quorum. The router is needed sooner.
-Wants=network-online.target ${BUILD_SLICE}
+Wants=network-online.target ${BUILD_SLICE} ${UPDATE_TIMER}
 After=network-online.target
 StartLimitIntervalSec=0
 
@@ -143,6 +144,7 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },
   ...GIT_FILES,
+  ...updateFiles(address),
   {
     path: '/etc/systemd/journald.conf.d/deis.conf',
     text: '[Journal]\nSystemMaxUse=100M\nRuntimeMaxUse=16M\n',

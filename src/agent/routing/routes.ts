@@ -50,9 +50,12 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
   const usable = nodes.flatMap(({ address, containers }) =>
     containers.flatMap(({ port, ...rest }) => (port === undefined ? [] : { ...rest, address, port })),
   );
-  const routes = state.apps.map(({ name, scale }) => {
+  const routes = state.apps.map(({ name, scale, releases }) => {
     const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
-    const up = own.filter((container) => container.state === 'up');
+    const running = own.filter((container) => container.state === 'up');
+    // A node whose Swarm has stopped, as on a full disk, keeps the processes of an old release.
+    const current = running.filter(({ version }) => version >= (releases[0]?.version ?? 0));
+    const up = current.length > 0 ? current : running;
     // After a change of the cluster's domain, an own domain can be another app's default host.
     const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
     return {

@@ -13,6 +13,7 @@ import { serve } from './serve';
 import { open } from '../system/http';
 import { log } from '../system/timing';
 import { uninstall } from '../node/uninstall';
+import { installUpdates } from '../upkeep/installUpdates';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
@@ -54,6 +55,9 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'firewall':
         await applyFirewall(addressesOf((await readKnown()).members));
         return 0;
+      case 'update':
+        await installUpdates(...parseInput(v.tuple([Address]), words));
+        return 0;
       case 'job':
         await relayJob();
         return 0;
@@ -66,7 +70,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, firewall',
+          'Commands: install ADDRESS USER, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {

@@ -21,6 +21,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     containers: agent.containers.list,
     changes: [...agent.changes],
     freeBytes,
+    isFull: await agent.images.isFull(),
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
   };

@@ -21,6 +21,7 @@ import { addGitKey, readGitAccess, removeGitKey } from '../git/keys';
 import type { Job } from '../job';
 import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
 import { readApps, readStatus } from './status';
+import { endTurn, takeTurn } from '../upkeep/turn';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -43,6 +44,8 @@ const HANDLERS: Handlers = {
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),
   removeGitKey: (agent, _, input) => removeGitKey(agent, input),
+  takeTurn: (agent, _, input) => takeTurn(agent, input),
+  endTurn: (_agent, _job, input) => endTurn(input),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: (agent) => invite(agent.address),

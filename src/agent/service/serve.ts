@@ -80,7 +80,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
   repeat('issuer', 2 * SECOND, () => issuer.run());
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);
-  repeat('upkeep', 3 * SECOND, () => upkeep.run());
+  repeat('upkeep', 3 * SECOND, () => upkeep.run(), memberHints);
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {

@@ -17,13 +17,16 @@ import { readDisk } from '../system/files';
 import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
 import { readChangedAt } from '../cluster/clusterView';
+import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 
-export async function readStatus({ address, sha256, view, peers, containers, images }: Agent): Promise<NodeStatus> {
-  const [router, registry, disk, changedAt] = await Promise.all([
+export async function readStatus(agent: Agent): Promise<NodeStatus> {
+  const { address, sha256, view, peers, containers, images } = agent;
+  const [router, registry, disk, changedAt, upkeep] = await Promise.all([
     answersOk({ host: '127.0.0.1', port: PORTS.router }, HEALTH_PATH),
     answersOk(OWN_REGISTRY, '/v2/'),
     readDisk(),
     readChangedAt(),
+    readUpkeepStatus(agent),
   ]);
   const { hasQuorum, known } = view;
   return {
@@ -43,6 +46,7 @@ export async function readStatus({ address, sha256, view, peers, containers, ima
     containers: containers.dockerAnswers ? containers.list : [],
     missingImages: images.missing,
     disk,
+    upkeep,
   };
 }
 

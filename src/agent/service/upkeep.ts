@@ -17,7 +17,9 @@ import {
   removeUnusedReleases,
   updateApp,
   type AppRecord,
+  type TurnRecord,
 } from '../cluster/records';
+import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/placement';
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;
@@ -35,6 +37,7 @@ export function isUneven(tasks: readonly Pick<Task, 'nodeId'>[], nodes: readonly
  */
 export class Upkeep {
   readonly #agent: Agent;
+  readonly #placement: Placement;
   readonly #abandoned = new Durations();
   readonly #uneven = new Durations();
   readonly #mixed = new Durations();
@@ -44,22 +47,25 @@ export class Upkeep {
 
   constructor(agent: Agent) {
     this.#agent = agent;
+    this.#placement = new Placement(agent);
   }
 
   async run(): Promise<void> {
     if (!this.#agent.view.isLeader) return;
     const services = await listServices();
     const tasks = await listTasks({ 'desired-state': ['running'] });
-    const { apps, domains } = await readState();
+    const { apps, domains, turn } = await readState();
     const exists = (app: string): boolean => apps.some(({ name }) => name === app);
 
     await this.#unlockAbandoned(apps);
+    await this.#placement.run(turn, { apps, services, tasks });
     for (const service of services) if (!exists(service.app)) await removeService(service);
     for (const { domain, app } of domains) if (!exists(app)) await releaseDomain(domain, app);
     await this.#matchRecords(
       apps.filter(({ change }) => change === undefined),
       services,
       tasks,
+      turn,
     );
     if (now() - this.#sweptAt > 10 * MINUTE) {
       await removeUnusedReleases();
@@ -83,22 +89,24 @@ export class Upkeep {
   /** The ids of the nodes that can take a process now. None while a node is still copying images: Swarm might choose it. */
   #usableNodes(): string[] {
     const { view, peers } = this.#agent;
-    const ready = view.known.members.filter(({ state }) => state === 'ready');
+    const ready = view.known.members.filter((member) => member.state === 'ready' && takesProcesses(member));
     const areFit = ready.every(
       ({ address }) => peers.answers(address) && peers.lastReport(address)?.missingImages === 0,
     );
     return areFit ? ready.map(({ id }) => id) : [];
   }
 
-  async #matchRecords(apps: readonly AppRecord[], services: readonly Service[], tasks: readonly Task[]): Promise<void> {
-    const nodes = this.#usableNodes();
+  async #matchRecords(apps: readonly AppRecord[], services: readonly Service[], tasks: readonly Task[], turn: TurnRecord | undefined): Promise<void> {
+    const leaving = drainedMember(this.#agent.view.known.members, turn);
+    const nodes = leaving === undefined ? this.#usableNodes() : [];
     const all = apps.flatMap((app) =>
       serviceTargets(app).map((target) => {
         const service = services.find(({ name }) => name === target.name);
         const own = tasks.filter(({ serviceId }) => serviceId === service?.id);
-        const isMixed = own.length > target.count || own.some(({ generation }) => generation !== target.generation);
+        const twins = countTwins(own, leaving);
+        const isMixed = own.length > target.count + twins || own.some(({ generation }) => generation !== target.generation);
         const running = own.filter(({ state }) => state === 'running').length;
-        return { app, target, service, own, isMixed, running, name: target.name };
+        return { app, target, service, own, twins, isMixed, running, name: target.name };
       }),
     );
     const names = (test: (entry: (typeof all)[number]) => boolean) => all.filter(test).map(({ name }) => name);
@@ -119,8 +127,8 @@ export class Upkeep {
     const next = uneven[Math.floor(Math.random() * uneven.length)];
     if (next !== undefined) this.#moving ??= { name: next, since: now() };
 
-    for (const { app, target, service, name } of all) {
-      const count = target.count + (name === this.#moving?.name ? 1 : 0);
+    for (const { app, target, service, twins, name } of all) {
+      const count = target.count + twins + (name === this.#moving?.name ? 1 : 0);
       const isRight = service?.generation === target.generation && service.count === count;
       // A write also takes up an update that a fault has broken off.
       if (isRight && !mixed.includes(name)) continue;

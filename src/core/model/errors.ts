@@ -58,6 +58,7 @@ export type Remedy =
   | 'uninstallPlatform'
   | 'registerSwap'
   | 'repairCluster'
+  | 'updateNodes'
   | 'recoverQuorum'
   | 'openRouterPorts'
   | 'tryPractice'

@@ -37,6 +37,18 @@ export const withVote = (etcd: Vote): Pick<NodeSnapshot, 'etcd'> => ({ etcd });
 /** How stored timelines say that a node answers, but its member does not. */
 export const MEMBER_DOWN = 'etcdDown';
 
+/** What a node needs from its owner, or is busy with. */
+export interface NodeUpkeep {
+  readonly isRebootDue?: true;
+  /** `since` is in milliseconds since the epoch. */
+  readonly updateFailure?: { readonly since: number; readonly reason: string };
+  /** The platform's program on the node is not the one that comes with the extension. */
+  readonly isAgentOld?: true;
+  readonly isDiskFull?: true;
+  /** Why it takes no processes. `owner`: it was drained by hand. */
+  readonly drainedFor?: 'updates' | 'reboot' | 'leave' | 'owner';
+}
+
 export interface NodeSnapshot {
   readonly name: string;
   readonly dropletId: number;
@@ -50,6 +62,8 @@ export interface NodeSnapshot {
   readonly isNoMember?: boolean;
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
+  /** Absent: nothing, or the node does not answer. */
+  readonly upkeep?: NodeUpkeep;
   /** When the node last answered, in milliseconds since the epoch. Absent: never. */
   readonly seenAt?: number;
   /** One sentence, when something is wrong. */
@@ -157,6 +171,8 @@ export interface Software extends UnitNames {
   readonly consensus: string;
   readonly lacks: readonly (typeof ABILITIES)[number][];
   readonly hasHttps?: true;
+  /** Present if Update Nodes works. */
+  readonly hasUpdates?: true;
   /** The ports of its routers. */
   readonly publicPorts: readonly number[];
 }

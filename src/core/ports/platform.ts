@@ -15,6 +15,7 @@ import type { Recovery } from './recovery';
 import type { Repairs } from './repairs';
 import type { Run } from './step';
 import type { UnitWatch } from './unitWatch';
+import type { NodeUpdates } from './nodeUpdates';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -33,6 +34,8 @@ export interface Platform extends PlatformTraits {
   readonly recovery: Recovery;
   /** What Repair Cluster restores besides the provider's parts. */
   readonly repairs: Repairs;
+  /** Update Nodes. */
+  readonly updates?: NodeUpdates;
   /** What a fault drill measures besides the visitor and the routers. */
   readonly drill: DrillSupport;
 

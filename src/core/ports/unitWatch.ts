@@ -1,7 +1,7 @@
 import type { GenericSchema } from 'valibot';
 import type { ClusterSpec } from '../model/cluster';
 import type { Journal } from '../model/journal';
-import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../model/snapshot';
 import type { NodeConnection } from './nodeConnection';
 
 /** What a platform has read about its units, as plain JSON. It adds fields of its own. */
@@ -50,6 +50,8 @@ export interface Units extends Required<Pick<ClusterSnapshot, 'units' | 'missing
   readonly isInstalled: boolean;
   /** The worst problem, in one short sentence. */
   readonly trouble?: string | undefined;
+  /** By droplet id. */
+  readonly upkeep?: ReadonlyMap<number, NodeUpkeep>;
   /** What Repair Cluster would restore. Each text begins with the name of a node or a unit. */
   readonly losses: readonly string[];
 }

@@ -61,7 +61,10 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(address.snapshot && { reservedIp: address.snapshot }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),
-    nodes,
+    nodes: nodes.map((node) => {
+      const upkeep = units.upkeep?.get(node.dropletId);
+      return upkeep === undefined ? node : { ...node, upkeep };
+    }),
     units: units.units,
     missingUnits: units.missingUnits,
     missingRows: units.missingRows,
@@ -179,6 +182,7 @@ export function describeSoftware(platform: Platform): Software {
     consensus,
     ...unitNames,
     publicPorts: ports.public,
+    ...(platform.updates !== undefined && { hasUpdates: true }),
     ...(platform.https && { hasHttps: true }),
     lacks: ABILITIES.filter((ability) => !(ability in platform)),
   };

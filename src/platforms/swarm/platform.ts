@@ -15,6 +15,7 @@ import { swarmDrill } from './members/drill';
 import { swarmMembership } from './members/membership';
 import { swarmRecovery } from './members/recovery';
 import { swarmRepairs } from './members/repairs';
+import { swarmUpdates } from './members/updates';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -35,6 +36,7 @@ export const swarmPlatform: Platform = {
   members: swarmMembership,
   recovery: swarmRecovery,
   repairs: swarmRepairs,
+  updates: swarmUpdates,
   drill: swarmDrill,
 
   // Apps

@@ -12,6 +12,7 @@ import { nodeContext } from './rowContext';
 import { tooltip } from './tooltip';
 import { describeUnits, instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
+import { summarizeUpkeep, upkeepRows, upkeepWords } from './upkeepRows';
 
 /** A third would be cut off in a sidebar of the default width. */
 const MAX_PARTS = 2;
@@ -32,9 +33,9 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   return new Row({
     id: `${cluster.id}/nodes`,
     label: 'Nodes',
-    description: summary,
+    description: [summary, ...summarizeUpkeep(cluster)].join(' · '),
     icon: groupIcon('server', ready === nodes.length || cluster.state === 'creating' ? 'running' : 'starting'),
-    context: 'nodes',
+    context: cluster.software.hasUpdates === true ? 'nodes.updates' : 'nodes',
     target: new Target(cluster.id),
     tooltip: tooltip('Nodes', [['State', summary]], cluster.summary),
     isExpanded: true,
@@ -56,6 +57,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   // Most important first. The icon shows that a node is ready, and the tooltip has everything.
   const parts = [
     describeCondition(node),
+    ...upkeepWords(node),
     stale === undefined ? undefined : `seen ${stale}`,
     failed === 0 ? undefined : `${count(failed, cluster.software.nodeParts === undefined ? 'unit' : 'part')} failed`,
     node.etcd === 'down' && role !== undefined ? `${consensus} ${role}` : role,
@@ -76,7 +78,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `${consensus} ${role}`]
       .filter(Boolean)
       .join(', '),
-    children: () => [...problemRows(cluster, node), ...factRows(cluster, node), ...unitsOf(cluster, node, units)],
+    children: () => [...problemRows(cluster, node), ...upkeepRows(cluster, node, rowId(cluster, node)), ...factRows(cluster, node), ...unitsOf(cluster, node, units)],
   });
 }
 

@@ -23,6 +23,7 @@ import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/plan/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
+import { LIMITS } from '../../../agent/rules';
 
 declare module '../../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -131,6 +132,10 @@ export async function readStatusInQuorum(node: NodeConnection, signal?: AbortSig
   throw new AgentFailure('noQuorum', `${node.endpoint.name} reaches no leader. Check the nodes, then try again.`);
 }
 
+/** False for a node that has no room for a build, or is about to go down. */
+const isFit = ({ disk, upkeep, address }: NodeStatus): boolean =>
+  disk.freeBytes >= LIMITS.diskReserveBytes && upkeep?.isDiskFull !== true && upkeep?.turn?.address !== address;
+
 /** Runs work once, on a node whose agent has just answered. For jobs, which must not run twice. */
 export async function onOneAgent<T>(
   run: Run,
@@ -138,7 +143,18 @@ export async function onOneAgent<T>(
   { needsQuorum = true } = {},
 ): Promise<T> {
   const read = needsQuorum ? readStatusInQuorum : readStatus;
-  const { name, status } = await onAnyNode(run, async (node, name) => ({ name, status: await read(node, run.signal) }));
+  const find = (isChoosy: boolean) =>
+    onAnyNode(run, async (node, name) => {
+      const status = await read(node, run.signal);
+      if (!isChoosy || isFit(status)) return { name, status };
+      hasUnfit = true;
+      throw new AgentFailure('agentDown', `${name} takes no job now.`);
+    });
+  let hasUnfit = false as boolean;
+  const { name, status } = await find(true).catch((error: unknown) => {
+    if (!hasUnfit) throw error;
+    return find(false);
+  });
   return await withNode(run, name, (node) => work(node, status));
 }
 

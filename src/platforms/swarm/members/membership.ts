@@ -11,6 +11,7 @@ import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster } from '../client';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
+import { inTurn } from './turn';
 
 /** The images of all kept releases are copied from the other nodes. */
 const IMAGES_MS = 15 * 60_000;
@@ -43,13 +44,7 @@ async function findOldMembers(run: Run, name: string): Promise<Member[]> {
   return members.filter(({ address }) => address === leavingOf(run)?.privateAddress);
 }
 
-/** Swarm starts the node's processes elsewhere as soon as it is removed, and the other routers stop using it. */
-const leaveStep = (name: string): Step => ({
-  id: `${name}.leaveSwarm`,
-  title: `Remove ${name} from the swarm`,
-  observe: async (run) => (await findOldMembers(run, name)).length === 0,
-
-  async apply(run) {
+async function removeMembers(run: Run, name: string): Promise<void> {
     const old = await findOldMembers(run, name);
     const status = await readMemberStatus(run);
     const votes = toVotes(status, { name, privateAddress: leavingOf(run)?.privateAddress });
@@ -64,6 +59,28 @@ const leaveStep = (name: string): Step => ({
     }
     for (const { id } of old)
       await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
+  }
+
+/** A living node is drained first. The processes of a dead one run elsewhere already. */
+const leaveStep = (name: string): Step => ({
+  id: `${name}.leaveSwarm`,
+  title: `Remove ${name} from the swarm`,
+  observe: async (run) => (await findOldMembers(run, name)).length === 0,
+
+  async apply(run) {
+    const { members, upkeep } = await readClusterStatus(run, name);
+    const isLiving = members.some(
+      ({ address, state, answers }) => address === leavingOf(run)?.privateAddress && state === 'ready' && answers,
+    );
+    if (!isLiving || upkeep === undefined) return await removeMembers(run, name);
+    await inTurn(run, name, 'leave', async (drain) => {
+      // An app that does not start elsewhere must not keep the node from leaving.
+      await drain().catch((error: unknown) => {
+        if (!ClusterError.is(error, 'timedOut')) throw error;
+        run.log.warn(`${run.clusterId}: The processes of ${name} did not move in time. Removing it all the same.`);
+      });
+      await removeMembers(run, name);
+    });
   },
 
   // The other agents learn of it within seconds.

@@ -16,6 +16,7 @@ async function describeFaults(name: string, status: NodeStatus): Promise<string[
   const down = Object.entries(UNITS).filter(([part]) => !status.parts[part as NodePart]);
   return [
     ...down.map(([, unit]) => `${unit} on ${name}, which is not running`),
+    ...(status.upkeep?.missingPackages ?? []).map((each) => `the package ${each} on ${name}`),
     ...((await isOutdated(status)) ? [`this extension's version of the agent on ${name}`] : []),
   ];
 }

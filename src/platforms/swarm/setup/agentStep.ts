@@ -17,13 +17,15 @@ const INSTALL_MS = 5 * 60_000;
 /** The agent is shipped beside the engine's bundle. */
 const readAgent = (): Promise<string> => readFile(path.join(__dirname, 'agent.cjs'), 'utf8');
 
+let ownSha256: string | undefined;
+
 /** Whether a node runs another agent than this extension's. That of a newer extension stays. */
 export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
   agent.version <= VERSION &&
   agent.sha256 !==
-    createHash('sha256')
+    (ownSha256 ??= createHash('sha256')
       .update(await readAgent())
-      .digest('hex');
+      .digest('hex'));
 
 /** Installs or updates the agent, and starts the parts of the node that are stopped. Ends when they all answer. */
 export async function installAgent(run: Run, name: string): Promise<void> {
@@ -48,7 +50,8 @@ const findNodesToInstall = (run: Run): Promise<string[]> =>
   nodesLacking(run, async (node) => {
     const status = await readStatus(node, run.signal);
     const isNewer = status.agent.version > VERSION;
-    return isNewer || (Object.values(status.parts).every(Boolean) && !(await isOutdated(status)));
+    const isWhole = Object.values(status.parts).every(Boolean) && status.upkeep?.missingPackages.length === 0;
+    return isNewer || (isWhole && !(await isOutdated(status)));
   });
 
 /** The agent configures and starts Docker, the router and the registry. */

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { Container } from '../../../agent/protocol';
+import { nodeUpkeep } from './nodeUpkeep';
 
 /** What a node says about itself. Swarm goes on calling the tasks of a dead node running, so it is not asked. */
 const report = v.object({
@@ -16,6 +17,7 @@ const report = v.object({
   isLongDown: v.boolean(),
   processes: v.array(v.object({ unit: v.string(), state: Container.entries.state })),
   missingImages: v.number(),
+  upkeep: v.optional(nodeUpkeep),
 });
 export type Report = v.InferOutput<typeof report>;
 

@@ -4,6 +4,7 @@ import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client
 import { describeUnits } from './describeUnits';
 import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen } from './swarmSeen';
 import { processUnit } from './unitNames';
+import { readUpkeep } from './nodeUpkeep';
 
 /** Without quorum, Docker answers only 25 to 38 s after a boot. */
 const BOOT_MS = 45_000;
@@ -30,12 +31,13 @@ async function readNode(look: Look<SwarmSeen>): Promise<void> {
     if (failedWith(error, 'agentDown')) return undefined;
     throw error;
   });
+  const upkeep = status && (await readUpkeep(status));
   look.update((seen = NOTHING_SEEN, { on, away }) => {
     const reports = Object.entries(seen.reports).map(([id, report]): [string, Report] => [
       id,
       away.includes(report.machineId ?? '') ? { ...report, isOld: true } : report,
     ]);
-    const own = toReport(status, seen.reports[dropletId], on);
+    const own = { ...toReport(status, seen.reports[dropletId], on), upkeep };
     return { ...seen, reports: { ...Object.fromEntries(reports), [dropletId]: own } };
   });
 }

@@ -1,0 +1,66 @@
+import { stat } from 'node:fs/promises';
+import { NODE_PACKAGES } from '../packages';
+import { runProgram } from '../system/program';
+
+const UNATTENDED = ['env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
+const APT_GET = [
+  ...[...UNATTENDED, 'apt-get', '-qy', '--no-install-recommends'],
+  // Without confold, dpkg asks about a file that was changed on the node, and fails.
+  ...['DPkg::Options::=--force-confold', 'DPkg::Lock::Timeout=300', 'APT::Keep-Downloaded-Packages=false'].flatMap(
+    (option) => ['-o', option],
+  ),
+];
+
+async function read(command: readonly string[]): Promise<{ code: number; lines: string[] }> {
+  const lines: string[] = [];
+  return { code: await runProgram(command, { onLine: (line) => void lines.push(line) }), lines };
+}
+
+/** @throws Error with apt's first complaint */
+export async function aptGet(...words: string[]): Promise<string[]> {
+  const { code, lines } = await read([...APT_GET, ...words]);
+  if (code === 0) return lines;
+  const reason = lines.find((line) => line.startsWith('E: '))?.slice(3) ?? lines.at(-1) ?? `exit code ${code}`;
+  const [broken] = lines.flatMap((line) => /^dpkg: error processing (?:package|archive) (\S+)/.exec(line)?.[1] ?? []);
+  throw new Error(`apt failed: ${broken === undefined ? reason.slice(0, 300) : `${broken} can't be installed`}`);
+}
+
+/** Without the option, a mirror that does not answer is only a warning. */
+export const readPackageLists = (): Promise<unknown> => aptGet('update', '--error-on=any');
+
+/** Finishes an install that a loss of power has cut off. If that fails, the next install tells why. */
+export const finishInstalls = (): Promise<unknown> =>
+  runProgram([...UNATTENDED, 'dpkg', '--force-confold', '--configure', '-a']);
+
+/** The packages that the command would install, configure or remove. */
+export async function simulate(...words: string[]): Promise<string[]> {
+  const lines = await aptGet('--simulate', ...words);
+  return [...new Set(lines.flatMap((line) => /^(?:Inst|Conf|Remv) ([^\s:]+)/.exec(line)?.[1] ?? []))];
+}
+
+let known = { changedAt: NaN, missing: [] as string[] };
+
+/** Asks dpkg only if its database has changed. */
+export async function findMissingPackages(): Promise<string[]> {
+  const changedAt = (await stat('/var/lib/dpkg/status')).mtimeMs;
+  if (changedAt !== known.changedAt) {
+    const { lines } = await read(['dpkg-query', '--show', '--showformat=${Package} ${db:Status-Status}\n', ...NODE_PACKAGES]);
+    // A package that is being upgraded is in one of the other states.
+    const isThere = (name: string): boolean =>
+      lines.some((line) => line.startsWith(`${name} `) && !/ (not-installed|config-files)$/.test(line));
+    known = { changedAt, missing: NODE_PACKAGES.filter((name) => !isThere(name)) };
+  }
+  return known.missing;
+}
+
+/** For a node that an earlier version has set up. */
+export async function addMissingPackages(): Promise<void> {
+  const missing = await findMissingPackages();
+  if (missing.length === 0) return;
+  await finishInstalls();
+  // The lists that the node has may do.
+  await readPackageLists().catch(() => undefined);
+  await aptGet('install', ...missing).catch((error: unknown) => {
+    throw new Error(`The node lacks ${missing.join(', ')}, and ${(error as Error).message}.`);
+  });
+}

@@ -1,0 +1,57 @@
+import { existsSync } from 'node:fs';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { uptime } from 'node:os';
+import * as v from 'valibot';
+import type { Agent } from '../apps/agent';
+import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
+import { SECOND } from '../system/timing';
+import { UpdateFailure, type UpkeepStatus } from '../upkeepProtocol';
+import { findMissingPackages } from './apt';
+
+/** The second is for a full disk. */
+const FAILURE_FILES = [STATE_FOLDER, RUN_FOLDER].map((folder) => `${folder}/update-failure.json`);
+
+async function readUpdateFailure(): Promise<UpkeepStatus['updateFailure']> {
+  const texts = await Promise.all(FAILURE_FILES.map(readIfPresent));
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), UpdateFailure), texts.findLast(Boolean));
+  return parsed.success ? parsed.output : undefined;
+}
+
+/** Undefined: the update has succeeded. */
+export async function storeUpdateFailure(reason: string | undefined): Promise<void> {
+  const text = JSON.stringify({ since: (await readUpdateFailure())?.since ?? Date.now(), reason });
+  await Promise.allSettled(FAILURE_FILES.map((file) => (reason === undefined ? rm(file) : replaceFile(file, text))));
+}
+
+/** Debian sets no flag for a new kernel, unless unattended-upgrades is installed. */
+async function hasNewKernel(): Promise<boolean> {
+  // In hundredths of a second after the boot. In a container, that is the computer's boot.
+  const initStart = Number((await readFile('/proc/1/stat', 'utf8')).split(') ').at(-1)?.split(' ')[19]);
+  const startedAt = Date.now() - (uptime() - initStart / 100) * SECOND;
+  const kernels = (await readdir('/boot')).filter((name) => name.startsWith('vmlinuz-'));
+  const files = await Promise.all(kernels.map((name) => stat(`/boot/${name}`)));
+  return files.some(({ ctimeMs }) => ctimeMs > startedAt);
+}
+
+/** Whether a process still runs a program or a library that an update has replaced. */
+const runsOldCode = async (pid: string): Promise<boolean> =>
+  / \/usr\/.* \(deleted\)$/m.test(await readFile(`/proc/${pid.trim()}/maps`, 'utf8'));
+
+async function isRebootDue(): Promise<boolean> {
+  // The agent stands for all that use the C library or OpenSSL.
+  const signs = [hasNewKernel(), runsOldCode('self'), readFile('/run/docker.pid', 'utf8').then(runsOldCode)];
+  const found = await Promise.all(signs.map((sign) => sign.catch(() => false)));
+  return found.includes(true) || existsSync('/run/reboot-required');
+}
+
+export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepStatus> {
+  const { turn } = view.known.state;
+  return {
+    isRebootDue: await isRebootDue(),
+    updateFailure: await readUpdateFailure(),
+    isDiskFull: await images.isFull(),
+    missingPackages: await findMissingPackages().catch(() => []),
+    turn:
+      turn?.address === undefined ? undefined : { address: turn.address, purposes: turn.purposes, drains: turn.drains },
+  };
+}

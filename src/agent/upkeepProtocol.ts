@@ -1,0 +1,66 @@
+/** The part of `protocol.ts` for updates, drains and the reserved IP. */
+import * as v from 'valibot';
+
+/** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
+export const UPDATE_UNIT = 'deis-update.service';
+
+/** A turn ends by itself if it is not renewed for `leaseMs`. */
+export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 } as const;
+
+/** What a node has the turn for. */
+export const Purpose = v.picklist(['updates', 'reboot', 'leave']);
+export type Purpose = v.InferOutput<typeof Purpose>;
+
+const Address = v.pipe(v.string(), v.ipv4());
+const Nothing = v.object({});
+const OfTurn = { address: Address, purpose: Purpose };
+
+export const UpdateFailure = v.object({ since: v.number(), reason: v.string() });
+
+export const UpkeepStatus = v.object({
+  isRebootDue: v.boolean(),
+  /** Present if the last update failed. `since` is the first failure in a row, in milliseconds since the epoch. */
+  updateFailure: v.optional(UpdateFailure),
+  /** The node takes no new images or processes. */
+  isDiskFull: v.boolean(),
+  /** Of `NODE_PACKAGES`. The install adds them. */
+  missingPackages: v.array(v.string()),
+  /** Which node of the cluster has the turn. */
+  turn: v.optional(v.object({ address: Address, purposes: v.array(Purpose), drains: v.boolean() })),
+});
+export type UpkeepStatus = v.InferOutput<typeof UpkeepStatus>;
+
+/** Droplet ids by private address. */
+const Droplets = v.record(Address, v.pipe(v.number(), v.safeInteger(), v.minValue(1)));
+
+/** The token must not cross a network in the clear. */
+const isSafe = ({ protocol, hostname }: URL): boolean =>
+  protocol === 'https:' || (protocol === 'http:' && /^(127(\.\d+){3}|localhost|\[::1\])$/.test(hostname));
+
+export const MoverSettings = v.object({
+  ip: Address,
+  droplets: Droplets,
+  apiUrl: v.pipe(
+    v.string(),
+    v.maxLength(500),
+    v.check((url) => URL.canParse(url) && isSafe(new URL(url)), "The API's address must begin with https://."),
+  ),
+  token: v.pipe(v.string(), v.regex(/^[!-~]{1,500}$/)),
+});
+
+/** `problem`: why the cluster can't move the address now. */
+export const MoverStatus = v.object({ ip: Address, droplets: Droplets, problem: v.optional(v.string()) });
+export type MoverStatus = v.InferOutput<typeof MoverStatus>;
+
+export const UPKEEP_CALLS = {
+  /**
+   * Only one node at a time has the turn to go down. This takes or renews it; with `drains`, the leader moves the node's processes away.
+   * Repeat it until `waitsFor` is absent, and then every `TURN.renewMs`. `purposes` are all that the node has the turn for.
+   */
+  takeTurn: {
+    input: v.object({ ...OfTurn, drains: v.boolean() }),
+    result: v.object({ waitsFor: v.optional(v.string()), purposes: v.array(Purpose) }),
+  },
+  /** When its last purpose has ended, the node takes processes again. */
+  endTurn: { input: v.object(OfTurn), result: Nothing },
+} as const;

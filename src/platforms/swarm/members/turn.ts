@@ -1,0 +1,56 @@
+import { TURN, type Purpose } from '../../../agent/upkeepProtocol';
+import { messageOf } from '../../../core/model/errors';
+import { nodeNamed } from '../../../core/nodes/nodes';
+import { waitFor, waitForValue } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/plan/tryAgain';
+import { untilDestroyed } from '../../../core/plan/untilDestroyed';
+import type { Run } from '../../../core/ports/step';
+import { callCluster } from '../client';
+
+/** Another node may be installing its updates. */
+const TURN_MS = 30 * 60_000;
+/** Long enough for an election. */
+const END_MS = 40_000;
+
+/** Runs `work` in the node's turn to go down. Its processes begin to move, and `drain` waits until they have. */
+export async function inTurn(
+  run: Run,
+  name: string,
+  purpose: Purpose,
+  work: (drain: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const turn = { address: nodeNamed(run, name).privateAddress ?? '', purpose };
+  let reason = 'the cluster does not answer';
+  const ask = async () => {
+    const answer = await callCluster(run, 'takeTurn', { ...turn, drains: true });
+    if (answer.waitsFor !== undefined) run.report(`Waiting: ${(reason = answer.waitsFor)}`);
+    return answer;
+  };
+  const wait = (timeoutMs: number) => ({
+    timeoutMs,
+    maxWaitMs: 1_000,
+    message: () => `${name} was not drained in ${timeoutMs / 60_000} minutes: ${reason}. ${tryAgain(run)}`,
+  });
+  const drain = (): Promise<void> => waitFor(run, async () => (await ask()).waitsFor === undefined, wait(TURN.drainMs));
+
+  const ended = new AbortController();
+  let renewing: Promise<void> | undefined;
+  try {
+    await waitFor(run, async () => (await ask()).purposes.length > 0, wait(TURN_MS));
+    renewing = (async () => {
+      for (;;) {
+        await run.provider.clock.sleep(TURN.renewMs, ended.signal);
+        await callCluster(run, 'takeTurn', { ...turn, drains: true }).catch(() => undefined);
+      }
+    })().catch(() => undefined);
+    await work(drain);
+  } finally {
+    ended.abort();
+    await renewing;
+    const after = untilDestroyed(run);
+    await waitForValue(after, () => callCluster(after, 'endTurn', turn), {
+      timeoutMs: END_MS,
+      message: 'The cluster does not answer.',
+    }).catch((error: unknown) => run.log.warn(`${run.clusterId}: The leader will end the drain of ${name}. ${messageOf(error)}`));
+  }
+}

@@ -1,0 +1,32 @@
+import * as vscode from 'vscode';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { confirm, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { resolveTarget } from '../target';
+
+const DETAIL =
+  'One node at a time hands its processes to the others, installs its updates and reboots. Apps keep answering at the other nodes. ' +
+  'It takes a few minutes for each node. After a cancel, run the command again to continue.';
+
+export const updateNodes: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster', 'node', 'confirmed').confirmed('Rebooting the nodes');
+  const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
+  const found = await resolveTarget(operator, call, {
+    question: "Which cluster's nodes do you want to update?",
+    cluster: (cluster) => canBeChanged(cluster) && cluster.software.hasUpdates === true,
+    none: 'No cluster runs Docker Swarm.',
+  });
+  if (found === undefined) return undefined;
+  const { id, name } = found.cluster;
+  if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
+    return undefined;
+  const { updates } = await operator.get();
+  const result = await withProgress(`Updating ${name}`, (context) => updates.update(id, context, only));
+  if (result.skipped.length === 0) tell(call, `The nodes of ${name} are updated.`);
+  else if (call.by === 'user')
+    void vscode.window.showWarningMessage(
+      `Not updated, because down: ${result.skipped.join(', ')}. The other nodes of ${name} are updated.`,
+    );
+  return result;
+};

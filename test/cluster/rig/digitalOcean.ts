@@ -11,7 +11,7 @@ import { createRandom } from '../../../practice/src/random';
 import { createLedger } from '../../../practice/src/time/ledger';
 import { VirtualTimeline } from '../../../practice/src/time/timeline';
 import { MemoryState } from '../../../practice/test/unit/support/fakeSimulation';
-import { Machine } from './machine';
+import { Machine, type MachineSpec } from './machine';
 
 export interface DigitalOcean {
   /** For `deis.digitalOcean.apiUrl`. */
@@ -29,7 +29,7 @@ export interface DigitalOcean {
  * DigitalOcean's API on the loopback: the practice cloud's accounts and routes with today's catalogue, at real speed. Its droplets
  * are real machines, whatever their image and size. Firewalls are kept but filter nothing.
  */
-export async function startDigitalOcean(): Promise<DigitalOcean> {
+export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'dockerDiskMb'> = {}): Promise<DigitalOcean> {
   const token = `dop_v1_${'0'.repeat(64)}`;
   const machines = new Map<number, Machine>();
   const [state, timeline] = [new MemoryState(), new VirtualTimeline(1, Date.now())];
@@ -41,7 +41,7 @@ export async function startDigitalOcean(): Promise<DigitalOcean> {
     ledger: createLedger(timeline),
     profile: profiles.lab,
     catalogue: catalogues.today,
-    createHost: (spec) => hostOf(spec, machines),
+    createHost: (spec) => hostOf({ ...spec, dockerDiskMb }, machines),
     listener: { on: nothing, cut: nothing, changed: nothing, gone: (id) => machines.delete(id) },
     disks: { copy: nothing, remove: nothing },
   });
@@ -65,7 +65,7 @@ export async function startDigitalOcean(): Promise<DigitalOcean> {
   };
 }
 
-function hostOf(spec: HostSpec, machines: Map<number, Machine>): PoweredHost {
+function hostOf(spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb'>, machines: Map<number, Machine>): PoweredHost {
   const machine = new Machine({ ...spec, addressing: spec.addressing?.() ?? addressingOf(spec) });
   machines.set(spec.dropletId, machine);
   const power: Pick<PoweredHost, 'boot' | 'cutPower' | 'shutdown' | 'destroy' | 'onPowerRequest'> = {

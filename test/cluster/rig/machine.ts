@@ -1,4 +1,4 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,6 +19,8 @@ export interface MachineSpec {
   readonly name: string;
   readonly addressing: Addressing;
   readonly userData: string;
+  /** Gives Docker a disk of this size in memory, which a test may fill. */
+  readonly dockerDiskMb?: number | undefined;
 }
 
 /** A Debian 13 with cloud-init and the two cards of a droplet, under systemd-nspawn. It ends with the process of the test. */
@@ -40,6 +42,8 @@ export class Machine {
       'etc/systemd/system/containerd.service.d/rig.conf': WRITABLE_GROUPS,
     };
     for (const name of ['work', 'root', 'docker']) mkdirSync(path.join(this.folder, name));
+    if (spec.dockerDiskMb !== undefined)
+      execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${spec.dockerDiskMb}m`, 'tmpfs', `${this.folder}/docker`]);
     for (const [name, text] of Object.entries(files)) {
       const file = path.join(this.folder, 'disk', name);
       mkdirSync(path.dirname(file), { recursive: true });
@@ -93,6 +97,7 @@ export class Machine {
 
   async remove(): Promise<void> {
     await this.powerOff();
+    if (this.spec.dockerDiskMb !== undefined) spawnSync('umount', ['--lazy', `${this.folder}/docker`]);
     await run('rm', '-rf', this.folder);
   }
 

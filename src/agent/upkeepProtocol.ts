@@ -63,4 +63,10 @@ export const UPKEEP_CALLS = {
   },
   /** When its last purpose has ended, the node takes processes again. */
   endTurn: { input: v.object(OfTurn), result: Nothing },
+
+  /** From now on the leader moves the reserved IP. Fails unless this node can read the address with the token, which is a secret. */
+  giveAddressToken: { input: MoverSettings, result: Nothing },
+  withdrawAddressToken: { input: Nothing, result: Nothing },
+  /** Does nothing without a token. */
+  setDroplets: { input: v.pick(MoverSettings, ['ip', 'droplets']), result: Nothing },
 } as const;

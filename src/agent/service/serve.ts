@@ -23,6 +23,7 @@ import { createSocketServer } from './socketServer';
 import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
+import { AddressMover } from '../address/addressMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -81,6 +82,8 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('issuer', 2 * SECOND, () => issuer.run());
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);
   repeat('upkeep', 3 * SECOND, () => upkeep.run(), memberHints);
+  const mover = new AddressMover(agent);
+  repeat('reserved IP', SECOND, () => mover.run());
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {

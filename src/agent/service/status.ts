@@ -29,6 +29,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     readUpkeepStatus(agent),
   ]);
   const { hasQuorum, known } = view;
+  const { mover } = known.state;
   return {
     agent: { version: VERSION, oldestClient: OLDEST_CLIENT, sha256 },
     address,
@@ -47,6 +48,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     missingImages: images.missing,
     disk,
     upkeep,
+    mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
   };
 }
 

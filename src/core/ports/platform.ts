@@ -16,6 +16,7 @@ import type { Repairs } from './repairs';
 import type { Run } from './step';
 import type { UnitWatch } from './unitWatch';
 import type { NodeUpdates } from './nodeUpdates';
+import type { AddressMover } from './addressMover';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -36,6 +37,8 @@ export interface Platform extends PlatformTraits {
   readonly repairs: Repairs;
   /** Update Nodes. */
   readonly updates?: NodeUpdates;
+  /** Lets the cluster move its reserved IP. */
+  readonly addressMover?: AddressMover;
   /** What a fault drill measures besides the visitor and the routers. */
   readonly drill: DrillSupport;
 

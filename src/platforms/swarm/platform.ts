@@ -16,6 +16,7 @@ import { swarmMembership } from './members/membership';
 import { swarmRecovery } from './members/recovery';
 import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
+import { swarmAddressMover } from './members/addressMover';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -37,6 +38,7 @@ export const swarmPlatform: Platform = {
   recovery: swarmRecovery,
   repairs: swarmRepairs,
   updates: swarmUpdates,
+  addressMover: swarmAddressMover,
   drill: swarmDrill,
 
   // Apps

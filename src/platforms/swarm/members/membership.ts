@@ -12,6 +12,7 @@ import { callAgent, callCluster } from '../client';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
+import { tellDropletsStep } from './addressMover';
 
 /** The images of all kept releases are copied from the other nodes. */
 const IMAGES_MS = 15 * 60_000;
@@ -20,9 +21,9 @@ const PROCESSES_MS = 2 * 60_000;
 export const swarmMembership: Membership = {
   minimumRule: 'Swarm needs 3 nodes to survive the loss of one',
   countVotes: async (run, node) => toVotes(await readMemberStatus(run), node),
-  steps: ({ verb, node }) => ({
+  steps: ({ verb, node }, { reservedIp }) => ({
     leave: [leaveStep(node)],
-    join: [...joinSteps(node), servingStep(node)],
+    join: [...joinSteps(node), servingStep(node), ...(reservedIp === true ? [tellDropletsStep] : [])],
     settle: verb === 'add' ? [] : [processesStep],
   }),
 };

@@ -5,6 +5,7 @@ import type { Run } from '../../../core/ports/step';
 import { failedWith, readStatus } from '../client';
 import { agentStep, isOutdated } from '../setup/agentStep';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
+import { dropletsPart } from './addressMover';
 
 /** Leaves out the node of an unfinished change, which is Resume Setup's. */
 async function readNodes(run: Run) {
@@ -73,4 +74,4 @@ const managers: Part = {
   },
 };
 
-export const swarmRepairs: Repairs = { parts: [nodeParts, managers], subject: 'the managers', asks: 'Swarm' };
+export const swarmRepairs: Repairs = { parts: [nodeParts, managers, dropletsPart], subject: 'the managers', asks: 'Swarm' };

@@ -1,0 +1,24 @@
+import type { Agent } from '../apps/agent';
+import { removeMover, storeMover, updateMover } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError, messageOf } from '../errors';
+import type { Input } from '../protocol';
+import { addressApi } from './addressApi';
+
+/** `status` shows the change at once. */
+async function change({ view }: Agent, write: () => Promise<unknown>): Promise<void> {
+  await patiently(write, AbortSignal.timeout(20_000));
+  await view.refresh();
+}
+
+export async function giveAddressToken(agent: Agent, settings: Input<'giveAddressToken'>): Promise<void> {
+  await addressApi.read(settings).catch((error: unknown) => {
+    throw new AgentError('failed', `${messageOf(error)}. The token was not given to the cluster.`);
+  });
+  await change(agent, () => storeMover(settings));
+}
+
+export const withdrawAddressToken = (agent: Agent): Promise<void> => change(agent, removeMover);
+
+export const setDroplets = (agent: Agent, { ip, droplets }: Input<'setDroplets'>): Promise<void> =>
+  change(agent, () => updateMover((mover) => ({ ...mover, ip, droplets })));

@@ -40,6 +40,7 @@ import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
 import { updateNodes } from './ui/commands/updateNodes';
+import { giveAddressToken, withdrawAddressToken } from './ui/commands/addressToken';
 
 export { dashboardPanels, quorumPanels };
 
@@ -59,6 +60,8 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.node.remove': removeNode,
   'deis.cluster.addNode': addNode,
   'deis.cluster.updateNodes': updateNodes,
+  'deis.reservedIp.giveToken': giveAddressToken,
+  'deis.reservedIp.withdrawToken': withdrawAddressToken,
   'deis.node.openTerminal': openTerminal,
   'deis.node.copyAddress': copyAddress,
   'deis.node.copyId': copyDropletId,

@@ -35,6 +35,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     mayHaveClusters: (name) => providers.mayHaveClusters(name),
     speedOf: (name) => providers.speedOf(name),
     accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
+    withToken: (token) => providers.withToken(token),
     readOpenSshKey,
     deployTools: { folders: folderReader, git: createGitClient(findUsersGit) },
     userTools: { ssh: userSsh, repositories: createRepositories(findUsersGit) },

@@ -34,6 +34,7 @@ import { createFaultOperations, withFaults } from './practice/faultOperations';
 import { createInstallationOperations } from './manage/installationOperations';
 import { Listeners } from './watch/listeners';
 import { createUpdateOperations } from './members/updateOperations';
+import { createAddressTokenOperations } from './cluster/addressToken';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -124,6 +125,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     servers: createServerOperations(parts.deps, parts.clusterStore),
     recovery,
     updates: createUpdateOperations(parts),
+    addressToken: createAddressTokenOperations(parts),
     repairs: createRepairOperations(parts),
 
     apps,

@@ -24,6 +24,7 @@ import type { AccountOperations } from './access/accountOperations';
 import type { FaultOperations } from './practice/faultOperations';
 import type { InstallationOperations } from './manage/installationOperations';
 import type { UpdateOperations } from './members/updateOperations';
+import type { AddressTokenOperations } from './cluster/addressToken';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -52,6 +53,8 @@ export interface Operator extends Disposable {
   readonly recovery: RecoveryOperations;
   /** Update Nodes. */
   readonly updates: UpdateOperations;
+  /** Give and Withdraw Reserved IP Token. */
+  readonly addressToken: AddressTokenOperations;
   /** Repair Cluster. */
   readonly repairs: RepairOperations;
 

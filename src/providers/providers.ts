@@ -36,6 +36,7 @@ export interface Providers extends Disposable {
   speedOf(name: ProviderName): SpeedApi | undefined;
   /** DigitalOcean with a token that is not stored. */
   cloudWithToken(token: string): CloudApi;
+  withToken(token: string): Promise<{ cloud: CloudApi; apiUrl: string }>;
 }
 
 interface Found {
@@ -67,6 +68,9 @@ export function createProviders(options: EngineOptions, nodeImage: Readonly<Reco
     open: async (name) => await openerOf(name).open(),
     mayHaveClusters: (name) => (name === 'local' ? existsSync(usedFolder) : name !== 'servers'),
     speedOf: (name) => openerOf(name).speed,
+    async withToken(token) {
+      return { cloud: this.cloudWithToken(token), apiUrl: (await digitalOceanEndpoint(options, token)).origin };
+    },
     cloudWithToken: (token) =>
       createCloudApi({ clock, endpoint: async () => await digitalOceanEndpoint(options, token) }),
     dispose: () => openers.forEach((opener) => opener.dispose()),

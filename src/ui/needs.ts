@@ -14,6 +14,9 @@ export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
 export const canHaveHttps = (cluster: ClusterSnapshot): boolean =>
   cluster.software.hasHttps === true && isPublic(cluster);
 
+export const takesAddressToken = ({ software, reservedIp }: ClusterSnapshot): boolean =>
+  software.hasAddressMover === true && reservedIp !== undefined;
+
 export interface KnownCluster {
   readonly cluster: ClusterSnapshot;
   readonly apps: ClusterApps | undefined;
@@ -40,6 +43,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   network: ({ cluster }) => !isOnComputer(cluster),
   public: ({ cluster }) => isPublic(cluster),
   updates: ({ cluster }) => cluster.software.hasUpdates === true,
+  addressMover: ({ cluster }) => takesAddressToken(cluster),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),

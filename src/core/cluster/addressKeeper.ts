@@ -10,13 +10,14 @@ import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime, type UserTime } from '../watch/pollInterval';
 import { hasFinished } from './finishedSetup';
 import type { OperatorParts } from './operatorParts';
+import { followMover } from './addressToken';
 
 /** Two API calls each time: 720 an hour, of the 5,000 that DigitalOcean allows a token. */
 const INTERVAL_MS = 10_000;
 
 /**
  * Moves the reserved IP of a cluster whose node is dead, unless the cluster does that itself. It works while the window is open, also if no
- * view shows the cluster. It takes no lock: it writes nothing to the journal, and the provider allows one move at a time.
+ * view shows the cluster. A move takes no lock: the provider allows one at a time.
  */
 export class AddressKeeper implements Disposable {
   readonly #poller: ClusterPoller;
@@ -60,7 +61,7 @@ export class AddressKeeper implements Disposable {
 
   #markOf(cluster: ClusterSnapshot): string | undefined {
     const journal = this.parts.clusterStore.get(cluster.id);
-    if (journal?.reservedIp === undefined || journal.reservedIp.movesByItself === true) return undefined;
+    if (journal?.reservedIp === undefined) return undefined;
     if (!hasFinished(journal) || journal.isDestroying) return undefined;
     // A look would start the practice cloud in every window.
     if (isSimulated(cluster) && (cluster.seenAt ?? 0) < this.#startedAt) return undefined;
@@ -73,6 +74,7 @@ export class AddressKeeper implements Disposable {
     try {
       await operations.beside(clusterId, lifetime, async (signal) => {
         const run = await jobs.open(clusterId, signal);
+        if (await followMover(this.parts, run)) return;
         const ip = await readReservedIp(run);
         if (ip === undefined || ip.isLocked) return;
         // While all droplets exist, the user has unassigned it. Repair Cluster undoes that.

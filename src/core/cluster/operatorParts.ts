@@ -14,6 +14,7 @@ import type { SpeedApi } from '../ports/speed';
 import type { UserTools } from '../ports/userTools';
 import type { Observer } from '../watch/tracked';
 import type { Platform } from '../ports/platform';
+import type { CloudApi } from '../ports/cloud';
 
 export interface OperatorDeps {
   /** Opens the provider with the current settings. Rejects with tokenMissing, for example. */
@@ -25,6 +26,8 @@ export interface OperatorDeps {
   speedOf?(name: ProviderName): SpeedApi | undefined;
   /** Reads the account of a token that is not stored. */
   accountOf(token: string, signal?: AbortSignal): Promise<Account>;
+  /** DigitalOcean with a token that is not stored, and the address of its API. */
+  withToken?(token: string): Promise<{ readonly cloud: CloudApi; readonly apiUrl: string }>;
   /** Reads a key in OpenSSH's own format. */
   readonly readOpenSshKey?: OpenSshReader;
   /** Reads folders and runs git for a deploy. */

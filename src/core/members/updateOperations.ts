@@ -15,6 +15,7 @@ import { UPDATE_COMMAND } from '../plan/tryAgain';
 import type { NodeUpdates } from '../ports/nodeUpdates';
 import type { Platform } from '../ports/platform';
 import { record, unverified, type Run, type Step } from '../ports/step';
+import { moveAway } from '../address/moveReservedIp';
 
 /** An update that was interrupted longer ago begins anew. */
 const RESUME_MS = 24 * 3_600_000;
@@ -130,6 +131,7 @@ const nodeStep = (
     await ensureSpare(run, name);
     await note(run, (update) => (update.current = name));
     await updates.whileDrained(run, name, async (ensureDrained) => {
+      await moveAway(run, name);
       await updates.install(run, name);
       const guard = (): Promise<void> => ensureDrained().then(() => ensureSpare(run, name));
       const onProgress = (message: string): void => run.report(message);

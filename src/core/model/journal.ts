@@ -108,6 +108,8 @@ export const journalSchema = v.object({
     v.object({
       address: v.string(),
       movesByItself: v.optional(v.boolean()),
+      /** The cluster has a token, but can't move the address with it. */
+      tokenProblem: v.optional(v.string()),
       /** Earlier addresses that were deleted, until the domain and the DNS records have the new one. */
       replaces: v.optional(v.array(v.string())),
     }),

@@ -118,6 +118,8 @@ export interface ReservedIpSnapshot {
   readonly node?: string;
   /** True if the cluster moves it when its node dies. Otherwise only the extension does. */
   readonly movesByItself: boolean;
+  /** Why the cluster can't move it with the token that it was given. */
+  readonly tokenProblem?: string;
 }
 
 /** A unit on one machine, with systemd's three states: a part of the platform, or a process of an app. */
@@ -173,6 +175,8 @@ export interface Software extends UnitNames {
   readonly hasHttps?: true;
   /** Present if Update Nodes works. */
   readonly hasUpdates?: true;
+  /** Present if its nodes can move a reserved IP. */
+  readonly hasAddressMover?: true;
   /** The ports of its routers. */
   readonly publicPorts: readonly number[];
 }

@@ -17,7 +17,7 @@ export function describeReservedIp(
 ): ReservedIpState {
   const interrupted = journal?.reservedIpRequest === undefined ? [] : ['creating the reserved IP was interrupted'];
   if (journal?.reservedIp === undefined) return { losses: interrupted };
-  const { address, movesByItself = false } = journal.reservedIp;
+  const { address, movesByItself = false, tokenProblem } = journal.reservedIp;
   const ip = seen.reservedIp?.address === address ? seen.reservedIp : undefined;
   const holder = nodes.find(({ dropletId }) => dropletId === ip?.dropletId);
   const state = stateOf(ip, holder);
@@ -27,7 +27,7 @@ export function describeReservedIp(
   };
   const loss = losses[state];
   return {
-    snapshot: { address, state, ...(holder && { node: holder.name }), movesByItself },
+    snapshot: { address, state, ...(holder && { node: holder.name }), movesByItself, ...(tokenProblem !== undefined && { tokenProblem }) },
     losses: loss === undefined ? interrupted : [loss],
   };
 }

@@ -14,20 +14,22 @@ const TROUBLES: Partial<Record<ReservedIpSnapshot['state'], string>> = {
   deleted: 'deleted',
 };
 
-export function reservedIpRow({ id, nodes, reservedIp }: ClusterSnapshot): Row | undefined {
+export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapshot): Row | undefined {
   if (reservedIp === undefined) return undefined;
-  const { address, state, node, movesByItself } = reservedIp;
+  const { address, state, node, movesByItself, tokenProblem } = reservedIp;
   const holder = nodes.find(({ name }) => name === node);
   const isDown = state === 'assigned' && holder !== undefined && ['off', 'gone', 'unreachable'].includes(holder.state);
   const trouble = isDown ? `at ${holder.name}, which is ${holder.state}` : TROUBLES[state];
   const place = trouble ?? (state === 'moving' ? 'moving' : node);
   const target = new Target(id);
+  const needsToken = software.hasAddressMover === true && !movesByItself;
+  const tokenState = tokenProblem === undefined ? '.noToken' : '.badToken';
   return new Row({
     id: `${id}/reservedIp`,
     label: 'Reserved IP',
-    description: [trouble, describeMoving(reservedIp), address].filter((part) => part !== undefined).join(' · '),
-    icon: trouble === undefined ? ICON : PROBLEM_ICON,
-    context: `reservedIp${movesByItself ? '.movesByItself' : ''}`,
+    description: [trouble, tokenProblem && 'token fails', describeMoving(reservedIp), address].filter((part) => part !== undefined).join(' · '),
+    icon: (trouble ?? tokenProblem) === undefined ? ICON : PROBLEM_ICON,
+    context: `reservedIp${movesByItself ? '.movesByItself' : needsToken ? tokenState : ''}`,
     target,
     tooltip: tooltip(
       'Reserved IP',
@@ -39,6 +41,8 @@ export function reservedIpRow({ id, nodes, reservedIp }: ClusterSnapshot): Row |
       movesByItself
         ? 'When its node dies, the cluster moves it to a living one, also while this computer is off.'
         : 'When its node dies, the extension moves it to a living one. While VS Code is closed, it stays at the dead node.',
+      tokenProblem && `The cluster can't move it: ${tokenProblem}.`,
+      needsToken ? 'Run Give Reserved IP Token, so that the cluster moves it by itself.' : undefined,
       trouble === undefined ? undefined : 'Click to run Repair Cluster.',
     ),
     command:

@@ -5,9 +5,10 @@ import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
-import { context, openCluster, openOperator, secretsOf, swarmSpec } from '../rig/window';
+import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 import { assertFormed, namesOf } from './formed';
 import { deploy, siteOf } from '../2-apps/apps';
+import { giveToken, holderId, movesAfterDeath, movesOnceInSplit, setTokens, takesOnlyNarrowToken } from './movingAddress';
 import { installsUpdatesInTurns, showsFailedUpdates, survivesFullLeader, updatesNodes } from './upkeep';
 
 const NAMES = namesOf('ocean', 5);
@@ -20,15 +21,25 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     endpoint: () => Promise.resolve({ origin: rig.apiUrl, token: rig.token }),
   });
   await secretsOf('ocean').store(tokenSecret('digitalocean'), rig.token);
-  const operator = await openOperator('ocean', rig.apiUrl);
+  let operator = await openOperator('ocean', rig.apiUrl);
   story.after(() => operator.dispose());
 
   const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb' } as const;
   const { id, nodes } = await operator.clusters.create(
-    swarmSpec('ocean', { ...place, swapSizeMb: 1024 }),
+    swarmSpec('ocean', { ...place, swapSizeMb: 1024, reservedIp: true }),
     context,
   );
-  const cluster = openCluster(operator, id);
+  let cluster = openCluster(operator, id);
+  const withoutEditor = async (work: () => Promise<void>): Promise<OpenCluster> => {
+    operator.dispose();
+    try {
+      await work();
+    } finally {
+      operator = await openOperator('ocean', rig.apiUrl);
+      cluster = openCluster(operator, id);
+    }
+    return cluster;
+  };
 
   await story.test('is formed without a reboot', async () => {
     await eventually(() => assertFormed(cluster, NAMES), 30_000);
@@ -39,9 +50,9 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   });
 
   await story.test('has only SSH, the routers and git open, and a domain that needs no DNS setup', async () => {
-    const { exposure, domain } = await cluster.look();
+    const { exposure, domain, reservedIp } = await cluster.look();
     assert.deepEqual(exposure, { bare: [], opened: [], publicPorts: [22, 80, 443, 2222] });
-    assert.equal(domain, `${nodes[0]?.publicAddress?.replaceAll('.', '-') ?? ''}.sslip.io`);
+    assert.equal(domain, `${reservedIp?.address.replaceAll('.', '-') ?? ''}.sslip.io`);
     for (const { publicAddress = '' } of nodes) assert.equal((await fetch(`http://${publicAddress}/`)).status, 404);
   });
 
@@ -57,22 +68,47 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
 
   await story.test('says that an update has failed', () => showsFailedUpdates(cluster));
 
-  const lost = nodes[0]?.dropletId ?? 0;
-  await api.deleteDroplet(lost);
-  await eventually(async () => assert.equal(await api.getDroplet(lost), undefined));
+  await story.test('takes only a token that can move reserved IPs and little else', () =>
+    takesOnlyNarrowToken(rig, cluster, 'ocean'),
+  );
+
+  const lost = nodes.find(({ dropletId }) => dropletId === holderId(rig)) ?? assert.fail('No node has the reserved IP.');
+
+  await story.test("moves the reserved IP within 45 s of its node's death, with no editor running", async (test) => {
+    await withoutEditor(async () => test.diagnostic(`It moved after ${(await movesAfterDeath(rig)).toFixed(1)} s.`));
+  });
 
   await story.test('Update Nodes fails no request, continues after a cancel, and skips a node that is down', async () => {
-    await updatesNodes(cluster, ['ocean-1']);
-    assert.deepEqual(
-      [...rig.machines.values()].map(({ boots }) => boots),
-      [2, 2, 2, 2],
-    );
+    // For the next test. The extension must take over.
+    setTokens(rig, { isRevoked: true });
+    await updatesNodes(cluster, [lost.name]);
+    for (const [dropletId, { boots }] of rig.machines) assert.equal(boots, dropletId === lost.dropletId ? 1 : 2);
+  });
+
+  await story.test('says that its token was revoked, and takes a new one', async () => {
+    await eventually(async () => {
+      const { movesByItself, tokenProblem } = (await cluster.look()).reservedIp ?? {};
+      assert.deepEqual([movesByItself, tokenProblem], [false, 'DigitalOcean rejects the token']);
+    });
+    await giveToken(rig, cluster);
   });
 
   await story.test('replaces a droplet that was deleted', async () => {
-    await operator.members.replace(id, 'ocean-1', context);
+    await api.deleteDroplet(lost.dropletId);
+    await eventually(async () => assert.equal(await api.getDroplet(lost.dropletId), undefined));
+    await operator.members.replace(id, lost.name, context);
     await eventually(() => assertFormed(cluster, NAMES), 30_000);
     assert.equal(rig.machines.size, 5);
+    assert.deepEqual(await operator.repairs.find(id, context), { missing: [], left: [] });
+  });
+
+  await story.test('moves the reserved IP once in a split of two against three', () =>
+    movesOnceInSplit(rig, cluster, withoutEditor),
+  );
+
+  await story.test('forgets the token when it is withdrawn', async () => {
+    assert.equal((await operator.addressToken.withdraw(id, context)).reservedIp?.movesByItself, false);
+    assert.doesNotMatch(await cluster.onNode('ocean-1', 'docker', 'config', 'ls'), /mover/);
   });
 
   await story.test('leaves nothing in the account after a destroy', async () => {

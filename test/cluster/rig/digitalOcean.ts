@@ -34,14 +34,14 @@ export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'doc
   const machines = new Map<number, Machine>();
   const [state, timeline] = [new MemoryState(), new VirtualTimeline(1, Date.now())];
   const nothing = (): void => undefined;
-  const cloud = createCloud({
+  const cloud: Cloud = createCloud({
     state,
     timeline,
     random: createRandom(state, 'rig'),
     ledger: createLedger(timeline),
     profile: profiles.lab,
     catalogue: catalogues.today,
-    createHost: (spec) => hostOf({ ...spec, dockerDiskMb }, machines),
+    createHost: (spec) => hostOf({ ...spec, dockerDiskMb, relayedPort: port }, machines),
     listener: { on: nothing, cut: nothing, changed: nothing, gone: (id) => machines.delete(id) },
     disks: { copy: nothing, remove: nothing },
   });
@@ -51,9 +51,11 @@ export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'doc
   const server = createServer((request, response) => {
     void answer(request, response, new URL(request.url ?? '/', `http://${request.headers.host ?? ''}`));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  // Also on the rig's Internet, so that the agents find it at the same address as the extension does.
+  await once(server.listen(0, '0.0.0.0'), 'listening');
+  const { port } = server.address() as AddressInfo;
   return {
-    apiUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    apiUrl: `http://127.0.0.1:${port}`,
     token,
     cloud,
     machines,
@@ -65,7 +67,7 @@ export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'doc
   };
 }
 
-function hostOf(spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb'>, machines: Map<number, Machine>): PoweredHost {
+function hostOf(spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb' | 'relayedPort'>, machines: Map<number, Machine>): PoweredHost {
   const machine = new Machine({ ...spec, addressing: spec.addressing?.() ?? addressingOf(spec) });
   machines.set(spec.dropletId, machine);
   const power: Pick<PoweredHost, 'boot' | 'cutPower' | 'shutdown' | 'destroy' | 'onPowerRequest'> = {

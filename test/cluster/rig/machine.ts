@@ -21,6 +21,8 @@ export interface MachineSpec {
   readonly userData: string;
   /** Gives Docker a disk of this size in memory, which a test may fill. */
   readonly dockerDiskMb?: number | undefined;
+  /** A port of the machine's loopback that leads to the same port of the rig's computer. */
+  readonly relayedPort?: number;
 }
 
 /** A Debian 13 with cloud-init and the two cards of a droplet, under systemd-nspawn. It ends with the process of the test. */
@@ -40,6 +42,7 @@ export class Machine {
       [`${seed}/network-config`]: networkConfig(spec.addressing),
       'etc/resolv.conf': `nameserver ${INTERNET}\n`,
       'etc/systemd/system/containerd.service.d/rig.conf': WRITABLE_GROUPS,
+      ...(spec.relayedPort !== undefined && relayFiles(spec.relayedPort)),
     };
     for (const name of ['work', 'root', 'docker']) mkdirSync(path.join(this.folder, name));
     if (spec.dockerDiskMb !== undefined)
@@ -128,3 +131,9 @@ function networkConfig({ public: { v4: outer }, private: { v4: inner } }: Addres
     },
   });
 }
+
+const relayFiles = (port: number): Record<string, string> => ({
+  'etc/systemd/system/relay.socket': `[Socket]\nListenStream=127.0.0.1:${port}\n`,
+  'etc/systemd/system/relay.service': `[Service]\nExecStart=/usr/lib/systemd/systemd-socket-proxyd ${INTERNET}:${port}\n`,
+  'etc/systemd/system/sockets.target.d/relay.conf': '[Unit]\nWants=relay.socket\n',
+});

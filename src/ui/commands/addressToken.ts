@@ -1,0 +1,64 @@
+import * as vscode from 'vscode';
+import { invalidInput } from '../../core/model/errors';
+import { ADDRESS_SCOPES } from '../../core/model/scopes';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { parseToken } from '../../core/parse/token';
+import { takesAddressToken } from '../needs';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { confirm, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { resolveTarget } from '../target';
+
+const choice = (question: string) => ({
+  question,
+  cluster: (cluster: ClusterSnapshot) => canBeChanged(cluster) && takesAddressToken(cluster),
+  none: 'No Docker Swarm cluster has a reserved IP. Configure Platform adds one.',
+});
+
+const WARNING =
+  'With a second DigitalOcean token, the cluster moves its reserved IP while this computer is off. ' +
+  "Every node can read this token, and can move the team's other reserved IPs with it.";
+
+async function askForToken({ name }: ClusterSnapshot): Promise<string | undefined> {
+  if (!(await confirm(`Give ${name} a token for its reserved IP?`, WARNING, 'Enter Token'))) return undefined;
+  return await vscode.window.showInputBox({
+    title: 'Give Reserved IP Token',
+    prompt: `Create a token in the DigitalOcean control panel under API, with only these scopes: ${ADDRESS_SCOPES}.`,
+    placeHolder: 'dop_v1_…',
+    password: true,
+    ignoreFocusOut: true,
+    validateInput(text) {
+      const parsed = parseToken(text);
+      return 'problem' in parsed ? parsed.problem : undefined;
+    },
+  });
+}
+
+export const giveAddressToken: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster', 'token', 'confirmed').confirmed('Giving every node a token');
+  const found = await resolveTarget(operator, call, choice('Which cluster should move its reserved IP by itself?'));
+  if (found === undefined) return undefined;
+  const text = call.by === 'program' ? call.args.string('token') : await askForToken(found.cluster);
+  if (text === undefined) return undefined;
+  const parsed = parseToken(text);
+  if ('problem' in parsed) throw invalidInput(parsed.problem);
+  const { id, name } = found.cluster;
+  const { addressToken } = await operator.get();
+  const cluster = await withProgress(`Giving ${name} the token`, (context) => addressToken.give(id, parsed.token, context));
+  tell(call, `The reserved IP of ${name} now moves by itself.`);
+  return cluster;
+};
+
+export const withdrawAddressToken: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster');
+  const found = await resolveTarget(operator, call, choice("Which cluster's token do you want to withdraw?"));
+  if (found === undefined) return undefined;
+  const { id, name } = found.cluster;
+  const detail = 'The reserved IP then moves only while VS Code is open.';
+  if (call.by === 'user' && !(await confirm(`Withdraw the token from ${name}?`, detail, 'Withdraw Token'))) return undefined;
+  const { addressToken } = await operator.get();
+  const cluster = await withProgress(`Withdrawing the token from ${name}`, (context) => addressToken.withdraw(id, context));
+  tell(call, `${name} no longer uses the token. Its disks may keep a copy: delete the token in DigitalOcean's control panel.`);
+  return cluster;
+};

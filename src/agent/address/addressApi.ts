@@ -43,7 +43,9 @@ async function ask({ ip, apiUrl, token }: Access, path: string, json?: unknown):
   const body = await readJson(reply).catch(() => undefined);
   if (status < 300) return body;
   const refusal = REFUSALS[status];
-  throw refusal === undefined ? new Error(`DigitalOcean answers the nodes with status ${status}`) : new Refused(refusal);
+  throw refusal === undefined
+    ? new Error(`DigitalOcean answers the nodes with status ${status}`)
+    : new Refused(refusal);
 }
 
 const Reply = v.object({

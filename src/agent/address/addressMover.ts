@@ -68,7 +68,8 @@ export class AddressMover {
     }
     const unless = JSON.stringify([...health, mover.ip, mover.token]);
     if (now() < this.#next.earliest || (now() < this.#next.at && unless === this.#next.unless)) return;
-    const wait = (ms: number, leastMs = 0): void => void (this.#next = { at: now() + ms, earliest: now() + leastMs, unless });
+    const wait = (ms: number, leastMs = 0): void =>
+      void (this.#next = { at: now() + ms, earliest: now() + leastMs, unless });
     let problem: string | undefined;
     try {
       const outcome = await this.#check(mover, health);
@@ -100,7 +101,8 @@ export class AddressMover {
     const healthOf = (member: SwarmMember): Health => {
       if (dead.includes(member.address)) return 'dead';
       if ([...withoutRouter, ...withoutAgent].includes(member.address)) return 'unsure';
-      if (member === leaving || member.availability === 'drain') return 'drained';
+      // A node that is held for its full disk would refuse every git push.
+      if (member === leaving || member.availability === 'drain' || member.isHeld === true) return 'drained';
       return takesProcesses(member) && member.isReachable ? 'well' : 'paused';
     };
     return new Map(members.map((member) => [member.address, healthOf(member)]));

@@ -26,7 +26,9 @@ export function checkRoom(agent: Agent, bytes: number): void {
   const isEnough = isMost(agent, living.length - short.length);
   const blamed = short.find(({ address }) => address === agent.address || !isEnough);
   if (blamed === undefined) return;
-  const advice = isEnough ? 'Free its disk, or deploy through another node.' : 'Make the image smaller, or destroy an app.';
+  const advice = isEnough
+    ? 'Free its disk, or deploy through another node.'
+    : 'Make the image smaller, or destroy an app.';
   throw new AgentError(
     'diskFull',
     `Not enough disk on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,

@@ -90,7 +90,15 @@ export const State = v.object({
   certificates: v.optional(v.array(CertificateRecord)),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord = GitRecord | TurnRecord | MoverRecord | HttpsRecord | CertificateRecord | AppRecord | DomainRecord | v.InferOutput<typeof ClusterRecord>;
+type AnyRecord =
+  | GitRecord
+  | TurnRecord
+  | MoverRecord
+  | HttpsRecord
+  | CertificateRecord
+  | AppRecord
+  | DomainRecord
+  | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
   tag: v.string(),

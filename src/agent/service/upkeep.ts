@@ -96,7 +96,12 @@ export class Upkeep {
     return areFit ? ready.map(({ id }) => id) : [];
   }
 
-  async #matchRecords(apps: readonly AppRecord[], services: readonly Service[], tasks: readonly Task[], turn: TurnRecord | undefined): Promise<void> {
+  async #matchRecords(
+    apps: readonly AppRecord[],
+    services: readonly Service[],
+    tasks: readonly Task[],
+    turn: TurnRecord | undefined,
+  ): Promise<void> {
     const leaving = drainedMember(this.#agent.view.known.members, turn);
     const nodes = leaving === undefined ? this.#usableNodes() : [];
     const all = apps.flatMap((app) =>
@@ -104,7 +109,8 @@ export class Upkeep {
         const service = services.find(({ name }) => name === target.name);
         const own = tasks.filter(({ serviceId }) => serviceId === service?.id);
         const twins = countTwins(own, leaving);
-        const isMixed = own.length > target.count + twins || own.some(({ generation }) => generation !== target.generation);
+        const isMixed =
+          own.length > target.count + twins || own.some(({ generation }) => generation !== target.generation);
         const running = own.filter(({ state }) => state === 'running').length;
         return { app, target, service, own, twins, isMixed, running, name: target.name };
       }),

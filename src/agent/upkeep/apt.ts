@@ -44,7 +44,12 @@ let known = { changedAt: NaN, missing: [] as string[] };
 export async function findMissingPackages(): Promise<string[]> {
   const changedAt = (await stat('/var/lib/dpkg/status')).mtimeMs;
   if (changedAt !== known.changedAt) {
-    const { lines } = await read(['dpkg-query', '--show', '--showformat=${Package} ${db:Status-Status}\n', ...NODE_PACKAGES]);
+    const { lines } = await read([
+      'dpkg-query',
+      '--show',
+      '--showformat=${Package} ${db:Status-Status}\n',
+      ...NODE_PACKAGES,
+    ]);
     // A package that is being upgraded is in one of the other states.
     const isThere = (name: string): boolean =>
       lines.some((line) => line.startsWith(`${name} `) && !/ (not-installed|config-files)$/.test(line));

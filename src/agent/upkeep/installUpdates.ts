@@ -58,7 +58,9 @@ async function upgrade(address: string, packages: readonly string[]): Promise<vo
   } finally {
     clearInterval(renewing);
     await renewed;
-    await callOwnAgent('endTurn', turn).catch((error: unknown) => log(`The leader will end the turn: ${messageOf(error)}`));
+    await callOwnAgent('endTurn', turn).catch((error: unknown) =>
+      log(`The leader will end the turn: ${messageOf(error)}`),
+    );
   }
 }
 

@@ -61,7 +61,10 @@ async function setAvailability({ id, hostname }: SwarmMember, Availability: stri
   const { Spec, Version } = await readDocker(SwarmNode, `/nodes/${id}`);
   const others = Object.entries(Spec.Labels).filter(([name]) => name !== HELD_LABEL);
   const Labels = Object.fromEntries(Availability === 'active' ? others : [...others, [HELD_LABEL, 'true']]);
-  await tellDocker(`/nodes/${id}/update`, { query: { version: Version.Index }, json: { ...Spec, Labels, Availability } });
+  await tellDocker(`/nodes/${id}/update`, {
+    query: { version: Version.Index },
+    json: { ...Spec, Labels, Availability },
+  });
   log(`The availability of ${hostname} is now ${Availability}.`);
 }
 

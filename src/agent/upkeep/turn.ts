@@ -10,7 +10,12 @@ import { TURN } from '../upkeepProtocol';
 
 export const routerAnswers = (host: string): Promise<boolean> => answersOk({ host, port: PORTS.router }, HEALTH_PATH);
 
-export const withoutTurn = (turn: TurnRecord): TurnRecord => ({ ...turn, address: undefined, purposes: [], drains: false });
+export const withoutTurn = (turn: TurnRecord): TurnRecord => ({
+  ...turn,
+  address: undefined,
+  purposes: [],
+  drains: false,
+});
 
 /** `turn` itself if another node has it, or if it says the same and was renewed a moment ago. */
 export function withTurn(turn: TurnRecord, { address, purpose, drains }: Input<'takeTurn'>, time: number): TurnRecord {

@@ -126,7 +126,8 @@ export function createAddressTokenOperations(parts: OperatorParts): AddressToken
  * another computer.
  */
 export async function followMover({ jobs }: OperatorParts, run: PlatformRun): Promise<boolean> {
-  const read = async (): Promise<MoverState | undefined> => await run.platform.addressMover?.read(run).catch(() => undefined);
+  const read = async (): Promise<MoverState | undefined> =>
+    await run.platform.addressMover?.read(run).catch(() => undefined);
   let state = await read();
   if (state !== undefined && !isRecorded(run, state)) {
     await run.provider.clock.sleep(LAG_MS, run.signal);

@@ -48,7 +48,14 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
       const outcome: Outcome = { updated: [], skipped: [] };
       try {
         await jobs.run({
-          ...{ clusterId, context, activity: 'working', command: UPDATE_COMMAND, needsQuorum: true, changesNodes: true },
+          ...{
+            clusterId,
+            context,
+            activity: 'working',
+            command: UPDATE_COMMAND,
+            needsQuorum: true,
+            changesNodes: true,
+          },
           before: refusePartlyDeleted,
           steps(journal, platform) {
             const updates = checkUpdate(journal.data, platform);
@@ -69,7 +76,8 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
 function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, { title, updates }: Platform): NodeUpdates {
   if (updates === undefined) throw invalidInput(`${title} gets no updates. Its nodes can't be updated.`);
   const unfinished = { code: 'invalidInput', remedy: 'resumeSetup' } as const;
-  if (isFormed !== true) throw new ClusterError(`The setup of cluster ${id} is not finished. Run Resume Setup.`, unfinished);
+  if (isFormed !== true)
+    throw new ClusterError(`The setup of cluster ${id} is not finished. Run Resume Setup.`, unfinished);
   if (nodeChange !== undefined) throw new ClusterError(describeUnfinished(nodeChange), unfinished);
   return updates;
 }

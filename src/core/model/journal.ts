@@ -143,7 +143,9 @@ export const journalSchema = v.object({
   /** The change of the nodes that is in progress. Written before its first effect and removed after its last. */
   nodeChange: v.optional(nodeChange),
   /** Update Nodes has not ended. `current` may be rebooting. */
-  nodeUpdate: v.optional(v.object({ startedAt: v.number(), done: v.array(v.string()), current: v.optional(v.string()) })),
+  nodeUpdate: v.optional(
+    v.object({ startedAt: v.number(), done: v.array(v.string()), current: v.optional(v.string()) }),
+  ),
   /** Add Node adds no router beyond this number: before Remove Node there were fewer routers than nodes. */
   maxRouters: v.optional(v.number()),
   /** Recover Quorum is in progress, with the data of the node `newest` and the other nodes that are still alive. */

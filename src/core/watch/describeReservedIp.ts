@@ -27,7 +27,13 @@ export function describeReservedIp(
   };
   const loss = losses[state];
   return {
-    snapshot: { address, state, ...(holder && { node: holder.name }), movesByItself, ...(tokenProblem !== undefined && { tokenProblem }) },
+    snapshot: {
+      address,
+      state,
+      ...(holder && { node: holder.name }),
+      movesByItself,
+      ...(tokenProblem !== undefined && { tokenProblem }),
+    },
     losses: loss === undefined ? interrupted : [loss],
   };
 }

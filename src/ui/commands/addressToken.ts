@@ -45,7 +45,9 @@ export const giveAddressToken: Command = async ({ operator }, call) => {
   if ('problem' in parsed) throw invalidInput(parsed.problem);
   const { id, name } = found.cluster;
   const { addressToken } = await operator.get();
-  const cluster = await withProgress(`Giving ${name} the token`, (context) => addressToken.give(id, parsed.token, context));
+  const cluster = await withProgress(`Giving ${name} the token`, (context) =>
+    addressToken.give(id, parsed.token, context),
+  );
   tell(call, `The reserved IP of ${name} now moves by itself.`);
   return cluster;
 };
@@ -56,9 +58,15 @@ export const withdrawAddressToken: Command = async ({ operator }, call) => {
   if (found === undefined) return undefined;
   const { id, name } = found.cluster;
   const detail = 'The reserved IP then moves only while VS Code is open.';
-  if (call.by === 'user' && !(await confirm(`Withdraw the token from ${name}?`, detail, 'Withdraw Token'))) return undefined;
+  if (call.by === 'user' && !(await confirm(`Withdraw the token from ${name}?`, detail, 'Withdraw Token')))
+    return undefined;
   const { addressToken } = await operator.get();
-  const cluster = await withProgress(`Withdrawing the token from ${name}`, (context) => addressToken.withdraw(id, context));
-  tell(call, `${name} no longer uses the token. Its disks may keep a copy: delete the token in DigitalOcean's control panel.`);
+  const cluster = await withProgress(`Withdrawing the token from ${name}`, (context) =>
+    addressToken.withdraw(id, context),
+  );
+  tell(
+    call,
+    `${name} no longer uses the token. Its disks may keep a copy: delete the token in DigitalOcean's control panel.`,
+  );
   return cluster;
 };

@@ -78,7 +78,12 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `${consensus} ${role}`]
       .filter(Boolean)
       .join(', '),
-    children: () => [...problemRows(cluster, node), ...upkeepRows(cluster, node, rowId(cluster, node)), ...factRows(cluster, node), ...unitsOf(cluster, node, units)],
+    children: () => [
+      ...problemRows(cluster, node),
+      ...upkeepRows(cluster, node, rowId(cluster, node)),
+      ...factRows(cluster, node),
+      ...unitsOf(cluster, node, units),
+    ],
   });
 }
 

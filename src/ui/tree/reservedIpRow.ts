@@ -27,7 +27,9 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
   return new Row({
     id: `${id}/reservedIp`,
     label: 'Reserved IP',
-    description: [trouble, tokenProblem && 'token fails', describeMoving(reservedIp), address].filter((part) => part !== undefined).join(' · '),
+    description: [trouble, tokenProblem && 'token fails', describeMoving(reservedIp), address]
+      .filter((part) => part !== undefined)
+      .join(' · '),
     icon: (trouble ?? tokenProblem) === undefined ? ICON : PROBLEM_ICON,
     context: `reservedIp${movesByItself ? '.movesByItself' : needsToken ? tokenState : ''}`,
     target,

@@ -8,7 +8,14 @@ import { eventually } from '../rig/eventually';
 import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 import { assertFormed, namesOf } from './formed';
 import { deploy, siteOf } from '../2-apps/apps';
-import { giveToken, holderId, movesAfterDeath, movesOnceInSplit, setTokens, takesOnlyNarrowToken } from './movingAddress';
+import {
+  giveToken,
+  holderId,
+  movesAfterDeath,
+  movesOnceInSplit,
+  setTokens,
+  takesOnlyNarrowToken,
+} from './movingAddress';
 import { installsUpdatesInTurns, showsFailedUpdates, survivesFullLeader, updatesNodes } from './upkeep';
 
 const NAMES = namesOf('ocean', 5);
@@ -72,18 +79,22 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     takesOnlyNarrowToken(rig, cluster, 'ocean'),
   );
 
-  const lost = nodes.find(({ dropletId }) => dropletId === holderId(rig)) ?? assert.fail('No node has the reserved IP.');
+  const lost =
+    nodes.find(({ dropletId }) => dropletId === holderId(rig)) ?? assert.fail('No node has the reserved IP.');
 
   await story.test("moves the reserved IP within 45 s of its node's death, with no editor running", async (test) => {
     await withoutEditor(async () => test.diagnostic(`It moved after ${(await movesAfterDeath(rig)).toFixed(1)} s.`));
   });
 
-  await story.test('Update Nodes fails no request, continues after a cancel, and skips a node that is down', async () => {
-    // For the next test. The extension must take over.
-    setTokens(rig, { isRevoked: true });
-    await updatesNodes(cluster, [lost.name]);
-    for (const [dropletId, { boots }] of rig.machines) assert.equal(boots, dropletId === lost.dropletId ? 1 : 2);
-  });
+  await story.test(
+    'Update Nodes fails no request, continues after a cancel, and skips a node that is down',
+    async () => {
+      // For the next test. The extension must take over.
+      setTokens(rig, { isRevoked: true });
+      await updatesNodes(cluster, [lost.name]);
+      for (const [dropletId, { boots }] of rig.machines) assert.equal(boots, dropletId === lost.dropletId ? 1 : 2);
+    },
+  );
 
   await story.test('says that its token was revoked, and takes a new one', async () => {
     await eventually(async () => {

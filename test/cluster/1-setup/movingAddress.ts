@@ -74,13 +74,22 @@ export async function movesOnceInSplit(
   const wall = (open: OpenCluster, verb: string) =>
     Promise.all(
       two.map(({ name }) =>
-        open.onNode(name, 'sudo', 'sh', '-c', `iptables ${verb} INPUT -s $0 -j DROP; iptables ${verb} OUTPUT -d $0 -j DROP`, others),
+        open.onNode(
+          name,
+          'sudo',
+          'sh',
+          '-c',
+          `iptables ${verb} INPUT -s $0 -j DROP; iptables ${verb} OUTPUT -d $0 -j DROP`,
+          others,
+        ),
       ),
     );
   const moves = watchMoves(rig);
 
   await wall(cluster, '-I');
-  const reopened = await withoutEditor(() => eventually(() => Promise.resolve(assert.notEqual(moves.length, 0)), 60_000));
+  const reopened = await withoutEditor(() =>
+    eventually(() => Promise.resolve(assert.notEqual(moves.length, 0)), 60_000),
+  );
   await wall(reopened, '-D');
   await eventually(async () => assert.equal((await reopened.look()).quorum?.up, 5));
 

@@ -132,7 +132,8 @@ export async function survivesFullLeader(cluster: OpenCluster): Promise<void> {
 
   await deploy(cluster, 'site', siteOf('second', { first: 'sleep 1' }));
 
-  for (const { publicAddress = '' } of nodes) assert.equal(await visitRouter(publicAddress, `site.${domain}`), 'second');
+  for (const { publicAddress = '' } of nodes)
+    assert.equal(await visitRouter(publicAddress, `site.${domain}`), 'second');
   assert.equal((await cluster.look()).trouble, `the disk is full on ${leader}`);
 
   await cluster.onNode(leader, 'sudo', 'rm', '/var/lib/docker/filler');

@@ -29,7 +29,9 @@ export interface DigitalOcean {
  * DigitalOcean's API on the loopback: the practice cloud's accounts and routes with today's catalogue, at real speed. Its droplets
  * are real machines, whatever their image and size. Firewalls are kept but filter nothing.
  */
-export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'dockerDiskMb'> = {}): Promise<DigitalOcean> {
+export async function startDigitalOcean({
+  dockerDiskMb,
+}: Pick<MachineSpec, 'dockerDiskMb'> = {}): Promise<DigitalOcean> {
   const token = `dop_v1_${'0'.repeat(64)}`;
   const machines = new Map<number, Machine>();
   const [state, timeline] = [new MemoryState(), new VirtualTimeline(1, Date.now())];
@@ -67,7 +69,10 @@ export async function startDigitalOcean({ dockerDiskMb }: Pick<MachineSpec, 'doc
   };
 }
 
-function hostOf(spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb' | 'relayedPort'>, machines: Map<number, Machine>): PoweredHost {
+function hostOf(
+  spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb' | 'relayedPort'>,
+  machines: Map<number, Machine>,
+): PoweredHost {
   const machine = new Machine({ ...spec, addressing: spec.addressing?.() ?? addressingOf(spec) });
   machines.set(spec.dropletId, machine);
   const power: Pick<PoweredHost, 'boot' | 'cutPower' | 'shutdown' | 'destroy' | 'onPowerRequest'> = {

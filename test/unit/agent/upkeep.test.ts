@@ -32,7 +32,11 @@ describe('The turn to go down', () => {
   });
 
   it('stays a drain when the updates join Update Nodes', () => {
-    const { purposes, drains } = withTurn(withTurn(free, { ...updates, purpose: 'reboot', drains: true }, 1), updates, 2);
+    const { purposes, drains } = withTurn(
+      withTurn(free, { ...updates, purpose: 'reboot', drains: true }, 1),
+      updates,
+      2,
+    );
     assert.deepEqual([purposes, drains], [['reboot', 'updates'], true]);
   });
 });

@@ -46,21 +46,21 @@ async function findOldMembers(run: Run, name: string): Promise<Member[]> {
 }
 
 async function removeMembers(run: Run, name: string): Promise<void> {
-    const old = await findOldMembers(run, name);
-    const status = await readMemberStatus(run);
-    const votes = toVotes(status, { name, privateAddress: leavingOf(run)?.privateAddress });
-    const { refusal } = forecastVotes('Swarm', 'remove', votes);
-    const other = status.inQuorum.find((each) => each !== name);
-    if (refusal !== undefined || other === undefined) {
-      // Another node has failed since the change began. That one can be replaced only when no change is under way.
-      await run.journal.change((journal) => {
-        delete journal.nodeChange;
-      });
-      throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
-    }
-    for (const { id } of old)
-      await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
+  const old = await findOldMembers(run, name);
+  const status = await readMemberStatus(run);
+  const votes = toVotes(status, { name, privateAddress: leavingOf(run)?.privateAddress });
+  const { refusal } = forecastVotes('Swarm', 'remove', votes);
+  const other = status.inQuorum.find((each) => each !== name);
+  if (refusal !== undefined || other === undefined) {
+    // Another node has failed since the change began. That one can be replaced only when no change is under way.
+    await run.journal.change((journal) => {
+      delete journal.nodeChange;
+    });
+    throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
   }
+  for (const { id } of old)
+    await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
+}
 
 /** A living node is drained first. The processes of a dead one run elsewhere already. */
 const leaveStep = (name: string): Step => ({

@@ -74,4 +74,8 @@ const managers: Part = {
   },
 };
 
-export const swarmRepairs: Repairs = { parts: [nodeParts, managers, dropletsPart], subject: 'the managers', asks: 'Swarm' };
+export const swarmRepairs: Repairs = {
+  parts: [nodeParts, managers, dropletsPart],
+  subject: 'the managers',
+  asks: 'Swarm',
+};

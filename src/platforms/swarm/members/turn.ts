@@ -51,6 +51,8 @@ export async function inTurn(
     await waitForValue(after, () => callCluster(after, 'endTurn', turn), {
       timeoutMs: END_MS,
       message: 'The cluster does not answer.',
-    }).catch((error: unknown) => run.log.warn(`${run.clusterId}: The leader will end the drain of ${name}. ${messageOf(error)}`));
+    }).catch((error: unknown) =>
+      run.log.warn(`${run.clusterId}: The leader will end the drain of ${name}. ${messageOf(error)}`),
+    );
   }
 }

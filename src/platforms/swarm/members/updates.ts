@@ -16,7 +16,10 @@ const SERVING_MS = 15 * 60_000;
 
 export const swarmUpdates: NodeUpdates = {
   async prepare(run) {
-    for (const name of await nodesLacking(run, async (node) => (await readStatus(node, run.signal)).upkeep !== undefined)) {
+    for (const name of await nodesLacking(
+      run,
+      async (node) => (await readStatus(node, run.signal)).upkeep !== undefined,
+    )) {
       run.report(`Updating the agent on ${name}`);
       await installAgent(run, name);
       await waitUntilServing(run, name);

@@ -98,6 +98,8 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await rowSays('Nodes', '5 of 5 ready');
     await rowSays('Platform', '41 of 41 running');
     await rowSays('Other units', 'swapon.service 5/5');
+    await rowSays('Reserved IP', /\d+(\.\d+){3}/);
+    await rowSays('moves only while VS Code is open', /./);
   });
 
   storyStep('take a screenshot of the cluster in every theme', async () => {

@@ -44,6 +44,8 @@ async function create(run: Run): Promise<void> {
   const { dropletId } = target;
   await effect(run, async (signal) => {
     const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
+    // The API may answer 404 for an address that is new.
+    if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
     await record(run, { reservedIpRequest: { dropletId, others, at: run.provider.clock.now() } });
     const { address } = await cloud.createReservedIp(dropletId, signal).catch(async (error: unknown) => {
       if (ClusterError.is(error, ...REFUSED)) await run.journal.change((data) => delete data.reservedIpRequest);

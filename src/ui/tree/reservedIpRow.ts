@@ -3,7 +3,7 @@ import { describeMoving, UNASSIGNED_COST } from '../../core/model/reservedIp';
 import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from './icons';
-import { Row } from './row';
+import { Row, type RowFacts } from './row';
 import { tooltip } from './tooltip';
 
 const ICON = new vscode.ThemeIcon('globe');
@@ -24,12 +24,10 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
   const target = new Target(id);
   const needsToken = software.hasAddressMover === true && !movesByItself;
   const tokenState = tokenProblem === undefined ? '.noToken' : '.badToken';
-  return new Row({
+  const facts: RowFacts = {
     id: `${id}/reservedIp`,
     label: 'Reserved IP',
-    description: [trouble, tokenProblem && 'token fails', describeMoving(reservedIp), address]
-      .filter((part) => part !== undefined)
-      .join(' · '),
+    description: [trouble, tokenProblem && 'token fails', address].filter((part) => part !== undefined).join(' · '),
     icon: (trouble ?? tokenProblem) === undefined ? ICON : PROBLEM_ICON,
     context: `reservedIp${movesByItself ? '.movesByItself' : needsToken ? tokenState : ''}`,
     target,
@@ -38,6 +36,7 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
       [
         ['Address', address],
         ['Node', place],
+        ['After a failure', describeMoving(reservedIp)],
         ['Price', `free while assigned, otherwise ${UNASSIGNED_COST}`],
       ],
       movesByItself
@@ -51,5 +50,19 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
       trouble === undefined
         ? undefined
         : { command: 'deis.cluster.repair', title: 'Repair Cluster', arguments: [target] },
+  };
+  // A row of its own: behind the address, it would not fit the default sidebar.
+  const moving = {
+    ...facts,
+    id: `${facts.id}/moving`,
+    label: describeMoving(reservedIp),
+    description: undefined,
+    icon: undefined,
+  };
+  return new Row({
+    ...facts,
+    screenReaderText: `It ${moving.label}`,
+    isExpanded: true,
+    children: () => [new Row(moving)],
   });
 }

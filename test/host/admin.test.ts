@@ -71,7 +71,7 @@ describe('The Security section', () => {
       'Cloud firewall': 'protects all nodes',
       'Open ports': '22, 80, 443, 2222',
       Administrator: 'admin · 2 users',
-      Registration: 'administrators add users → Change Registration',
+      Registration: 'administrators only → Change Registration',
       'Host keys': 'verified on 3 of 3 nodes',
     });
   });
@@ -94,7 +94,7 @@ describe('The Security section', () => {
   it('without an answer from the platform the last known state is shown with its age', () => {
     const old = rows({ ...SEEN, isOutdated: true, seenAt: Date.now() - 5 * 60_000 });
 
-    assert.equal(old['Registration'], 'administrators add users · seen 5 min ago → Change Registration');
+    assert.equal(old['Registration'], 'administrators only · seen 5 min ago → Change Registration');
     assert.equal(rows(undefined)['Administrator'], 'not checked yet');
   });
 

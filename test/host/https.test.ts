@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { AppDetails } from '../../src/core/model/apps';
 import type { Certificate } from '../../src/core/model/certificates';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';

@@ -159,11 +159,11 @@ function problemRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
 
 function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
   const facts: (readonly [string, string | undefined])[] = [
+    ...vitals(node),
     ['Public IP', publicAddressOf(node)],
     ['Private IP', node.privateAddress],
     [cluster.software.consensus, ROLES[node.etcd]],
-    ['Machine', node.machineId],
-    ...vitals(node),
+    ['Machine', node.machineId?.slice(0, 8)],
   ];
   return facts.flatMap(([label, value]) =>
     value === undefined

@@ -221,7 +221,7 @@ function adminFact(seen: SecuritySeen | undefined): Fact {
 
 const REGISTRATION: Readonly<Record<string, Pick<Fact, 'text' | 'state' | 'explanation'>>> = {
   admin_only: {
-    text: 'administrators add users',
+    text: 'administrators only',
     state: 'good',
     explanation: 'Only administrators can create accounts. Run Add User to add a colleague.',
   },

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
@@ -47,7 +48,7 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
   let nodes: Router[];
   /** The issuer and one more node, which go off. */
   let doomed: Router[];
-  let staying: Router[];
+  let staying: Router[] = [];
   let node: Router;
 
   const send = ({ address }: Router, options: https.RequestOptions): http.ClientRequest =>
@@ -80,7 +81,14 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
     cleanUps.push(() => pebble.close());
     await secretsOf('https').store(tokenSecret('digitalocean'), rig.token);
     const operator = await openOperator('https', rig.apiUrl);
-    cleanUps.push(() => operator.dispose());
+    cleanUps.push(async () => {
+      operator.dispose();
+      // If a node loses power before it has closed a connection, that keeps the test's process for 40 seconds.
+      const open = ({ address }: Router) => execFileSync('ss', ['-Htn', 'dst', `${address}:22`]).toString();
+      await eventually(() => Promise.resolve(assert.equal(staying.map(open).join(''), '')), 5_000).catch(
+        () => undefined,
+      );
+    });
     const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb' } as const;
     const { id } = await operator.clusters.create(swarmSpec('https', { ...place, domain }), context);
     cluster = openCluster(operator, id);

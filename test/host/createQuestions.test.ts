@@ -68,6 +68,13 @@ describe('The questions of Create Cheap Cluster', () => {
     assert.match(providerItems('today')[0]?.label ?? '', /today's catalogue/);
   });
 
+  it('the first question says for each place whether and where code runs, and what it costs', () => {
+    for (const { label, description = '', detail = '' } of providerItems('2016')) {
+      assert.match(detail, /^Your code (runs on|does not run)/, label);
+      assert.match(description, /free|billed|no extra cost/, label);
+    }
+  });
+
   it('the question for the number of nodes shows how many may fail, recommends five and warns about others', () => {
     const items = instanceItems(choices(size('512mb', 20, 5)), '512mb');
     const detail = (n: number): string => items.find(({ value }) => value === n)?.detail ?? '';

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { joinNames } from '../../core/model/joinNames';
 import { NODE_PACKAGES } from '../packages';
 import { runProgram } from '../system/program';
 
@@ -66,6 +67,6 @@ export async function addMissingPackages(): Promise<void> {
   // The lists that the node has may do.
   await readPackageLists().catch(() => undefined);
   await aptGet('install', ...missing).catch((error: unknown) => {
-    throw new Error(`The node lacks ${missing.join(', ')}, and ${(error as Error).message}.`);
+    throw new Error(`The node lacks ${joinNames(missing)}, and ${(error as Error).message}.`);
   });
 }

@@ -1,4 +1,5 @@
 /** The turn to go down, which one node of the cluster has at a time. */
+import { joinNames } from '../../core/model/joinNames';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import { updateTurn, type TurnRecord } from '../cluster/records';
@@ -40,7 +41,7 @@ async function findFault({ peers }: Agent, member: SwarmMember): Promise<string 
 function findWork({ peers }: Agent, { address, availability }: SwarmMember): string | undefined {
   const { containers = [], changes = [] } = peers.lastReport(address) ?? {};
   const apps = [...new Set(containers.map(({ app }) => app))].sort();
-  if (apps.length > 0) return `the processes of ${apps.slice(0, 5).join(', ')} have not moved yet`;
+  if (apps.length > 0) return `the processes of ${joinNames(apps)} have not moved yet`;
   if (changes.length > 0) return 'the node is changing an app';
   return availability === 'drain' ? undefined : 'the leader has not drained the node yet';
 }

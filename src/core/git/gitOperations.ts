@@ -3,6 +3,7 @@ import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
 import { ClusterError, invalidInput } from '../model/errors';
+import { joinNames } from '../model/joinNames';
 import type { OperationContext } from '../model/requests';
 import type { Disposable } from '../ports/disposable';
 import type { GitAccess, GitKey, GitServer } from '../ports/gitServer';
@@ -126,7 +127,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
     async removeKey(id, fingerprint, signal) {
       const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
       if (!all.includes(fingerprint)) {
-        const message = `The cluster has no such git key. Its keys: ${all.join(', ') || 'none'}.`;
+        const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
         throw new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
       }
       return await withServer(id, signal, async (server, run) =>

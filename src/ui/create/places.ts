@@ -43,14 +43,14 @@ const OFFERS: readonly Offer[] = [
   {
     provider: 'digitalocean',
     icon: 'cloud',
-    cost: 'billed, from about $6 a month per node',
+    cost: 'billed, from about $4 a month per node',
     detail: 'Your code runs on droplets in your account. You confirm the exact price first.',
     platforms: ['deis', 'swarm'],
   },
   {
     provider: 'servers',
     icon: 'server',
-    cost: 'at any vendor, by SSH',
+    cost: 'no extra cost, at any vendor',
     detail: 'Your code runs on 3 to 9 Debian 13 servers that you have. You see every change first.',
     platforms: ['swarm'],
   },

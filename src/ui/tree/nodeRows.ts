@@ -81,8 +81,8 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     children: () => [
       ...problemRows(cluster, node),
       ...upkeepRows(cluster, node, rowId(cluster, node)),
-      ...factRows(cluster, node),
       ...unitsOf(cluster, node, units),
+      ...factRows(cluster, node),
     ],
   });
 }

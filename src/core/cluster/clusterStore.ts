@@ -263,8 +263,8 @@ function damagedCluster(id: string, error: unknown, platform: Platform): Tracked
 }
 
 const yieldsName = (journal: Journal, to: Journal): boolean =>
-  journal.spec.prefix === to.spec.prefix && journal.createdAt > to.createdAt;
+  journal.name !== undefined && journal.name === to.name && journal.createdAt > to.createdAt;
 
 /** The name that the plan showed. A later cluster with the same name is shown by its id. */
 const nameOf = (journal: Journal, all: readonly Journal[]): string =>
-  all.some((other) => yieldsName(journal, other)) ? journal.id : journal.spec.prefix;
+  all.some((other) => yieldsName(journal, other)) ? journal.id : (journal.name ?? journal.id);

@@ -49,6 +49,7 @@ export async function prepareCluster(
   await clusterStore.create({
     ...withServers(journal, preflight.servers?.servers ?? []),
     ...(Object.keys(images).length === 0 ? {} : { images }),
+    name: spec.prefix,
     bootstrapHostKey: hostKey.publicLine,
   });
   return id;

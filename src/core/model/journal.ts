@@ -86,6 +86,8 @@ const step = v.object({
 export const journalSchema = v.object({
   version: v.literal(1),
   id: v.string(),
+  /** Absent for clusters of earlier versions, which users and programs know by their id. */
+  name: v.optional(v.string()),
   spec,
   /** Milliseconds since the epoch, by the provider's clock. */
   createdAt: v.number(),

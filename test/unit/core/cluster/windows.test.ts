@@ -11,17 +11,19 @@ describe('Two windows with the same storage folder', () => {
   beforeEach(async () => (harness = await Harness.create()));
   afterEach(() => harness.dispose());
 
-  it('a cluster has the name of its plan in every window, and a later one with that name its id', async () => {
+  it('a cluster has the name of its plan in every window, and one of an earlier version or a later namesake its id', async () => {
     const { operator } = await harness.open();
     const { id } = await operator.clusters.create(BARE, context(), OWN_KEY);
     const journal = JSON.parse(await readFile(harness.fileOf(id), 'utf8')) as { createdAt: number };
     const later = { ...journal, id: 'deis-aaaaa', createdAt: journal.createdAt + 1 };
     await writeFile(harness.fileOf(later.id), JSON.stringify(later));
+    const old = { ...journal, id: 'deis-bbbbb', createdAt: journal.createdAt - 1, name: undefined };
+    await writeFile(harness.fileOf(old.id), JSON.stringify(old));
 
     const second = await harness.open();
 
     const names = second.operator.snapshots().map((cluster) => [cluster.id, cluster.name]);
-    assert.deepEqual(Object.fromEntries(names), { [id]: 'deis', [later.id]: later.id });
+    assert.deepEqual(Object.fromEntries(names), { [id]: 'deis', [later.id]: later.id, [old.id]: old.id });
   });
 
   it('two windows show the same clusters, progress and deletions', async () => {

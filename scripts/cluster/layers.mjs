@@ -39,6 +39,22 @@ const FOR_LANGUAGES = `rm usr/lib/python3*/EXTERNALLY-MANAGED
 ln -s "$(basename usr/lib/go-1.*)" usr/lib/golang
 chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build net/http time/tzdata`;
 
+/** A vendor's Debian, without sudo and with the busybox that busybox-static conflicts with. */
+const OF_SERVERS = 'systemd systemd-sysv dbus openssh-server iproute2 procps busybox nftables cloud-init'.split(' ');
+
+/** Its apt has a repository on its own disk. The packages are Debian's, but not compressed, which saves 20 s of each install. */
+const forServers = (nodePackages) => `${FOR_DROPLETS}
+rm -f etc/ssh/ssh_host_* var/lib/dbus/machine-id; : > etc/machine-id
+chroot . apt-get clean
+chroot . apt-get install -y --download-only --no-install-recommends ${nodePackages.join(' ')}
+chroot . sh -euc 'cd /var/cache/apt/archives; apt-get download busybox; mkdir /srv/debs
+  for deb in *.deb; do
+    name=$(dpkg-deb -f "$deb" Package).deb; dpkg-deb -R "$deb" /srv/unpacked; dpkg-deb -b -Znone /srv/unpacked /srv/debs/$name; rm -r /srv/unpacked
+    dpkg-deb -f "$deb" >> /srv/debs/Packages
+    printf "Filename: $name\\nSize: %s\\nSHA256: %.64s\\n\\n" $(stat -c %s /srv/debs/$name) "$(sha256sum < /srv/debs/$name)" >> /srv/debs/Packages
+  done'
+echo 'deb [trusted=yes] file:/srv/debs ./' > etc/apt/sources.list`;
+
 /** Gives the layers of each kind of machine, the top one first. */
 export function prepareLayers(nodePackages) {
   const minimal = [minimalTree()];
@@ -47,7 +63,9 @@ export function prepareLayers(nodePackages) {
   // The rig's own computer also has a certificate authority.
   const [pebble] = addLayer('pebble', minimal, ['pebble'], '');
   const languages = addLayer('languages', minimal, LANGUAGES, FOR_LANGUAGES);
-  return { minimal, node, droplet, languages, computer: [...node.slice(0, -1), pebble, ...minimal] };
+
+  const server = addLayer('server', minimal, OF_SERVERS, forServers(nodePackages));
+  return { minimal, node, droplet, languages, server, computer: [...node.slice(0, -1), pebble, ...minimal] };
 }
 
 function addLayer(name, lower, packages, finish) {

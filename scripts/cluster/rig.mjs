@@ -27,7 +27,12 @@ export async function withRig(work) {
     const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
     const folder = path.join(fs.realpathSync(CACHE), runName);
     fs.mkdirSync(folder);
-    const stage = { folder, groups: makeGroups({ withCpuset: true }), dropletLayers: trusting(layers.droplet) };
+    const stage = {
+      folder,
+      groups: makeGroups({ withCpuset: true }),
+      dropletLayers: trusting(layers.droplet),
+      serverLayers: trusting(layers.server),
+    };
     const [program, ...args] = [...contained('--net'), 'bash', path.join(ROOT, 'scripts', 'cluster', 'rig.sh')];
     const env = {
       PATH: '/usr/sbin:/usr/bin:/sbin:/bin',

@@ -41,6 +41,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   droplets: ({ cluster }) => hasDroplets(cluster),
   https: ({ cluster }) => canHaveHttps(cluster),
   network: ({ cluster }) => !isOnComputer(cluster),
+  power: ({ cluster }) => canPowerOn(cluster),
   public: ({ cluster }) => isPublic(cluster),
   updates: ({ cluster }) => cluster.software.hasUpdates === true,
   addressMover: ({ cluster }) => takesAddressToken(cluster),

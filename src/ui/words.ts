@@ -1,4 +1,4 @@
-import { isBilled, type ProviderName } from '../core/model/cluster';
+import { isBilled, isOnServers, type ProviderName } from '../core/model/cluster';
 import { formatPrice } from '../core/model/cost';
 import { joinNames, MAX_NAMES } from '../core/model/joinNames';
 import { describeTolerance } from '../core/model/quorum';
@@ -123,6 +123,7 @@ export function describeCost({ cost, provider }: Pick<ClusterSnapshot, 'cost' | 
   if (isBilled({ provider })) {
     return cost.isUnknown === true ? 'unknown; its droplets are billed' : (price ?? 'nothing billed');
   }
+  if (isOnServers({ provider })) return "billed by your servers' vendor";
   return price === undefined ? 'free' : `free; real droplets would cost ${price}`;
 }
 

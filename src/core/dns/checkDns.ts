@@ -10,6 +10,8 @@ import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
+import { isOnServers } from '../model/cluster';
+import { WHEN_A_NODE_DIES } from '../model/servers';
 
 /** A server to which the platform's names point. */
 export interface DnsServer {
@@ -53,6 +55,8 @@ export interface DnsFacts {
   readonly nodes: readonly string[];
   readonly arePortsOpened: boolean;
   readonly reservedIp?: Journal['reservedIp'];
+  /** The extension has no say over their power, their addresses or their vendor's firewall. */
+  readonly isOnServers?: boolean;
 }
 
 type Verdict = Pick<DnsReport, 'state' | 'message' | 'remedy'>;
@@ -92,6 +96,7 @@ export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoi
     nodes: data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []),
     arePortsOpened: hasOpenedPorts(data),
     reservedIp: data.reservedIp,
+    isOnServers: isOnServers(data.spec),
   };
   const localUrl = router && api && (await localUrlOf(run, router.address, api.name));
   return {
@@ -175,10 +180,17 @@ function checkAnswers({
   nodes,
   arePortsOpened,
   reservedIp,
+  ...facts
 }: DnsFacts): Verdict | undefined {
   if (servers.some(({ answers }) => answers)) return undefined;
   const pointsTo = `${name} points to ${describe(servers)}`;
   if (servers.some(({ node }) => node !== undefined)) {
+    if (facts.isOnServers === true) {
+      return failed(
+        `${pointsTo}, where no router answers on port 80. Check the server and its vendor's firewall, or run Repair Cluster.`,
+        'repairCluster',
+      );
+    }
     // A platform with an API of its own is installed on top of the nodes, and can be stopped.
     const start = name === domain ? 'run Repair Cluster' : 'start the platform';
     return failed(
@@ -237,7 +249,7 @@ function checkSilentServers({ name, choice, servers, silentApi }: DnsFacts): Ver
       );
 }
 
-function describeWorking({ domain, name, servers, apps, reservedIp }: DnsFacts): Verdict {
+function describeWorking({ domain, name, servers, apps, reservedIp, ...facts }: DnsFacts): Verdict {
   const names = `${name} and ${apps === undefined ? `*.${domain}` : 'the names of all apps'}`;
   const unknown = apps === undefined ? " The apps can't be listed now, so their own names were not checked." : '';
   const [only] = servers;
@@ -253,6 +265,6 @@ function describeWorking({ domain, name, servers, apps, reservedIp }: DnsFacts):
   }
   return {
     state: 'working',
-    message: `${names} point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.${unknown}`,
+    message: `${names} point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.${unknown}${facts.isOnServers === true ? ` ${WHEN_A_NODE_DIES}` : ''}`,
   };
 }

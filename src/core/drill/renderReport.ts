@@ -10,6 +10,8 @@ import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS } from './visitor';
 import { unitWords } from '../model/units';
 import { hostOf } from './visitedName';
+import { inDrillWords } from '../model/drillWords';
+import { canPowerOn, type ProviderName } from '../model/cluster';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;
@@ -17,6 +19,7 @@ interface Input {
   readonly availability: (part: string) => Availability;
   readonly isBilled: boolean;
   readonly isSimulated: boolean;
+  readonly provider: ProviderName;
   /** Of a practice cloud. */
   readonly speed: Speed | undefined;
 }
@@ -35,7 +38,7 @@ export function renderReport(input: Input): string {
     explainName(measured),
     advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
     describeNodes(input),
-    `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(drawTimeline(input))})`,
+    `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(inDrillWords(input, drawTimeline(input)))})`,
     '## What answered',
     table(
       ['Part', 'Requests', 'Failed', 'Longest gap', 'Answered again after the power-off'],
@@ -66,6 +69,7 @@ export function renderReport(input: Input): string {
     describeMethod(input),
   ]
     .filter((part) => part !== undefined)
+    .map((part) => inDrillWords(input, part))
     .join('\n\n')
     .concat('\n');
 }
@@ -113,7 +117,7 @@ function describeRest({ facts: { notMoved }, measured }: Input): string | undefi
   return `Not moved: ${notMoved.map(code).join(', ')}.${measured.placement.before.some(({ isRouter }) => isRouter) ? rule : ''}`;
 }
 
-function describeMethod({ facts, measured, availability, isBilled }: Input): string {
+function describeMethod({ facts, measured, availability, isBilled, provider }: Input): string {
   const { target, visited, offAt, endedAt } = measured;
   const page = code(`http://${hostOf(visited)}${pageOf(visited.name, target.host).path}`);
   const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
@@ -137,6 +141,11 @@ function describeMethod({ facts, measured, availability, isBilled }: Input): str
       ? []
       : [
           `- This computer was asleep or offline for ${formatDuration(unmeasuredMs)}. That time was not measured and is gray in the timeline.`,
+        ]),
+    ...(canPowerOn({ provider })
+      ? []
+      : [
+          '- The servers stayed on, and their services were killed. Such a server refuses a visitor at once. A dead one does not answer, which makes the visitor wait.',
         ]),
     ...(isBilled ? ['- Powered-off droplets are still billed.'] : []),
   ].join('\n');

@@ -7,6 +7,7 @@ import { partsOf } from './parts';
 import { lostUnits } from './moves';
 import { formatGap, renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
+import { inDrillWords } from '../model/drillWords';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 /** A gap is never rounded to nothing. */
@@ -32,7 +33,7 @@ export function createReport(
     ...(plan.app === undefined ? {} : { app: plan.app }),
     keptAnswering: web.requests > 0 && web.failed === 0,
     summary: [
-      summarize(measured, web, livingRouters),
+      inDrillWords(spec, summarize(measured, web, livingRouters)),
       ...(measured.reservedIp === undefined ? [] : [describeAddressMove(measured.reservedIp)]),
       ...(unmeasuredMs === 0 || web.requests === 0
         ? []
@@ -54,6 +55,7 @@ export function createReport(
     availability,
     isBilled: isBilled(spec),
     isSimulated: isSimulated(spec),
+    provider: spec.provider,
     speed,
   });
   return { ...facts, markdown };

@@ -4,6 +4,7 @@ import type { Disposable } from '../ports/disposable';
 import { realTime } from '../watch/pollInterval';
 import { recordDrillEnd, type DrillRecord, type DrillRecords } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower } from './restorePower';
+import { inDrillWords } from '../model/drillWords';
 
 /** Another window may be killed while this one is open. */
 const CHECK_INTERVAL_MS = 15_000;
@@ -57,7 +58,8 @@ export function createNodeRestorer(parts: OperatorParts, records: DrillRecords):
         const left = await restorePower(run, nodes);
         signal.throwIfAborted();
         if (nodes.length > 0) {
-          notify(`A fault drill on ${clusterId} was interrupted. ${describeRestoredPower(nodes, left)}`);
+          const restored = inDrillWords(run.journal.data.spec, describeRestoredPower(nodes, left));
+          notify(`A fault drill on ${clusterId} was interrupted. ${restored}`);
         }
         const isSlow =
           left.length === 0 ||

@@ -19,6 +19,9 @@ import { recordDrillEnd, recordDrillStart, type DrillRecords } from './recordDri
 import { describeRestoredPower, findStillOff, restorePower, runQuietly, type LeftOff } from './restorePower';
 import { waitForData } from './waitForData';
 import { waitForRecovery } from './waitForRecovery';
+import { inDrillWords } from '../model/drillWords';
+import { canPowerOn } from '../model/cluster';
+import { DRILL_TIMER_MINUTES } from '../model/servers';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;
@@ -27,6 +30,8 @@ const MAX_BASELINE_MS = 5 * 60_000;
 const MIN_OFF_MS = 60_000;
 /** The database restores its backup, and images may have to be pulled. */
 const MAX_OFF_MS = 15 * 60_000;
+/** Ends before the timer on a server does. */
+const MAX_STOPPED_MS = (DRILL_TIMER_MINUTES - 1) * 60_000;
 /** For the units, and then for the copies of the data. */
 const MAX_RETURN_MS = 15 * 60_000;
 
@@ -91,7 +96,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       lasting.signal.throwIfAborted();
       // If the storage begins to copy the data of nodes that still boot, it stops when they are up.
       await recordDrillEnd(lasting, records, { ...record, nodes: findStillOff(left) });
-      throw stopped(error, describeRestoredPower(nodes, left), left);
+      throw stopped(error, inDrillWords(run.journal.data.spec, describeRestoredPower(nodes, left)), left);
     }
   } finally {
     await monitor.stop();
@@ -142,7 +147,7 @@ async function powerOffAndOn(
   const waiting = (): string[] => findWaiting(placement, [...monitor.moved.keys()]);
   await waitForRecovery(run, {
     minMs: MIN_OFF_MS,
-    maxMs: MAX_OFF_MS,
+    maxMs: canPowerOn(run.journal.data.spec) ? MAX_OFF_MS : MAX_STOPPED_MS,
     isDone: () => waiting().length === 0 && monitor.silentParts().length === 0,
     onWait: () => drill.report(describeWaiting(waiting(), monitor.silentParts()), 0.2),
   });

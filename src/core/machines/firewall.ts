@@ -1,5 +1,5 @@
 import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
+import { clusterTag, isOnServers } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import { coversDroplet, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
 import type { Journal } from '../model/journal';
@@ -186,8 +186,8 @@ function allowsOutside({ ports, addresses = [], tags = [], dropletIds = [] }: Fi
 }
 
 /** The setup opens the ports only once: a port that the user closes later stays closed. */
-export const hasOpenedPorts = ({ arePortsOpened, steps }: Readonly<Journal>): boolean =>
-  arePortsOpened === true || steps.some(({ id, state }) => id === OPEN_PORTS && state === 'done');
+export const hasOpenedPorts = ({ arePortsOpened, steps, spec }: Readonly<Journal>): boolean =>
+  arePortsOpened === true || isOnServers(spec) || steps.some(({ id, state }) => id === OPEN_PORTS && state === 'done');
 
 export const openedPorts = ({ journal, platform }: Run): readonly number[] =>
   hasOpenedPorts(journal.data) ? platform.ports.public : [];

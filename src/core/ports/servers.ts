@@ -22,8 +22,8 @@ export interface ServerSoftware {
   readonly ports: PlatformPorts & {
     readonly privateUdp: readonly number[];
     readonly loopback: readonly number[];
-    /** Public ports that the cluster can do without, and what it lacks then. */
-    readonly optional: Readonly<Record<number, string>>;
+    /** Public ports that a node can do without: what for, and the unit that must then stay off. */
+    readonly optional: readonly { readonly port: number; readonly purpose: string; readonly unit: string }[];
   };
   /** What the platform changes besides the packages, in markdown. */
   readonly changes: readonly string[];

@@ -1,9 +1,10 @@
-import { isBilled, isOnComputer, machineWord, type ClusterNode } from '../model/cluster';
+import { canPowerOn, isBilled, isOnComputer, machineWord, type ClusterNode } from '../model/cluster';
 import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/members';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
+import { DRILL_TIMER } from '../model/drillWords';
 
 /** How long an active droplet may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
@@ -117,6 +118,7 @@ function problemOf(node: {
     return `The ${machineWord(spec)} was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
   }
   if (state === 'off') {
+    if (!canPowerOn(spec)) return `A fault drill has stopped it. ${DRILL_TIMER}`;
     return isBilled(spec) ? 'Powered off, but still billed.' : 'Powered off.';
   }
   if (state === 'unreachable') {

@@ -109,7 +109,7 @@ function checkPorts({ login, facts }: Probed, software: ServerSoftware): Obstacl
       const line = facts.all('port').find((each) => `${each} `.startsWith(`${protocol} ${port} `));
       if (line === undefined) return [];
       const inUse = `${protocol === 'udp' ? 'UDP port' : 'Port'} ${port} of ${login.name} is in use by ${line.split(' ')[2] ?? 'a program'}`;
-      const lost = ports.optional[port];
+      const lost = ports.optional.find((each) => each.port === port)?.purpose;
       return lost === undefined
         ? obstacle(`${inUse}. Stop it, or move it to another port.`)
         : warning(`${inUse}, so this node takes no ${lost}. The other nodes do.`);

@@ -50,6 +50,7 @@ claim() {
   chmod 755 "$TOOL"
   [ -e $RECORD/cluster ] || { note_before; echo "$1" | save $RECORD/cluster; }
   fit_mtu "$2"
+  spare_ports
   touch $RECORD/claimed
 }
 
@@ -87,6 +88,15 @@ fit_mtu() {
   { cat $BEFORE/daemon.json 2> /dev/null || echo '{}'; } |
     MTU=$mtu perl -0pe '/"mtu"/ or s/\{\s*\}/{ "mtu": $ENV{MTU} }/ if /^\s*\{\s*\}\s*$/; /"mtu"/ or s/\{/{ "mtu": $ENV{MTU},/' |
     save $DAEMON_JSON
+}
+
+# The unit would take the port whenever the user's program restarts, and that may be sshd.
+spare_ports() {
+  for entry in "${OPTIONAL[@]}"; do
+    [ -n "$(ss -Hltn "sport = ${entry% *}")" ] || continue
+    mkdir -p "/etc/systemd/system/${entry#* }.d"
+    printf '[Unit]\n# Port %s is in use.\nConditionPathExists=!/\n' "${entry% *}" > "/etc/systemd/system/${entry#* }.d/spare.conf"
+  done
 }
 
 install_packages() {
@@ -155,7 +165,7 @@ firewall_state() {
 
 stop_timer() { systemctl stop "$1.timer" "$1.service" 2> /dev/null || true; systemctl reset-failed "$1.service" 2> /dev/null || true; }
 # Arguments: a name, seconds, a command.
-start_timer() { systemd-run -q --collect --unit="$1" --on-active="$2" --timer-property=AccuracySec=1s "${@:3}"; }
+start_timer() { systemd-run -q --collect --service-type=oneshot --unit="$1" --on-active="$2" --timer-property=AccuracySec=1s "${@:3}"; }
 
 try_firewall() {
   lock
@@ -226,7 +236,11 @@ drop_empty_tables() {
   done
 }
 
-own_units() { systemctl list-units --plain --no-legend 'deis-*' | awk '$1 ~ /\.(service|socket|timer)$/ && $3 != "failed" { print $1 }'; }
+# Without a job that is under way, such as an update: dpkg must not be killed.
+own_units() {
+  systemctl list-units --plain --no-legend 'deis-*' |
+    awk '$1 ~ /\.(service|socket|timer)$/ && $3 != "failed" && $4 != "start" { print $1 }'
+}
 
 # Arguments: units. As at a loss of power, nothing gets the time to say goodbye.
 kill_units() {
@@ -268,7 +282,8 @@ undo() {
   for timer in deis-drill deis-firewall-trial; do stop_timer $timer; done
   kill_units "${UNITS[@]}" $(own_units)
   systemctl -q disable $FIREWALL_UNIT 2> /dev/null || true
-  rm -f /etc/systemd/system/$FIREWALL_UNIT{,.next}
+  rm -f /etc/systemd/system/$FIREWALL_UNIT{,.next} /run/docker.{sock,pid}
+  for entry in "${OPTIONAL[@]}"; do rm -rf "/etc/systemd/system/${entry#* }.d"; done
   for unit in "${UNITS[@]}"; do was enabled "$unit" || systemctl -q --no-reload disable "$unit" 2> /dev/null || true; done
   [ ! -e "$UNINSTALL_PROGRAM" ] || logged "${UNINSTALL[@]}"
   undo_network
@@ -276,7 +291,7 @@ undo() {
   undo_packages
   for folder in "${DATA_FOLDERS[@]}" "${LEFTOVERS[@]}"; do
     if [ -d "$folder" ] && ! was paths "$folder"; then
-      if [[ $folder = /run/* ]]; then rm -rf --one-file-system "$folder"; else find "$folder" -depth \( -type d -empty -o -type s \) -delete || true; fi
+      if [[ $folder = /run/* ]]; then rm -rf --one-file-system "$folder"; else find "$folder" -depth \( -empty -o -type s \) -delete || true; fi
     fi
   done
   systemctl daemon-reload
@@ -337,8 +352,9 @@ undo_packages() {
     [ -z "$named" ] || apt-cache depends --recurse --installed --important $named | grep '^\w' | except $BEFORE/packages
   } > $RECORD/brought
   [ ! -s $RECORD/replaced ] || undo_replacements
-  needless=$(apt-get -s -f -o APT::AutoRemove::{Recommends,Suggests}Important=false autoremove 2>> $RECORD/log |
-    awk '$1 == "Remv" { print $2 }' | grep -xFf $RECORD/brought || true)
+  : > $RECORD/log
+  logged apt-get -s -f -o APT::AutoRemove::RecommendsImportant=false -o APT::AutoRemove::SuggestsImportant=false autoremove
+  needless=$(awk '$1 == "Remv" || $1 == "Purg" { print $2 }' $RECORD/log | grep -xFf $RECORD/brought || true)
   # dpkg, because apt would also remove what depends on one of them. sudo refuses to go while root has no password.
   export SUDO_FORCE_REMOVE=yes
   [ -z "$needless" ] || logged dpkg_waiting --remove $needless

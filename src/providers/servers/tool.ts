@@ -24,6 +24,7 @@ export function renderTool(software: ServerSoftware): string {
     OWN_FOLDERS: list(software.ownFolders),
     UNINSTALL_PROGRAM: quote(software.uninstall.program),
     UNINSTALL: list(software.uninstall.command),
+    OPTIONAL: list(software.ports.optional.map(({ port, unit }) => `${port} ${unit}`)),
     PRIVATE_TCP: list(privateTcp(software)),
     PRIVATE_UDP: list(software.ports.privateUdp),
   };

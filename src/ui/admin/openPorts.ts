@@ -1,4 +1,4 @@
-import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
+import { hasControlPanel, hasDroplets, reachedFrom } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
@@ -9,7 +9,7 @@ import { hasPlatform } from './withPlatform';
 
 const BUTTON = 'Open Ports';
 
-const hasPorts = (cluster: ClusterSnapshot): boolean => hasPlatform(cluster) && !isOnComputer(cluster);
+const hasPorts = (cluster: ClusterSnapshot): boolean => hasPlatform(cluster) && hasDroplets(cluster);
 const portsOf = ({ software }: ClusterSnapshot): string => list(software.publicPorts.map(String));
 
 /** Makes apps, controller and `git push` reachable on a cluster that was created with closed ports. */

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled, isOnComputer, isSimulated, machineWord } from '../../core/model/cluster';
+import { isBilled, isOnComputer, isOnServers, isSimulated, machineWord } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -40,7 +40,10 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   }
   const { cluster } = found;
   const left = await destroy(core, cluster, isInteractive);
-  if (!isOnComputer(cluster)) {
+  if (isOnServers(cluster)) {
+    const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;
+    if (isInteractive && left === undefined) void vscode.window.showInformationMessage(done);
+  } else if (!isOnComputer(cluster)) {
     if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
   } else if (isInteractive) {
     offerToRemoveImage(core, cluster).catch((error: unknown) => reportError(error, log));
@@ -133,7 +136,10 @@ async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
   const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const address = cluster.reservedIp === undefined ? '' : `, and the reserved IP ${cluster.reservedIp.address}`;
-  const prompt = `This permanently deletes ${droplets}${address}. ${describeSavings(cluster)} Type ${name} to confirm.`;
+  const effect = isOnServers(cluster)
+    ? `This permanently deletes all apps, and undoes the cluster's changes on ${count(nodes.length, kind)}. No server and none of your files is deleted.`
+    : `This permanently deletes ${droplets}${address}. ${describeSavings(cluster)}`;
+  const prompt = `${effect} Type ${name} to confirm.`;
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);
 }
 

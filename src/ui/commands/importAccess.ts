@@ -7,6 +7,7 @@ import type { Command, Services } from '../calls/services';
 import { REMEDIES, runRemedy } from '../reportError';
 import { FILTERS, passphraseOf, readAccess } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
+import { isOnServers } from '../../core/model/cluster';
 
 /** Gives this computer access to a cluster from another one, with a file from Export Access. */
 export const importAccess: Command = async (services, call) => {
@@ -53,8 +54,8 @@ async function importByHand(access: AccessOperations, text: string): Promise<Clu
   return cluster;
 }
 
-async function showNextSteps({ secrets }: Services, { name }: ClusterSnapshot): Promise<void> {
-  if ((await secrets.get(tokenSecret('digitalocean'))) !== undefined) {
+async function showNextSteps({ secrets }: Services, { name, provider }: ClusterSnapshot): Promise<void> {
+  if (isOnServers({ provider }) || (await secrets.get(tokenSecret('digitalocean'))) !== undefined) {
     void vscode.window.showInformationMessage(`Imported access to ${name}.`);
     return;
   }

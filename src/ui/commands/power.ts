@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isBilled, isSimulated } from '../../core/model/cluster';
+import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
@@ -84,7 +84,8 @@ export function powerCommand(action: PowerVerb): Command {
     if (found?.node === undefined) return;
     const { cluster, node } = found;
     const core = await operator.get();
-    if (call.by === 'user' && warning !== undefined) {
+    // Where a node can't be powered on, core refuses to power it off.
+    if (call.by === 'user' && warning !== undefined && (action === 'reboot' || canPowerOn(cluster))) {
       const forecast = await withProgress(
         `Checking the ${cluster.software.consensus} members of ${cluster.name}`,
         ({ signal }) => core.nodes.forecastPowerOff(cluster.id, node.name, signal),

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isOnComputer } from '../../core/model/cluster';
+import { hasDroplets, machineWord } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Findings } from '../../core/ports/repairs';
 import type { RepairOperations } from '../../core/repair/repairOperations';
@@ -73,9 +73,9 @@ async function ask(
     ...(left.length === 0 ? [] : ['', ...left]),
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
-    isOnComputer(cluster)
-      ? 'No containers are deleted.'
-      : 'Existing firewall rules are not changed, and no droplets are deleted.',
+    hasDroplets(cluster)
+      ? 'Existing firewall rules are not changed, and no droplets are deleted.'
+      : `No ${machineWord(cluster)}s are deleted.`,
   ].join('\n');
   const button = await vscode.window.showWarningMessage(
     `Repair ${cluster.name}?`,

@@ -91,7 +91,9 @@ export const kindItems = ({
   ...(isOnServers({ provider }) ? [] : [accountItem(provider)]),
   {
     label: '$(edit) Use your own domain…',
-    detail: 'You create the DNS records, and change them when nodes change. Copy DNS Records has them ready.',
+    detail: isOnServers({ provider })
+      ? 'You create a record for each node. No address moves: visitors of a dead node wait until their browser tries another.'
+      : 'You create the DNS records, and change them when nodes change. Copy DNS Records has them ready.',
     value: 'own',
   },
   ...(hasReservedIp === false ? [RESERVED_IP_ITEM] : []),

@@ -1,7 +1,14 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/history/closestToLimit';
 import { findPeriods, type Period } from '../../core/history/availability';
 import type { Sample } from '../../core/history/sample';
-import { hasControlPanel, isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
+import {
+  hasControlPanel,
+  isBilled,
+  isOnComputer,
+  isOnServers,
+  isSimulated,
+  machineWord,
+} from '../../core/model/cluster';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
@@ -98,6 +105,7 @@ function costSoFar({ provider, cost }: ClusterSnapshot): string {
   if (isSimulated({ provider })) {
     return `Free, because the droplets are simulated.${price === undefined ? '' : ` Real droplets would cost ${price}.`}`;
   }
+  if (isOnServers({ provider })) return 'What your servers cost at their vendor.';
   if (!isBilled({ provider })) return 'Free.';
   if (cost.isUnknown === true) {
     return 'The price is unknown until the account has been read. The droplets are billed.';
@@ -162,7 +170,7 @@ function describeClosest(cluster: ClusterSnapshot, closest: ClosestNode): NonNul
   return {
     node,
     isHigh: true,
-    text: `Closest to a limit is ${use} ${help.text}`,
+    text: `Closest to a limit is ${use} ${help.text.replace('droplet', machineWord(cluster))}`,
     ...(canResize ? { action: help.action } : {}),
   };
 }

@@ -2,7 +2,7 @@ import os from 'node:os';
 import * as vscode from 'vscode';
 import type { DrillReport } from '../../core/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
-import { isBilled, isSimulated } from '../../core/model/cluster';
+import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';
@@ -15,6 +15,7 @@ import { reportError } from '../reportError';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
+import { DRILL_TIMER, inDrillWords } from '../../core/model/drillWords';
 
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
   const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
@@ -85,8 +86,8 @@ async function askForRequest(
   const isWorst = nodes === worst.nodes;
   const plan = isWorst ? worst : await preview({ ...chosen, nodes });
   const button = plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway';
-  const options = { modal: true, detail: describePlan(cluster, plan, speed()) };
-  const message = `Power off ${list(plan.nodes)} for a fault drill?`;
+  const options = { modal: true, detail: inDrillWords(cluster, describePlan(cluster, plan, speed())) };
+  const message = inDrillWords(cluster, `Power off ${list(plan.nodes)} for a fault drill?`);
   if ((await vscode.window.showWarningMessage(message, options, button)) !== button) return undefined;
   return { ...chosen, nodes: plan.nodes, allowDegraded: plan.weakness !== undefined };
 }
@@ -131,6 +132,7 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
     `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
+    ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),
     ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
     ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),
   ].join('\n\n');

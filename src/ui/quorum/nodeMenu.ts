@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { canSplitNetwork } from '../../core/model/cluster';
+import { canPowerOn, canSplitNetwork } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { isAlone } from '../../core/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';
@@ -32,10 +32,10 @@ function itemsFor({ operator }: Services, cluster: ClusterSnapshot, node: NodeSn
   });
   const power = isPoweredOn(node)
     ? [
-        command('$(debug-stop) Power Off', 'deis.node.powerOff'),
+        ...(canPowerOn(cluster) ? [command('$(debug-stop) Power Off', 'deis.node.powerOff')] : []),
         command('$(terminal) Open SSH Terminal', 'deis.node.openTerminal'),
       ]
-    : node.state === 'off'
+    : node.state === 'off' && canPowerOn(cluster)
       ? [command('$(play) Power On', 'deis.node.powerOn')]
       : [];
   if (node.state === 'gone' || node.isNoMember === true)

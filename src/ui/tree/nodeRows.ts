@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { isAppUnit } from '../../core/model/apps';
-import { isOnComputer } from '../../core/model/cluster';
+import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf } from '../../core/model/unitHealth';
 import { withoutSuffix } from '../../core/model/units';
@@ -126,7 +126,7 @@ function nodeTooltip(
       ['Machine ID', node.machineId],
       ...vitals(node),
       ['Units', describeUnits(units, String(units.length))],
-      ['Droplet', node.dropletId === 0 || isOnComputer(cluster) ? undefined : String(node.dropletId)],
+      ['Droplet', node.dropletId === 0 || !hasDroplets(cluster) ? undefined : String(node.dropletId)],
       ['Last seen', stale],
     ],
     node.problem,

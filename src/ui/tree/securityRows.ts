@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/dnsChoice';
 import type { SecuritySeen } from '../../core/manage/securityWatch';
-import { hasControlPanel, isOnComputer, reachedFrom } from '../../core/model/cluster';
+import { hasControlPanel, isOnComputer, isOnServers, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { wildcardDomain } from '../../core/model/names';
 import { describeMoving } from '../../core/model/reservedIp';
@@ -44,7 +44,7 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
   if (cluster.state === 'creating' || cluster.state === 'destroying') return undefined;
   const seen = operator.admin.seen(cluster.id);
   const facts: Fact[] = [
-    ...(isOnComputer(cluster) ? [LOCAL_PORTS] : cloudFacts(cluster)),
+    ...(isOnComputer(cluster) ? [LOCAL_PORTS] : isOnServers(cluster) ? [HOST_FIREWALL] : cloudFacts(cluster)),
     ...platformFacts(cluster, seen),
     hostKeyFact(cluster, seen),
     ...dnsFacts(cluster, operator),
@@ -101,6 +101,16 @@ const LOCAL_PORTS: Fact = {
   text: 'this computer only',
   state: 'good',
   explanation: 'The nodes publish their ports on 127.0.0.1. Other computers cannot reach them.',
+};
+
+const HOST_FIREWALL: Fact = {
+  id: 'hostFirewall',
+  label: 'Host firewall',
+  text: 'checked by Repair Cluster',
+  state: 'unknown',
+  explanation:
+    "It closes the cluster's ports and those that Docker publishes to all but the nodes. It leaves your own services open.",
+  remedy: REPAIR,
 };
 
 function cloudFacts(cluster: ClusterSnapshot): Fact[] {
@@ -250,7 +260,7 @@ function registrationFact(seen: SecuritySeen | undefined): Fact {
 
 function hostKeyFact({ nodes }: ClusterSnapshot, seen: SecuritySeen | undefined): Fact {
   const row = { id: 'hostKeys', label: 'Host keys' };
-  const explanation = 'Each login checks that the node shows the key that it made during the setup.';
+  const explanation = 'Each login checks that the node shows the key that it had during the setup.';
   const changed = seen?.changedHostKeys ?? [];
   if (changed.length > 0) {
     return {

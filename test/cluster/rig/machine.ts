@@ -23,6 +23,8 @@ export interface MachineSpec {
   readonly dockerDiskMb?: number | undefined;
   /** A port of the machine's loopback that leads to the same port of the rig's computer. */
   readonly relayedPort?: number;
+  /** Absent: those of a droplet. */
+  readonly layers?: string;
 }
 
 /** A Debian 13 with cloud-init and the two cards of a droplet, under systemd-nspawn. It ends with the process of the test. */
@@ -64,7 +66,7 @@ export class Machine {
     const contained = ['--pdeathsig=KILL', 'unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
     const args = [
       this.folder,
-      stage.dropletLayers,
+      this.spec.layers ?? stage.dropletLayers,
       name,
       port,
       addressing.public.mac,

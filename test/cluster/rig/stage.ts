@@ -7,6 +7,8 @@ const schema = v.object({
   groups: v.array(v.string()),
   /** The `lowerdir` of a droplet's disk. */
   dropletLayers: v.string(),
+  /** That of a server without a node's packages. A lab that was started earlier has none. */
+  serverLayers: v.optional(v.string(), ''),
 });
 
 const given = process.env['DEIS_TEST_CLUSTER'];

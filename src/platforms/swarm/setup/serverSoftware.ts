@@ -3,6 +3,7 @@ import type { ServerSoftware } from '../../../core/ports/servers';
 import { NODE_PACKAGES } from './nodePackages';
 import { SWARM_PORTS } from './setup';
 import setup from './setup.sh';
+import { GIT_UNIT } from '../../../agent/git/sshd';
 
 const VXLAN_PORT = 4789;
 
@@ -19,13 +20,13 @@ export const SERVER_SOFTWARE: ServerSoftware = {
     ...SWARM_PORTS,
     privateUdp: [PORTS.gossip, VXLAN_PORT],
     loopback: [PORTS.registry],
-    optional: { [PORTS.git]: 'git push' },
+    optional: [{ port: PORTS.git, purpose: 'git push', unit: GIT_UNIT }],
   },
   changes: [
     "Docker, HAProxy and the registry are configured and started, by drop-ins named `deis.conf` and Docker's `/etc/docker/daemon.json`. Docker turns on IP forwarding and adds its bridges and firewall rules.",
     'The agent is installed, with units named `deis-*`, and with firewall rules that keep apps away from the server.',
     "The user `deis-git` and a second SSH server are added for `git push`. They don't use the configuration or the keys of yours.",
     "The system's journal is limited to 100 MB, which drops its older entries.",
-    'Security updates of all packages are installed, on one node at a time. Only Update Nodes reboots.',
+    "apt's own timers are turned off. Instead the nodes take turns to install all updates that apt offers, and remove old kernels. Only Update Nodes reboots.",
   ],
 };

@@ -26,7 +26,7 @@ take() {
   local programs libraries
   programs=$(chroot root find -L "$@" -type f \( -path '/usr/bin/*' -o -name '*.so' \))
   libraries=$(chroot root ldd $programs | grep -oP '\s\K/\S+(?= \(0x)' | sed 's#^/lib#/usr/lib#' | sort -u)
-  mkdir "$layer"; chroot root tar -C / -ch --exclude=__pycache__ "$@" $libraries | tar -C "$layer" -x
+  mkdir "$layer"; chroot root tar -C / -ch --exclude="${WITHOUT-__pycache__}" "$@" $libraries | tar -C "$layer" -x
 }
 take node /usr/bin/node /usr/share/nodejs
 typescript=files/node/usr/lib/typescript
@@ -34,7 +34,7 @@ mkdir -p $typescript/{bin,lib}; cp "$4/bin/tsc" $typescript/bin; cp "$4"/lib/{*t
 ln -s ../lib/typescript/bin/tsc files/node/usr/bin/tsc
 pack node files/node
 take python /usr/bin/python3 /usr/lib/python3.13
-ln -s python3 files/python/usr/bin/python
+ln -s python3 files/python/usr/bin/python; rm files/python/usr/lib/python3.13/EXTERNALLY-MANAGED
 pack python files/python
 
 mkdir -p files/npm/usr/{bin,lib} files/npm/root; cp -r "$7" files/npm/usr/lib/npm; rm -rf files/npm/usr/lib/npm/{docs,man}
@@ -43,8 +43,8 @@ printf 'audit=false\nupdate-notifier=false\n' > files/npm/usr/lib/npm/npmrc
 pack npm files/npm
 
 mount -t overlay overlay -o "lowerdir=$6" root
-take pip /usr/bin/{pip,gunicorn,uvicorn} /usr/lib/python3/dist-packages /usr/lib/python3.13
-find files/pip -name locale -path '*/django/contrib/*' -prune -exec rm -r {} +
+# With its compiled files, or each start of pip would take seconds.
+WITHOUT='django/contrib' take pip /usr/bin/{pip,gunicorn,uvicorn} /etc/ssl/certs/ca-certificates.crt /usr/lib/python3/dist-packages /usr/lib/python3.13
 pack pip files/pip
 # Go's programs are static. Its cache is valid for this folder only.
 mkdir -p files/golang/usr/bin

@@ -127,8 +127,9 @@ function explain(error: unknown, app: string, node: NodeConnection): unknown {
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
   }
   if (!failedWith(error, 'buildFailed')) return error;
-  // BuildKit shows the lines around the failure under this heading.
-  const line = error.lines.map((text) => /^Dockerfile:(\d{1,6})$/.exec(text)?.[1]).findLast(Boolean);
+  // BuildKit shows the lines around the failure under this heading. Of a long instruction only the last ones are kept.
+  const find = (pattern: RegExp) => error.lines.map((text) => pattern.exec(text)?.[1]);
+  const line = find(/^Dockerfile:(\d{1,6})$/).findLast(Boolean) ?? find(/^ *(\d{1,6}) \| >>> /).find(Boolean);
   if (line === undefined) return error;
   return new BuildFailure(
     error.message.replace(/^The build failed/, `$& at line ${line} of the Dockerfile`),

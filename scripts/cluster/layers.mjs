@@ -37,7 +37,7 @@ const LANGUAGES = [
 /** Go would compile its library in each build, for half a minute. */
 const FOR_LANGUAGES = `rm usr/lib/python3*/EXTERNALLY-MANAGED
 ln -s "$(basename usr/lib/go-1.*)" usr/lib/golang
-chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build net/http time/tzdata`;
+chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build -tags timetzdata net/http`;
 
 /** A vendor's Debian, without sudo and with the busybox that busybox-static conflicts with. */
 const OF_SERVERS = 'systemd systemd-sysv dbus openssh-server iproute2 procps busybox nftables cloud-init'.split(' ');

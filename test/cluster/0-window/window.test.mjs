@@ -195,9 +195,9 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
 
   storyStep('Create Cluster makes five managers', async () => {
     await act('Create Cluster', ui.pick(page, 'Create Cluster'));
-    await rowSays('deis', /creating/);
+    await rowSays(ui.CLUSTER, /creating/);
     await picture('creating');
-    await rowSays('deis', 'healthy · 2 may fail', 6 * MINUTE);
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail', 6 * MINUTE);
   });
 
   storyStep(
@@ -289,7 +289,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
     assert.match(await report.locator('body').innerText(), /shop kept answering while deis-\d and deis-\d/);
-    await rowSays('deis', 'healthy · 2 may fail');
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     await pictureInAllThemes('drill');
   });
 
@@ -299,7 +299,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const quorum = ui.webview(page);
     await quorum.getByRole('button', { name: 'Two against three' }).click();
     await quorum.getByText('3 votes: the majority').first().waitFor();
-    await rowSays('deis', /3 of 5|none may fail/);
+    await rowSays(ui.CLUSTER, /3 of 5|none may fail/);
     await pictureInAllThemes('split');
   });
 

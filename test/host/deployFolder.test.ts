@@ -154,7 +154,7 @@ describe('From the Explorer', () => {
 
     write('.dockerignore', 'mine\n');
     await click(deployApp, '.', ['Write and Deploy'], ['shop']);
-    assert.match(String(done[1]), /lets \.env into the image/);
+    assert.match(String(done[1]), /lets `\.env` into the image/);
     assert.ok(String(done[1]).includes(readFileSync(file('Dockerfile'), 'utf8')));
     assert.deepEqual([readFileSync(file('.dockerignore'), 'utf8'), done[2]], ['mine\n', 'Dockerfile as shop on one']);
   });

@@ -86,7 +86,8 @@ export const node: Template = async (project) => {
     return { kind: 'static files built with Node', dockerfile, ignored, notes };
   }
 
-  const file = /^node ([\w./-]+)$/.exec(start.line)?.[1];
+  // The image has no .env file, and Node would end without it.
+  const file = /^node ([\w./-]+)$/.exec(start.line.replaceAll(/ --env-file[= ]\S+/g, ''))?.[1];
   const sources = [file, manifest.main, ...ENTRIES]
     .filter((name) => name !== undefined)
     .map((name) => path.posix.normalize(name));

@@ -16,6 +16,8 @@ const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
 const PORT = 8000;
 const SCRIPTS = ['wsgi.py', 'asgi.py', 'main.py', 'app.py', 'server.py', 'run.py', 'api.py', '__init__.py'];
 const NOT_THE_APP = /^(?:tests?|venv|env|docs|examples?|migrations|scripts|node_modules)$/;
+/** Common packages that need a compiler, git or a library, which only the large image has. */
+const NEEDS_COMPILER = /\b(?:psycopg2?|mysqlclient|uwsgi)(?![\w-]|\[binary)|git\+https/i;
 const MAX_FOLDERS = 30;
 const MAX_FILES = 200;
 
@@ -40,8 +42,9 @@ export const python: Template = async (project) => {
     pyproject + (await project.read('Pipfile')),
   );
   const version = pinned ?? chooseVersion(VERSIONS, range?.[1] ?? '') ?? '3.13';
+  const listed = [pyproject, await project.read('requirements.txt'), await project.read('Pipfile')].join('\n');
   const dockerfile = textOf(
-    `FROM python:${version}-slim`,
+    `FROM python:${version}${NEEDS_COMPILER.test(listed) ? '' : '-slim'}`,
     'ENV PYTHONUNBUFFERED=1 PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1',
     'WORKDIR /app',
     ...(await installLines(project, pyproject, version, start.server)),

@@ -39,17 +39,15 @@ export const deployAppTo = deployCommand({ asksWhere: true });
 
 async function deployForUser(services: Services, { cluster, app, source }: DeployPlan, target: Target): Promise<void> {
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
+  const where = { clusterId: cluster.id, app };
+  const wasReleased = lastDeploys(services).some(
+    (last) => last.isReleased && last.clusterId === cluster.id && last.app === app,
+  );
   const remember = async (isReleased: boolean): Promise<void> => {
-    if (source.kind === 'image' || isSample) return;
-    const dockerfile = source.kind === 'docker' ? source.dockerfile : undefined;
-    const deploy = { kind: source.kind, folder: source.folder, dockerfile, clusterId: cluster.id, app };
-    const wasReleased = lastDeploys(services).some(
-      (last) => last.isReleased && last.clusterId === cluster.id && last.app === app,
-    );
-    await rememberDeploy(services, { ...deploy, isReleased: isReleased || wasReleased });
+    if (!isSample) await rememberDeploy(services, source, { ...where, isReleased });
   };
   try {
-    await remember(false);
+    await remember(wasReleased);
     const deployed = await deploy(services, cluster, app, source, { askForLogin });
     await remember(true);
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
@@ -58,6 +56,8 @@ async function deployForUser(services: Services, { cluster, app, source }: Deplo
     void reportResult(services, deployed, source, target);
   } catch (error) {
     if (!ClusterError.is(error, 'buildFailed')) throw error;
+    // The user is sent to another cluster.
+    if ('needsDebian' in error && !wasReleased) await rememberDeploy(services, source);
     void reportFailedBuild(services, error, source, target);
   }
 }

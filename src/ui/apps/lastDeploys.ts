@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import type { DeploySource } from '../../core/ports/deployer';
 import type { Services } from '../calls/services';
 
 /** Where a folder was deployed. It is in the workspace's state, never in the folder. */
@@ -22,11 +23,18 @@ const MAX_KEPT = 100;
 export const lastDeploys = ({ context }: State): readonly LastDeploy[] =>
   context.workspaceState.get<LastDeploy[]>(KEY) ?? [];
 
-export async function rememberDeploy(services: State, deploy: LastDeploy): Promise<void> {
-  const others = lastDeploys(services).filter(
-    ({ folder, dockerfile }) => folder !== deploy.folder || dockerfile !== deploy.dockerfile,
-  );
-  await services.context.workspaceState.update(KEY, [deploy, ...others].slice(0, MAX_KEPT));
+/** Replaces what is known of this Dockerfile or folder. Without `where`, its next deploy asks again. */
+export async function rememberDeploy(
+  services: State,
+  source: DeploySource,
+  where?: Pick<LastDeploy, 'clusterId' | 'app' | 'isReleased'>,
+): Promise<void> {
+  if (source.kind === 'image') return;
+  const { kind, folder } = source;
+  const dockerfile = source.kind === 'docker' ? source.dockerfile : undefined;
+  const others = lastDeploys(services).filter((last) => last.folder !== folder || last.dockerfile !== dockerfile);
+  const all = where === undefined ? others : [{ kind, folder, dockerfile, ...where }, ...others];
+  await services.context.workspaceState.update(KEY, all.slice(0, MAX_KEPT));
   showDeployTo(services);
 }
 

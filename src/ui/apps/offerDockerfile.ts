@@ -16,7 +16,10 @@ type Item = vscode.QuickPickItem & {
 
 /** As in the `when` of the Explorer's menu. */
 const DOCKERFILE_NAME = /^(?:docker|container)file(?:$|[.-])|\.dockerfile$/i;
+const CANCEL: Item = { label: '$(close) Cancel', description: 'nothing is written' };
 const MAX_NAMED = 10;
+const ENV_NOTE =
+  'To give the app the values of an `.env` file, right-click that and choose **Set App Configuration…**.';
 
 /**
  * For a folder without a Dockerfile: shows one, and writes it if the user agrees. Undefined: there is nothing to deploy yet.
@@ -44,7 +47,7 @@ export async function offerDockerfile(
   for (;;) {
     const shown: NewFiles = draft;
     const others = drafts.filter((other) => other !== shown);
-    const items = [...named, ...writeItems(shown), ...others.map(switchItem), ...push];
+    const items = [...named, ...writeItems(shown), ...others.map(switchItem), ...push, CANCEL];
     const chosen: Item | undefined = await services.documents.showWhile('New Dockerfile', describe(shown), () =>
       choose(items, { title: `${title}. Write one for ${shown.kind}?`, placeHolder: 'See it below' }),
     );
@@ -68,23 +71,23 @@ function writeItems({ dockerignore, letIn }: NewFiles): Item[] {
 
 const switchItem = (shows: NewFiles): Item => ({ label: `$(arrow-swap) Show the one for ${shows.kind}`, shows });
 
-function describeLetIn(names: readonly string[]): string {
-  const named = names.slice(0, MAX_NAMED).map((name) => name.replaceAll(/[^\w./-]/g, '?'));
+/** `mark` stands around each name. */
+function describeLetIn(names: readonly string[], mark = ''): string {
+  const named = names.slice(0, MAX_NAMED).map((name) => `${mark}${name.replaceAll(/[^\w./-]/g, '?')}${mark}`);
   return `Your .dockerignore lets ${list(names.length > MAX_NAMED ? [...named, 'more'] : named)} into the image.`;
 }
 
-const describe = ({ dockerfile, dockerignore, letIn, notes }: NewFiles): string =>
-  [
-    ...(letIn.length === 0
-      ? []
-      : [
-          `**Warning:** \`${describeLetIn(letIn)}\` It is not changed: add \`**/.env*\` and \`**/node_modules\` to it.`,
-        ]),
+function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
+  const fenced = (language: string, text: string): string => `\`\`\`${language}\n${text}\`\`\``;
+  const advice = 'Add `**/.env*` and `**/node_modules` to it before you deploy.';
+  return [
+    `# Dockerfile for ${kind}`,
+    ...(letIn.length === 0 ? [] : [`**Warning:** ${describeLetIn(letIn, '`')} ${advice}`]),
     ...notes,
-    '## Dockerfile',
-    `\`\`\`dockerfile\n${dockerfile}\`\`\``,
-    ...(dockerignore === undefined ? [] : ['## .dockerignore', `\`\`\`ignore\n${dockerignore}\`\`\``]),
+    fenced('dockerfile', dockerfile),
+    ...(dockerignore === undefined ? [] : ['## .dockerignore', ENV_NOTE, fenced('ignore', dockerignore)]),
   ].join('\n\n');
+}
 
 /** The list comes first: without it, a deploy of the new Dockerfile would send the secrets. */
 async function write(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {

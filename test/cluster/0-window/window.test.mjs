@@ -82,8 +82,19 @@ async function tabSays(text) {
   await page.bringToFront();
 }
 
+/** What VS Code's own lists, progress bars and icons break, whatever they show. */
+const RULES_OF_VS_CODE = [
+  'aria-allowed-attr',
+  'aria-progressbar-name',
+  'aria-prohibited-attr',
+  'label-content-name-mismatch',
+];
 async function assertAccessible(part) {
-  console.log('AXE', part, JSON.stringify(await ui.accessibilityViolations(page, part)));
+  const violations = await ui.accessibilityViolations(page, part);
+  assert.deepEqual(
+    violations.filter(({ rule }) => !RULES_OF_VS_CODE.includes(rule)),
+    [],
+  );
 }
 
 async function picture(name) {
@@ -227,10 +238,10 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await explorerRow('Dockerfile').click();
     await page.locator('.monaco-editor .view-line').first().click();
     await page.keyboard.press('Control+End');
+    const line = fs.readFileSync(path.join(folder, 'Dockerfile'), 'utf8').split('\n').length;
     // Not saved.
     await page.keyboard.insertText('RUN false');
     await deployButton().click();
-    const line = fs.readFileSync(path.join(folder, 'Dockerfile'), 'utf8').replace('RUN false', '').split('\n').length;
     await ui.notification(page, `The build failed at line ${line} of the Dockerfile`);
     await ui.runWithoutNotifications(page, 'Problems: Focus on Problems View');
     const problem = page.getByRole('treeitem', { name: new RegExp(`The build failed.* at line ${line} and`) });

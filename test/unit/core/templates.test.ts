@@ -48,6 +48,7 @@ describe('A Dockerfile for a folder without one', () => {
       { ...START, 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n", '.nvmrc': 'v22.3.0\n' },
       ...['node:22-slim', 'pnpm@8\n', 'pnpm install --frozen-lockfile'],
     ],
+    'Node that reads .env': [scripts({ start: 'node --env-file=.env a.js' }), 'CMD ["node", "a.js"]'],
     'Yarn 1': [{ ...START, 'yarn.lock': '' }, 'yarn@1', 'yarn install --frozen-lockfile'],
     'Yarn 4': [
       { ...scripts({ start: 'node a.js' }, { packageManager: 'yarn@4.5.0' }), 'yarn.lock': '', '.yarnrc.yml': '' },
@@ -59,7 +60,7 @@ describe('A Dockerfile for a folder without one', () => {
       ...['RUN npm run build', 'FROM busybox', 'httpd'],
     ],
     'Flask beside a package.json': [
-      { 'requirements.txt': 'flask', 'app.py': FLASK, ...scripts({ build: 'tailwindcss' }) },
+      { 'requirements.txt': 'flask\npsycopg2-binary', 'app.py': FLASK, ...scripts({ build: 'tailwindcss' }) },
       ...['python:3.13-slim', 'pip install -r requirements.txt', 'pip install gunicorn', ' app:app"]'],
     ],
     'a factory of Flask': [
@@ -68,11 +69,11 @@ describe('A Dockerfile for a folder without one', () => {
     ],
     Django: [
       {
-        'requirements.txt': 'django',
+        'requirements.txt': 'django\npsycopg2==2.9.9',
         'runtime.txt': 'python-3.11.9',
         'manage.py': `os.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings.dev")`,
       },
-      ...['python:3.11-slim', ' shop.wsgi"]'],
+      ...['python:3.11\n', ' shop.wsgi"]'],
     ],
     'FastAPI with uv': [
       { 'pyproject.toml': '[project]\nrequires-python = "~=3.12.1"', 'uv.lock': '', 'app/main.py': 'api = FastAPI()' },

@@ -19,6 +19,8 @@ export interface PickOptions<T> extends StepInfo {
   readonly items: readonly (Choice<T> | vscode.QuickPickItem)[];
   /** Says which item is preselected. */
   readonly active?: (value: T) => boolean;
+  /** Gets the text in the filter when the user accepts. */
+  readonly onFilter?: (text: string) => void;
 }
 
 const isChoice = <T>(item: Choice<T> | vscode.QuickPickItem | undefined): item is Choice<T> =>
@@ -34,6 +36,7 @@ export async function pick<T>(options: PickOptions<T>): Promise<Outcome<T>> {
   box.activeItems = box.items.filter((item) => isChoice(item) && options.active?.(item.value) === true).slice(0, 1);
   return await showBox(box, (resolve) =>
     box.onDidAccept(() => {
+      options.onFilter?.(box.value);
       const [chosen] = box.selectedItems;
       if (isChoice(chosen)) resolve({ value: chosen.value });
     }),
@@ -51,6 +54,7 @@ export async function pickMany<T>(options: PickOptions<T>): Promise<Outcome<T[]>
   box.selectedItems = box.items.filter((item) => isChoice(item) && options.active?.(item.value) === true);
   return await showBox(box, (resolve) =>
     box.onDidAccept(() => {
+      options.onFilter?.(box.value);
       const chosen = box.selectedItems.length > 0 ? box.selectedItems : box.activeItems;
       resolve({ value: chosen.flatMap((item) => (isChoice(item) ? [item.value] : [])) });
     }),

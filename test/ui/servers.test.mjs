@@ -20,8 +20,6 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
   let window;
   let page;
   const box = () => page.locator('.quick-input-widget');
-  const picture = (name) =>
-    page.screenshot({ path: path.join(ROOT, 'test-results', 'screenshots', `servers-${name}.png`) });
 
   before(async () => {
     user = new SshHome();
@@ -44,29 +42,22 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
   it('servers are picked and typed, and a host key and a passphrase are asked once', async () => {
     await ui.runCommand(page, 'Deis: Create Cheap Cluster');
     await ui.question(page, ui.WHERE);
-    await picture('where');
     await ui.pick(page, 'My own servers');
     await ui.question(page, SERVERS);
     await box().getByText('this ProxyCommand is not supported').waitFor();
     for (const name of ['web1', 'web2']) await box().locator('.monaco-list-row').filter({ hasText: name }).click();
-    await picture('list');
     await box().getByRole('button', { name: 'OK' }).click();
     await ui.inputMessage(page, 'A cluster needs 3 to 9 servers, not 2');
     assert.equal(await box().locator('.quick-input-box input').inputValue(), 'web2, web1');
-    await picture('typed');
     await ui.answer(page, `web1, web2, no-such-user@127.0.0.1:${server.port}`);
 
     await box().getByText('Passphrase of').first().waitFor();
-    await picture('passphrase');
     assert.equal(await ui.answer(page, 'open sesame'), 'password');
     const [, fingerprint] = user.run('ssh-keygen', '-lf', path.join(jump.folder, 'host_ed25519.pub')).split(' ');
-    await ui.dialog(page).waitFor();
-    await picture('trust');
     const trust = await ui.answerDialog(page, 'Trust');
     assert.ok(trust.includes('Trust the jump host') && trust.includes(fingerprint), trust);
 
     await ui.dialog(page).filter({ hasText: "Can't use the servers" }).waitFor();
-    await picture('problems');
     // The other servers are checked too, so that all problems are in one list.
     assert.match(
       await ui.answerDialog(page, 'Change Servers'),
@@ -79,7 +70,6 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
     await box()
       .getByRole('option', { name: /Servers, web1, web2, 127\.0\.0\.1:\d+ · 1 may fail/ })
       .waitFor();
-    await picture('answers');
     assert.doesNotMatch(fs.readFileSync(user.file('known_hosts'), 'utf8'), new RegExp(`:${jump.port} `));
   });
 });

@@ -67,10 +67,13 @@ async function askForNames(
     Object.keys(server).length === 1 && hosts.some(({ name }) => name === server.host);
   // What was typed is corrected where it was typed.
   let toEdit = before.every(isListed) ? undefined : before;
+  let begun = '';
+  // A text in the filter that finds no host is the beginning of a typed server.
+  const onFilter = (text: string): void => void (begun = hosts.some(({ name }) => name.includes(text)) ? '' : text);
   for (;;) {
-    const typed = toEdit && (await typeNames(question, toEdit, { ...info, isFollowUp: true }));
+    const typed = toEdit && (await typeNames(question, toEdit, { ...info, isFollowUp: true }, begun));
     if (toEdit !== undefined && typed !== 'back') return typed;
-    const picked = await pickHosts(question, hosts, (toEdit ?? before).filter(isListed), info);
+    const picked = await pickHosts(question, hosts, (toEdit ?? before).filter(isListed), { ...info, onFilter });
     if (typeof picked !== 'object') return picked;
     toEdit = picked.value.flatMap((host) => (host === undefined ? [] : [{ host }]));
     if (!picked.value.includes(undefined) && countProblem(question, toEdit) === undefined) return { value: toEdit };
@@ -82,7 +85,7 @@ async function pickHosts(
   { min, max }: ServersQuestion,
   hosts: readonly ConfiguredHost[],
   before: readonly NamedServer[],
-  info: StepInfo,
+  info: StepInfo & { readonly onFilter: (text: string) => void },
 ): Promise<Outcome<readonly (string | undefined)[]>> {
   const items: (Choice<string | undefined> | vscode.QuickPickItem)[] = [
     { label: max === 1 ? '$(edit) Type a server…' : '$(edit) Type servers…', alwaysShow: true, value: undefined },
@@ -110,12 +113,13 @@ function typeNames(
   question: ServersQuestion,
   before: readonly NamedServer[],
   info: StepInfo,
+  begun = '',
 ): Promise<Outcome<readonly NamedServer[]>> {
   const { min, max } = question;
-  const problem = before.length === 0 ? undefined : countProblem(question, before);
+  const problem = before.length === 0 || begun !== '' ? undefined : countProblem(question, before);
   return ask<readonly NamedServer[]>({
     ...info,
-    value: formatServerList(before),
+    value: [formatServerList(before), begun].filter((text) => text !== '').join(', '),
     ...(problem !== undefined && { problem }),
     prompt: `${max === 1 ? 'A server' : `${min} to ${max} servers`} with Debian 13, as user@host:port. Add -i KEY or -J JUMP_HOST as with ssh.`,
     placeholder: max === 1 ? 'root@203.0.113.7' : 'root@203.0.113.7, root@203.0.113.8, ada@example.com:2200',

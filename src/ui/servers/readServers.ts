@@ -51,7 +51,7 @@ function readNamed(value: unknown): NamedServer {
 
 /** Also takes a whole line of `ssh-keygen -l`. */
 function readFingerprint(value: unknown): string {
-  const [found] = (typeof value === 'string' && /SHA256:[A-Za-z0-9+/]{43}(?![A-Za-z0-9+/])/.exec(value)) || [];
+  const [found] = /SHA256:[A-Za-z0-9+/]{43}(?![A-Za-z0-9+/])/.exec(typeof value === 'string' ? value : '') ?? [];
   if (found !== undefined) return found;
   throw invalidInput(`${JSON.stringify(value)} is not a fingerprint. Give it as ssh-keygen -l shows it: SHA256:…`);
 }

@@ -306,6 +306,7 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
 
   it('a server that wants more than a key says so', async (t) => {
     const sshd = await startOther(t, 'AuthenticationMethods publickey,keyboard-interactive');
-    await assert.rejects(logIn({}, at(sshd)), /asks for a password or a code/);
+    await assert.rejects(logIn({}, at(sshd)), /wants more than the key/);
+    await assert.rejects(logIn({}, at(await startOther(t, 'PubkeyAuthentication no'))), /accepts no keys/);
   });
 });

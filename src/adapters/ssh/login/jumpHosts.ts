@@ -122,7 +122,10 @@ function asSocket(channel: ClientChannel): Duplex {
   const socket = new Duplex({
     allowHalfOpen: false,
     read: () => void channel.resume(),
-    write: (chunk: Buffer, _, done) => void (channel.writable ? channel.write(chunk, () => done()) : done()),
+    write: (chunk: Buffer, _, done) => {
+      if (channel.writable) channel.write(chunk, () => done());
+      else done();
+    },
     final: (done) => {
       channel.eof();
       done();

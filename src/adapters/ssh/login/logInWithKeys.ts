@@ -54,10 +54,10 @@ export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Trans
     } catch (error) {
       // The server has begun to block this computer.
       if (ClusterError.is(error, 'sshUnreachable') && rejections > 0) break;
-      // Before a key was offered, it is a jump host that failed.
-      if (!ClusterError.is(error, 'sshAuthFailed') || offer.last === undefined) throw error;
+      // Before the login has begun, it is a jump host that failed.
+      if (!ClusterError.is(error, 'sshAuthFailed') || !offer.hasBegun) throw error;
     }
-    if (offer.otherMethods !== undefined) throw needsMoreThanKey(hop, offer.otherMethods);
+    if (!offer.takesKeys || (offer.isSigned && !offer.isUnsigned)) throw needsMoreThanKey(hop, offer);
     const unsigned = offer.isUnsigned ? offer.last : undefined;
     for (const key of before.filter((one) => !keys.includes(one) && one !== unsigned)) {
       rejected.push(key);
@@ -96,11 +96,8 @@ function noKey(hop: SshHop, rejected: readonly UserKey[], problems: readonly str
   return new ClusterError(sentences.join(' '), { code: 'sshAuthFailed' });
 }
 
-function needsMoreThanKey(hop: SshHop, methods: readonly string[]): ClusterError {
-  const wanted = methods.some((name) => /^(?:password|keyboard-interactive)$/.test(name));
-  return new ClusterError(
-    `SSH login as ${describeHop(hop)} failed: it ${wanted ? 'asks for a password or a code' : 'accepts no keys'}. ` +
-      'Allow the login with a key alone.',
-    { code: 'sshAuthFailed' },
-  );
+function needsMoreThanKey(hop: SshHop, { takesKeys }: Offer): ClusterError {
+  const cause = takesKeys ? 'wants more than the key, such as a password or a code' : 'accepts no keys';
+  const message = `SSH login as ${describeHop(hop)} failed: it ${cause}. Allow the login with a key alone.`;
+  return new ClusterError(message, { code: 'sshAuthFailed' });
 }

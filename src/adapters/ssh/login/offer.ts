@@ -10,8 +10,11 @@ export class Offer {
   last: UserKey | undefined;
   /** The server wants `last`, but it is locked or the agent refused to sign. */
   isUnsigned = false;
-  /** The server's other ways to log in, if no key is among them. */
-  otherMethods: readonly string[] | undefined;
+  /** The server has accepted a key. If the login fails, it wants more than that. */
+  isSigned = false;
+  /** False while the server has not asked who logs in. */
+  hasBegun = false;
+  takesKeys = true;
   #count = 0;
 
   constructor(
@@ -20,15 +23,22 @@ export class Offer {
   ) {}
 
   readonly handler: AuthHandlerMiddleware = (methods: readonly string[] | null, _, next) => {
-    if (methods !== null && !methods.includes('publickey')) this.otherMethods = methods;
+    const { username } = this;
+    if (!this.hasBegun) {
+      this.hasBegun = true;
+      // The answer lists the server's methods, and counts as no attempt.
+      next({ type: 'none', username });
+      return undefined;
+    }
+    this.takesKeys = methods?.includes('publickey') ?? true;
     const key = this.waiting[0];
-    if (key?.publicKey === undefined || this.#count === KEYS_PER_CONNECTION || this.otherMethods !== undefined) {
+    if (key?.publicKey === undefined || this.#count === KEYS_PER_CONNECTION || !this.takesKeys) {
       return false; // Ends the login. ssh2's types lack it.
     }
     this.#count += 1;
     this.last = this.waiting.shift();
-    const agent = new OneKey(key.publicKey, key, () => (this.isUnsigned = true));
-    next({ type: 'agent', username: this.username, agent });
+    const agent = new OneKey(key.publicKey, key, (isSigned) => (this[isSigned ? 'isSigned' : 'isUnsigned'] = true));
+    next({ type: 'agent', username, agent });
     return undefined;
   };
 }
@@ -38,7 +48,7 @@ class OneKey extends ssh2.BaseAgent<ParsedKey> {
   constructor(
     private readonly publicKey: ParsedKey,
     private readonly key: UserKey,
-    private readonly onUnsigned: () => void,
+    private readonly onSign: (isSigned: boolean) => void,
   ) {
     super();
   }
@@ -49,7 +59,7 @@ class OneKey extends ssh2.BaseAgent<ParsedKey> {
 
   override sign(_: ParsedKey, data: Buffer, options: SigningRequestOptions | SignCallback, done?: SignCallback): void {
     const finish: SignCallback = (error, signature) => {
-      if (signature === undefined) this.onUnsigned();
+      this.onSign(signature !== undefined);
       done?.(error, signature);
     };
     if ('block' in this.key) finish(new Error('The key is locked.'));

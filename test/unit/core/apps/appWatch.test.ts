@@ -31,7 +31,7 @@ describe('The apps that the tree shows', () => {
     watch = new AppWatch({
       // Nothing else of the snapshot and the run is used.
       clusters: () => [{ id: 'c', platform: { state: 'complete' }, units }] as unknown as ClusterSnapshot[],
-      open: () => Promise.resolve({ platform: { apps } } as never),
+      open: () => Promise.resolve({ platform: { apps }, provider: {}, journal: { data: { nodes: [] } } } as never),
       time,
       log: silentLog,
       onDidChange: () => (changes += 1),

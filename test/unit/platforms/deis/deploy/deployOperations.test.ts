@@ -50,7 +50,7 @@ describe('A deploy', () => {
   let push: (signal: AbortSignal, write: (text: string) => void) => Promise<number>;
   let changes: string[] = [];
   const deployTools = {
-    folders: { readText: () => Promise.resolve('FROM nginx\nRUN make\n') },
+    folders: { withDockerfile: () => ({ readText: () => Promise.resolve('FROM nginx\nRUN make\n') }) },
     git: {
       read: () => Promise.resolve({ hasCommits: true, changes }),
       push: (_push: unknown, signal: AbortSignal, write: (text: string) => void) => push(signal, write),

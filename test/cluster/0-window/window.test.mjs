@@ -272,6 +272,8 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await tabSays('The next answer is 42, cheap and cheerful');
     await tab.close();
     await ui.openContainer(page, 'Deis');
+    await ui.expand(page, VIEW, 'Apps');
+    await ui.expand(page, VIEW, 'shop');
     await rowSays('Releases', /v3\b/);
   });
 

@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
+import { obstacle } from '../../src/core/model/obstacles';
+import type { ServerLogin } from '../../src/core/model/serverLogin';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { Operator } from '../../src/core/operator';
+import { readArguments } from '../../src/ui/arguments';
+import type { Services } from '../../src/ui/calls/services';
+import { addNode } from '../../src/ui/commands/addNode';
+import { replaceNode } from '../../src/ui/commands/replaceNode';
+import { LazyOperator } from '../../src/ui/lazyOperator';
+import { Target } from '../../src/ui/target';
+import { DEIS } from '../software';
+import { partOf } from './partOf';
+import { answerBoxes } from './window';
+
+const cluster: ClusterSnapshot = {
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'servers',
+  state: 'atRisk',
+  summary: '',
+  nodes: [{ name: 'deis-2', dropletId: 2, state: 'unreachable', etcd: 'follower' }],
+  units: [],
+  missingUnits: [],
+  software: DEIS,
+  steps: [],
+  cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
+};
+
+const loginTo = (host: string): ServerLogin => ({
+  ...{ name: host, host, port: 22, user: 'ada' },
+  ...{ keyFiles: [], identitiesOnly: false, hostKeys: [], jumps: [] },
+});
+
+describe('Another server for a cluster', () => {
+  const { showQuickPick } = vscode.window;
+  let done: string[];
+  let plans: string[];
+  let arriving: ServerLogin | undefined;
+  let boxes: ReturnType<typeof answerBoxes>;
+
+  const change = (node: string, server: ServerLogin | undefined) => {
+    done.push(`${node} on ${server?.name}`);
+    return Promise.resolve({ cluster, node });
+  };
+  const operator = partOf<Operator>({
+    snapshots: () => [cluster],
+    refresh: () => Promise.resolve(),
+    onDidChange: () => ({ dispose: () => undefined }),
+    dns: partOf<Operator['dns']>({ changedRecords: () => [], danglingRecords: () => [] }),
+    servers: {
+      listHosts: () => Promise.resolve([]),
+      arriving: () => arriving,
+      logIn: (servers) => Promise.resolve({ logins: servers.map(({ host }) => loginTo(host)), problems: [] }),
+    },
+    members: partOf<Operator['members']>({
+      forecast: () => Promise.resolve({ node: 'deis-4', sentence: '1 may fail.', routersLost: 0 }),
+      previewServer: (_, { name }) =>
+        Promise.resolve({
+          obstacles: name === 'small' ? [obstacle('small has too little memory.')] : [],
+          markdown: `# Plan\n\nChanges on ${name}`,
+        }),
+      add: (_id, _context, server) => change('deis-4', server),
+      replace: (_id, node, _context, server) => change(node, server),
+    }),
+  });
+  const services = (): Services =>
+    partOf<Services>({
+      operator: new LazyOperator(
+        () => Promise.resolve(operator),
+        () => Promise.resolve(true),
+      ),
+      documents: partOf<Services['documents']>({
+        async showWhile(_, markdown, ask) {
+          plans.push(markdown);
+          return await ask();
+        },
+      }),
+    });
+  /** `index`: the item that is chosen in each list. */
+  const answer = (index: number, ...answers: string[]): void => {
+    boxes = answerBoxes(...answers);
+    Object.assign(vscode.window, { showQuickPick: (items: unknown[]) => Promise.resolve(items[index]) });
+  };
+  const onCluster = { by: 'user', target: new Target(cluster.id) } as const;
+
+  beforeEach(() => void ([done, plans, arriving] = [[], [], undefined]));
+  afterEach(() => {
+    boxes.restore();
+    Object.assign(vscode.window, { showQuickPick });
+  });
+
+  it('Replace Node asks for a server until one passes the checks, and shows its plan', async () => {
+    answer(0, 'one, two', 'small', 'Choose Another Server', 'large');
+
+    await replaceNode(services(), { by: 'user', target: new Target(cluster.id, 'deis-2') });
+
+    assert.deepEqual(boxes.shown[0]?.complaints, ['Name one server.']);
+    assert.match(boxes.shown[1]?.text ?? '', /Can't use small: 1 problem\n.*too little memory/);
+    assert.match(plans.join(), /old server is not deleted[^]*1 may fail[^]*Changes on large/);
+    assert.deepEqual(done, ['deis-2 on large']);
+  });
+
+  it('Add Node changes nothing if the plan is cancelled', async () => {
+    answer(1, 'large');
+    await addNode(services(), onCluster);
+    assert.deepEqual([plans.length, done], [1, []]);
+  });
+
+  it('Add Node offers the server of an interrupted change', async () => {
+    arriving = loginTo('earlier');
+    answer(0);
+    await addNode(services(), onCluster);
+    assert.deepEqual(done, ['deis-4 on earlier']);
+  });
+
+  it('a program names the server, and is not asked', async () => {
+    answer(0);
+    const add = (more: object) =>
+      addNode(services(), { by: 'program', args: readArguments({ cluster: cluster.id, confirmed: true, ...more }) });
+
+    await assert.rejects(add({}), /"server" is missing/);
+    await add({ server: { host: 'large', port: 2200 } });
+
+    assert.deepEqual([done, boxes.shown], [['deis-4 on large'], []]);
+  });
+});

@@ -44,7 +44,10 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
   return {
     async update(clusterId, context, nodeName) {
       await deps.observer.refresh(clusterId);
-      const leader = parts.snapshotOf(clusterId).nodes.find((node) => voteOf(node) === 'leader')?.name;
+      const { nodes } = parts.snapshotOf(clusterId);
+      const leader = nodes.find((node) => voteOf(node) === 'leader')?.name;
+      const mayBeDone = (name: string): boolean =>
+        nodeName === undefined && !nodes.some((node) => node.name === name && node.upkeep?.isRebootDue === true);
       const outcome: Outcome = { updated: [], skipped: [] };
       try {
         await jobs.run({
@@ -61,7 +64,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
             const updates = checkUpdate(journal.data, platform);
             const all = orderNodes(journal.data, leader);
             const names = nodeName === undefined ? all : [nodeNamed({ clusterId, journal }, nodeName).name];
-            const steps = names.map((name) => nodeStep(name, { platform, updates, outcome }, nodeName === undefined));
+            const steps = names.map((name) => nodeStep(name, { platform, updates, outcome }, mayBeDone(name)));
             return [beginStep(updates), ...steps, finishStep(nodeName)];
           },
         });
@@ -122,12 +125,12 @@ const note = (run: Run, edit: (update: NonNullable<Journal['nodeUpdate']>) => vo
 const nodeStep = (
   name: string,
   { platform, updates, outcome }: { platform: Platform; updates: NodeUpdates; outcome: Outcome },
-  isOneOfAll: boolean,
+  mayBeDone: boolean,
 ): Step => ({
   id: `update.${name}`,
   title: `Update ${name}`,
   observe(run) {
-    const isDone = isOneOfAll && run.journal.data.nodeUpdate?.done.includes(name) === true;
+    const isDone = mayBeDone && run.journal.data.nodeUpdate?.done.includes(name) === true;
     if (isDone) outcome.updated.push(name);
     return Promise.resolve(isDone);
   },

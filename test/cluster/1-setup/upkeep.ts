@@ -87,7 +87,7 @@ async function underRequests(
   return failures;
 }
 
-/** `down` is off. Gives the nodes that were updated. */
+/** The nodes in `down` are off. */
 export async function updatesNodes(cluster: OpenCluster, down: readonly string[]): Promise<void> {
   const { operator, id } = cluster;
   const names = (await living(cluster)).map(({ name }) => name);
@@ -108,7 +108,7 @@ export async function updatesNodes(cluster: OpenCluster, down: readonly string[]
     assert.deepEqual([updated, skipped], [names, down]);
   });
 
-  assert.deepEqual(failures, []);
+  assert.deepEqual([...new Set(failures)], []);
   await assertInstalled(cluster, 3);
   await assertAvailable(cluster);
   await assertUpkeep(cluster, () => undefined);

@@ -50,7 +50,7 @@ const findNodesToInstall = (run: Run): Promise<string[]> =>
   nodesLacking(run, async (node) => {
     const status = await readStatus(node, run.signal);
     const isNewer = status.agent.version > VERSION;
-    const isWhole = Object.values(status.parts).every(Boolean) && status.upkeep?.missingPackages.length === 0;
+    const isWhole = Object.values(status.parts).every(Boolean) && (status.upkeep?.missingPackages ?? []).length === 0;
     return isNewer || (isWhole && !(await isOutdated(status)));
   });
 

@@ -8,6 +8,7 @@ import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
+import type { NodeUpdates } from '../../../../src/core/ports/nodeUpdates';
 
 const TINY: ClusterSpec = {
   ...SPEC,
@@ -26,9 +27,18 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
   const ignore = (): void => undefined;
   const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const openProvider = () => Promise.resolve(world.provider);
+  const installed: string[] = [];
+  let broken = '';
+  const updates: NodeUpdates = {
+    prepare: () => Promise.resolve(),
+    whileDrained: (_run, _name, work) => work(() => Promise.resolve()),
+    install: (_run, name) =>
+      name === broken ? Promise.reject(new Error('No mirror.')) : Promise.resolve(void installed.push(name)),
+    waitUntilServing: () => Promise.resolve(),
+  };
   const operator = await createOperator({
     openProvider,
-    platformOf: () => world.platform,
+    platformOf: () => ({ ...world.platform, updates }),
     accountOf: () => assert.fail('This provider has no accounts.'),
     deployTools: unused('deployTools'),
     userTools: unused('userTools'),
@@ -80,6 +90,16 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.equal(await look(), HEALTHY);
   });
 
+  await story.test('updates the leader last, continues after a failure, and begins anew when repeated', async () => {
+    const order = ['tiny-2', 'tiny-3', 'tiny-4', 'tiny-5', 'tiny-1'];
+    broken = 'tiny-4';
+    await assert.rejects(operator.updates.update(id, context), /No mirror/);
+    broken = '';
+    assert.deepEqual((await operator.updates.update(id, context)).updated, order.toSorted());
+    await operator.updates.update(id, context);
+    assert.deepEqual(installed.splice(0), [...order, ...order]);
+  });
+
   await story.test('takes no node for deleted while Docker is set to another engine', async () => {
     const own = [...world.machines];
     world.machines.clear();
@@ -108,6 +128,8 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     await operator.nodes.power(id, 'tiny-2', 'power_off', context);
     assert.equal(await look(), 'atRisk: 3 of 5 club members are up; none may fail');
     await assert.rejects(operator.members.replace(id, 'tiny-3', context), /club would lose its majority/);
+    await assert.rejects(operator.updates.update(id, context), /would break the quorum/);
+    assert.deepEqual(installed, []);
 
     await operator.members.replace(id, 'tiny-2', context);
 

@@ -7,6 +7,7 @@ import { nodesWithRouter } from '../../../../../src/core/model/routers';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
 import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
 import { Bench } from '../../../core/watch/bench';
+import type { UpkeepStatus } from '../../../../../src/agent/upkeepProtocol';
 
 const bench = new Bench();
 const NUMBERS = [1, 2, 3, 4, 5];
@@ -21,6 +22,7 @@ class Agents {
   withoutRouter: number | undefined;
   withoutAgent: number | undefined;
   isElecting = false;
+  upkeep: Record<number, Partial<UpkeepStatus>> = {};
   calls = 0;
 
   answer(i: number, call: string): unknown {
@@ -56,6 +58,7 @@ class Agents {
       containers: this.#containers(i),
       missingImages: 0,
       disk: { freeBytes: 1, totalBytes: 1 },
+      upkeep: { isRebootDue: false, isDiskFull: false, missingPackages: [], ...this.upkeep[i] },
     };
   }
 }
@@ -103,6 +106,20 @@ describe('Watching a Swarm cluster', () => {
     agents.home = 4;
     await bench.nextLook();
     assert.deepEqual(processes(), ['shop_v2.web.1.service deis-4']);
+  });
+
+  it('a reboot that is due is no trouble; a drain and a full disk are', async () => {
+    agents.upkeep = { 1: { isRebootDue: true } };
+    await bench.nextLook();
+    assert.deepEqual([bench.node('deis-1').upkeep, bench.cluster.state], [{ isRebootDue: true }, 'healthy']);
+
+    agents.upkeep = { 2: { turn: { address: '10.0.0.2', purposes: ['reboot'], drains: true } } };
+    await bench.nextLook();
+    assert.deepEqual([bench.node('deis-1').upkeep, bench.cluster.trouble], [undefined, 'drained: deis-2']);
+
+    agents.upkeep = { 3: { isDiskFull: true } };
+    await bench.nextLook();
+    assert.equal(bench.cluster.trouble, 'the disk is full on deis-3');
   });
 
   it('a process that runs nowhere is missing, and is no trouble of the cluster', async () => {

@@ -11,6 +11,7 @@ import { realTime, type UserTime } from '../watch/pollInterval';
 import { hasFinished } from './finishedSetup';
 import type { OperatorParts } from './operatorParts';
 import { followMover } from './addressToken';
+import type { Run } from '../ports/step';
 
 /** Two API calls each time: 720 an hour, of the 5,000 that DigitalOcean allows a token. */
 const INTERVAL_MS = 10_000;
@@ -69,18 +70,24 @@ export class AddressKeeper implements Disposable {
     return [holder?.state, holder?.lacksQuorum, nodesWithRouter(cluster).some((node) => node === holder)].join();
   }
 
+  async #move(run: Run): Promise<void> {
+    const ip = await readReservedIp(run);
+    if (ip === undefined || ip.isLocked) return;
+    // While all droplets exist, the user has unassigned it. Repair Cluster undoes that.
+    if (ip.dropletId === undefined && (await readDroplets(run)).length === dropletIds(run.journal.data).length) return;
+    if (await moveIfLost(run, ip)) void this.parts.deps.observer.refresh(run.clusterId).catch(() => undefined);
+  }
+
   async #look(clusterId: string, lifetime: AbortSignal): Promise<void> {
     const { deps, operations, jobs } = this.parts;
     try {
       await operations.beside(clusterId, lifetime, async (signal) => {
         const run = await jobs.open(clusterId, signal);
-        if (await followMover(this.parts, run)) return;
-        const ip = await readReservedIp(run);
-        if (ip === undefined || ip.isLocked) return;
-        // While all droplets exist, the user has unassigned it. Repair Cluster undoes that.
-        if (ip.dropletId === undefined && (await readDroplets(run)).length === dropletIds(run.journal.data).length)
-          return;
-        if (await moveIfLost(run, ip)) void deps.observer.refresh(clusterId).catch(() => undefined);
+        // Asking the nodes is slow while some are dead, so it comes first only if they should do the move.
+        const movesByItself = run.journal.data.reservedIp?.movesByItself === true;
+        if (movesByItself && (await followMover(this.parts, run))) return;
+        await this.#move(run);
+        if (!movesByItself) await followMover(this.parts, run);
       });
       this.#failures.delete(clusterId);
     } catch (error) {

@@ -67,7 +67,7 @@ async function underRequests(
   const ended = new AbortController();
   let [progress, sent] = ['', 0];
   const visitors = (await living(cluster)).map(async ({ name, publicAddress = '' }) => {
-    const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for|Moving)`).test(progress);
+    const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);
     while (!ended.signal.aborted) {
       if (!mayBeDown()) {
         sent += 1;
@@ -91,7 +91,7 @@ async function underRequests(
 export async function updatesNodes(cluster: OpenCluster, down: readonly string[]): Promise<void> {
   const { operator, id } = cluster;
   const names = (await living(cluster)).map(({ name }) => name);
-  await offer(cluster, 3, 'true');
+  await offer(cluster, 4, 'true');
 
   const failures = await underRequests(cluster, async (report) => {
     const cancel = new AbortController();
@@ -109,16 +109,16 @@ export async function updatesNodes(cluster: OpenCluster, down: readonly string[]
   });
 
   assert.deepEqual([...new Set(failures)], []);
-  await assertInstalled(cluster, 3);
+  await assertInstalled(cluster, 4);
   await assertAvailable(cluster);
   await assertUpkeep(cluster, () => undefined);
 }
 
 export async function showsFailedUpdates(cluster: OpenCluster): Promise<void> {
-  const [{ name } = { name: '' }] = await living(cluster);
-  await cluster.onNode(name, 'sudo', 'sh', '-c', OFFER, 'sh', '4', 'false');
+  const name = (await living(cluster)).at(-1)?.name ?? '';
+  await cluster.onNode(name, 'sudo', 'sh', '-c', OFFER, 'sh', '3', 'false');
   await assert.rejects(cluster.onNode(name, 'sudo', 'systemctl', 'start', 'deis-update'));
-  const [node] = await living(cluster);
+  const node = (await living(cluster)).at(-1);
   assert.equal(node?.upkeep?.updateFailure?.reason, "apt failed: probe can't be installed");
 }
 

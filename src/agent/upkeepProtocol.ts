@@ -35,7 +35,7 @@ const Droplets = v.record(Address, v.pipe(v.number(), v.safeInteger(), v.minValu
 
 /** The token must not cross a network in the clear. */
 const isSafe = ({ protocol, hostname }: URL): boolean =>
-  protocol === 'https:' || (protocol === 'http:' && /^(127(\.\d+){3}|localhost|\[::1\])$/.test(hostname));
+  protocol === 'https:' || (protocol === 'http:' && /^(127\.\d+\.\d+\.\d+|localhost|\[::1\])$/.test(hostname));
 
 export const MoverSettings = v.object({
   ip: Address,

@@ -20,5 +20,5 @@ export async function callOwnAgent<Name extends CallName>(name: Name, input: Inp
   });
   const event = v.parse(JobEvent, await readJson(reply));
   if (event.event === 'error') throw new AgentError(event.code, event.message);
-  return v.parse(CALLS[name].result, event.event === 'done' ? event.result : undefined) as Result<Name>;
+  return v.parse(CALLS[name].result, event.event === 'done' ? event.result : undefined);
 }

@@ -47,7 +47,9 @@ async function upgrade(address: string, packages: readonly string[]): Promise<vo
   let renewed: Promise<unknown> | undefined;
   try {
     await waitForTurn(turn);
-    renewing = setInterval(() => (renewed = callOwnAgent('takeTurn', turn).catch(() => undefined)), TURN.renewMs);
+    renewing = setInterval(() => {
+      renewed = callOwnAgent('takeTurn', turn).catch(() => undefined);
+    }, TURN.renewMs);
     log(`Upgrading ${packages.join(', ')}`);
     await finishInstalls();
     await aptGet(...UPGRADE);

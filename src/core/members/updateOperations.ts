@@ -164,5 +164,5 @@ const finishStep = (nodeName: string | undefined): Step => ({
   title: 'Update the records',
   observe: ({ journal: { data } }) =>
     Promise.resolve(data.nodeUpdate?.done.some((name) => nodeName !== undefined && name !== nodeName) ?? true),
-  apply: (run) => run.journal.change((journal) => void delete journal.nodeUpdate),
+  apply: (run) => run.journal.change((journal) => delete journal.nodeUpdate),
 });

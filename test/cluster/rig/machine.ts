@@ -82,6 +82,8 @@ export class Machine {
     this.#ended = new Promise((resolve) => {
       child.once('exit', (code) => {
         this.#running = undefined;
+        // The kernel keeps the old cards for a while. The next boot would find its addresses taken, and wait two minutes.
+        unplug(port);
         resolve();
         if (!running.isOrdered) this.onEnd(code === REBOOT ? 'reboot' : 'poweroff');
       });
@@ -91,7 +93,7 @@ export class Machine {
   /** The plug is pulled: the links go first, so that no peer hears of it. */
   async powerOff(): Promise<void> {
     const port = this.#running?.port;
-    if (port !== undefined) for (const card of [0, 1]) spawnSync('ip', ['link', 'set', `${port}-${card}`, 'down']);
+    if (port !== undefined) unplug(port);
     await this.#end('SIGKILL');
   }
 
@@ -132,6 +134,10 @@ function networkConfig({ public: { v4: outer }, private: { v4: inner } }: Addres
       eth1: { addresses: [`${inner.address}/${inner.bits}`] },
     },
   });
+}
+
+function unplug(port: string): void {
+  for (const card of [0, 1]) spawnSync('ip', ['link', 'set', `${port}-${card}`, 'down']);
 }
 
 const relayFiles = (port: number): Record<string, string> => ({

@@ -17,8 +17,12 @@ const dropletsOf = ({ journal: { data } }: Run) => ({
 });
 
 export const swarmAddressMover: AddressMover = {
-  give: async (run, access) => void (await callCluster(run, 'giveAddressToken', { ...dropletsOf(run), ...access })),
-  withdraw: async (run) => void (await callCluster(run, 'withdrawAddressToken', {})),
+  async give(run, access) {
+    await callCluster(run, 'giveAddressToken', { ...dropletsOf(run), ...access });
+  },
+  async withdraw(run) {
+    await callCluster(run, 'withdrawAddressToken', {});
+  },
   read: (run) =>
     onAnyNode(run, async (node, name) => {
       const { members, mover } = await readStatus(node, run.signal);
@@ -40,7 +44,9 @@ async function knowsDroplets(run: Run): Promise<boolean> {
   );
 }
 
-const tellDroplets = async (run: Run): Promise<void> => void (await callCluster(run, 'setDroplets', dropletsOf(run)));
+async function tellDroplets(run: Run): Promise<void> {
+  await callCluster(run, 'setDroplets', dropletsOf(run));
+}
 
 export const tellDropletsStep: Step = {
   id: 'tellDroplets',

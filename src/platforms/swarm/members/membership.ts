@@ -73,7 +73,10 @@ const leaveStep = (name: string): Step => ({
     const isLiving = members.some(
       ({ address, state, answers }) => address === leavingOf(run)?.privateAddress && state === 'ready' && answers,
     );
-    if (!isLiving || upkeep === undefined) return await removeMembers(run, name);
+    if (!isLiving || upkeep === undefined) {
+      await removeMembers(run, name);
+      return;
+    }
     await inTurn(run, name, 'leave', async (drain) => {
       // An app that does not start elsewhere must not keep the node from leaving.
       await drain().catch((error: unknown) => {

@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
 import { clusterTag } from '../model/cluster';
 import { wildcardDomain } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -26,8 +26,14 @@ const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
  */
 export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port: number): Promise<GitAddress[]> {
   const { computer, names } = run.provider;
-  const addresses = addressesOf(cluster);
+  // A push would reach the server's own sshd, and known_hosts would get a wrong key for it.
+  const taken = run.journal.data.nodes.filter(({ login }) => login?.port === port).map((node) => node.publicAddress);
+  const addresses = addressesOf(cluster).filter((address) => !taken.includes(address));
   const [first] = addresses;
+  if (first === undefined && taken.length > 0)
+    throw invalidInput(
+      `The servers of ${cluster.name} use port ${port} for SSH, so they take no git push. Run Deploy App.`,
+    );
   if (first === undefined)
     throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });
   const direct = addresses.map((host) => ({ host, port }));

@@ -1,7 +1,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { isOnComputer, isPublic } from '../../core/model/cluster';
+import { isOnComputer, isOnServers, isPublic } from '../../core/model/cluster';
 import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
@@ -41,7 +41,9 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   log.info(`Exported access to ${id}`);
   void vscode.window.showInformationMessage(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +
-      'Together they give access to every node, so send them separately.',
+      (isOnServers(found.cluster)
+        ? 'Your SSH keys are not in the file: that computer needs one at the same path, or in its agent.'
+        : 'Together they give access to every node, so send them separately.'),
   );
 };
 
@@ -49,7 +51,7 @@ async function askForNewPassphrase(name: string): Promise<string | undefined> {
   const title = `Export Access to ${name}`;
   const first = await askPassphrase({
     title: `${title} (1 of 2)`,
-    prompt: 'Choose a passphrase. It encrypts the file, which contains the private SSH key of the nodes.',
+    prompt: "Choose a passphrase. It encrypts the file, which contains the cluster's records and keys.",
     check: () => undefined,
   });
   if (first === undefined) {

@@ -55,6 +55,6 @@ async function findStart(
   return found?.cluster.id;
 }
 
-/** The preselected answers of Create Cheap Cluster. */
+/** The guide's cluster. Unlike that of the wizard, it has no reserved IP. */
 const guideSpec = async (core: Operator): Promise<ClusterSpec> =>
   await readSpec(readArguments({ provider: 'practice', confirmed: true }), core);

@@ -52,12 +52,15 @@ export async function chooseServer(question: ServerQuestion): Promise<ServerLogi
   const { operator, cluster, title } = question;
   const arriving = operator.servers.arriving(cluster.id);
   if (arriving !== undefined) {
+    // Add Node undoes nothing, and its server may already be changed.
+    const isAdd = question.replaced === undefined;
     const items = [
       { label: `$(debug-continue) Continue with ${arriving.name}`, description: describeLogin(arriving) },
-      { label: '$(server) Choose Another Server…' },
+      ...(isAdd ? [] : [{ label: '$(server) Choose Another Server…' }]),
     ];
-    const chosen = await choose(items, { title, placeHolder: 'The last change was interrupted' });
-    if (chosen !== items[1]) return chosen && arriving;
+    const placeHolder = `The last change was interrupted${isAdd ? '. To use another server, first remove the new node' : ''}`;
+    const chosen = await choose(items, { title, placeHolder });
+    if (chosen === undefined || chosen === items[0]) return chosen && arriving;
   }
   for (let before: readonly ServerLogin[] | undefined; ;) {
     const answer = await askForServers(

@@ -13,9 +13,14 @@ const nodes = (['off', 'ready', 'gone'] as const).map((state, index): NodeSnapsh
 }));
 const reservedIp = { address: '192.0.2.9', state: 'assigned', movesByItself: false } as const;
 
-async function hostsOf(changes: Partial<ClusterSnapshot>, resolved: string[] = []): Promise<string[]> {
+async function hostsOf(
+  changes: Partial<ClusterSnapshot>,
+  resolved: string[] = [],
+  sshAt2222: string[] = [],
+): Promise<string[]> {
+  const journal = { data: { nodes: sshAt2222.map((publicAddress) => ({ publicAddress, login: { port: 2222 } })) } };
   const names = { resolve: () => Promise.resolve(resolved) };
-  const run = { provider: { names }, signal: new AbortController().signal } as unknown as Run;
+  const run = { provider: { names }, journal, signal: new AbortController().signal } as unknown as Run;
   return (await findGitAddresses(run, { nodes, ...changes } as ClusterSnapshot, 2222)).map(({ host }) => host);
 }
 
@@ -34,5 +39,11 @@ describe('The host of a git remote', () => {
   it('is a node that is up, if the name is that of one node and there is no reserved IP', async () => {
     const cluster = { domain: '192-0-2-0.sslip.io', reservedIp: { ...reservedIp, state: 'deleted' } } as const;
     assert.deepEqual(await hostsOf(cluster, ['192.0.2.0']), ['192.0.2.1', '192.0.2.0']);
+  });
+
+  it('is never a server whose own sshd has the port, or a name that leads to one', async () => {
+    const both = ['192.0.2.0', '192.0.2.1'];
+    assert.deepEqual(await hostsOf({ domain: 'example.com' }, both, ['192.0.2.1']), ['192.0.2.0']);
+    await assert.rejects(hostsOf({}, [], both), /use port 2222 for SSH/);
   });
 });

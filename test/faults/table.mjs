@@ -5,9 +5,9 @@ import { FAILURES } from './cells.mjs';
 const row = (cells) => `| ${cells.join(' | ')} |`;
 const hasFailed = ({ problem }) => problem !== undefined;
 
-const METHOD = `# Fault tests
+const METHOD = `## Create, replace and destroy
 
-\`npm run faults\` breaks create, replace and destroy of a Deis V1 cluster, with the shipped bundle against the practice cloud. \`--table FILE\` writes this page.
+\`npm run faults\` breaks create, replace and destroy of a Deis V1 cluster, with the shipped bundle against the practice cloud. \`--table FILE\` writes this section.
 
 - **create, replace, destroy:** each run breaks one call that changes the account, or one step that asks the account or the nodes, with each failure that applies: ${FAILURES.join(', ')}. A step that only reads the account gets one failure of each sort. A run in which nothing broke counts as failed.
 - **killed:** the window's process is killed at a random moment.

@@ -45,12 +45,18 @@ export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string
   verify: unverified, // `apply` has waited until the account no longer shows it.
 });
 
-const notDeleted = (address: string | undefined, areBilled: boolean, cause: unknown): ClusterError =>
-  new ClusterError(
+function notDeleted(address: string | undefined, areBilled: boolean, cause: unknown): ClusterError {
+  // Such a token can't see that the user has deleted the address either.
+  const lacksScope = ClusterError.is(cause, 'tokenForbidden');
+  const advice = lacksScope
+    ? 'Set a token with the reserved_ip scopes, then run Destroy Cluster again.'
+    : 'Run Destroy Cluster again, or first delete the reserved IP in the control panel.';
+  return new ClusterError(
     `The reserved IP ${address ?? 'of the cluster'} could not be deleted (${messageOf(cause)}). It would be billed without its droplet, so the ` +
-      `droplets were kept${areBilled ? ' and are still billed' : ''}. Run Destroy Cluster again, or first delete the reserved IP in the control panel.`,
-    { code: 'stillBilled', remedy: ClusterError.is(cause, 'tokenForbidden') ? 'setToken' : 'destroyCluster', cause },
+      `droplets were kept${areBilled ? ' and are still billed' : ''}. ${advice}`,
+    { code: 'stillBilled', remedy: lacksScope ? 'setToken' : 'destroyCluster', cause },
   );
+}
 
 /** Resolves with the address if the user has given it to another droplet. */
 async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undefined> {

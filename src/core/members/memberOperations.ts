@@ -241,7 +241,8 @@ async function adviseOnAddress(run: Run, name: string, oldAddress: string): Prom
   if (domain === undefined || newAddress === oldAddress) {
     return undefined;
   }
-  const isDomainDead = domain.includes(oldAddress) || domain.includes(oldAddress.replaceAll('.', '-'));
+  // Whole numbers only: a reserved IP that ends in 25 is not the node's that ends in 2.
+  const isDomainDead = `-${domain}-`.replaceAll('.', '-').includes(`-${oldAddress.replaceAll('.', '-')}-`);
   const moved = { oldAddress, isDomainDead, ...(newAddress === undefined ? {} : { newAddress }) };
   if (isDomainDead) {
     return {

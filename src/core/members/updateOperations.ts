@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../cluster/operatorParts';
-import { readMemberStatus } from '../machines/memberStatus';
+import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
 import { powerPlan } from '../machines/powerSteps';
@@ -93,8 +93,7 @@ function orderNodes({ nodes, nodeUpdate }: Readonly<Journal>, leader: string | u
 
 const isUp = async (run: Run, name: string): Promise<boolean> => (await readMemberStatus(run)).inQuorum.includes(name);
 
-async function ensureSpare(run: Run, name: string): Promise<void> {
-  const status = await readMemberStatus(run);
+function ensureSpare(status: MemberStatus, name: string): void {
   const forecast = forecastPowerOff(status, name);
   if (forecast.breaksQuorum) throw refuseToBreakQuorum(status, name, forecast);
 }
@@ -112,9 +111,9 @@ const beginStep = (updates: NodeUpdates): Step => ({
       run.report(`Waiting for ${current}`);
       await waitFor(run, () => isUp(run, current), { timeoutMs: RETURN_MS, message: '' }).catch(ignoring('timedOut'));
     }
-    const scope = (await readMemberStatus(run)).inQuorum;
-    await ensureSpare(run, scope[0] ?? '');
-    await updates.prepare({ ...run, scope });
+    const status = await readMemberStatus(run);
+    ensureSpare(status, status.inQuorum[0] ?? '');
+    await updates.prepare({ ...run, scope: status.inQuorum });
   },
   verify: unverified, // It only checks and prepares.
 });
@@ -135,16 +134,20 @@ const nodeStep = (
     return Promise.resolve(isDone);
   },
   async apply(run) {
-    if (!(await isUp(run, name))) {
+    const status = await readMemberStatus(run);
+    if (status.inQuorum.length > 0 && !status.inQuorum.includes(name)) {
       outcome.skipped.push(name);
       return;
     }
-    await ensureSpare(run, name);
+    ensureSpare(status, name);
     await note(run, (update) => (update.current = name));
     await updates.whileDrained(run, name, async (ensureDrained) => {
       await moveAway(run, name);
       await updates.install(run, name);
-      const guard = (): Promise<void> => ensureDrained().then(() => ensureSpare(run, name));
+      const guard = async (): Promise<void> => {
+        await ensureDrained();
+        ensureSpare(await readMemberStatus(run), name);
+      };
       const onProgress = (message: string): void => run.report(message);
       await runPlan(powerPlan(name, 'reboot', guard, platform.setup), run, { ownsSteps: false, onProgress });
       await updates.waitUntilServing(run, name);

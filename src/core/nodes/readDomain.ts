@@ -10,7 +10,9 @@ export const readDomain = (run: Run): Promise<string | undefined> =>
 /** The domain for a platform without one: its last domain, the one in the spec, or one that needs no DNS setup. */
 export function domainOf(run: Run): string {
   const { spec, nodes, domain, reservedIp } = run.journal.data;
-  const address = reservedIp?.address ?? nodes[0]?.publicAddress;
+  // A server behind a jump host may have only its private address.
+  const first = nodes.find(({ publicAddress, privateAddress }) => publicAddress !== privateAddress) ?? nodes[0];
+  const address = reservedIp?.address ?? first?.publicAddress;
   const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
   if (chosen === undefined) {
     throw new ClusterError(

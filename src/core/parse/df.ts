@@ -28,7 +28,9 @@ function bytesPerBlock(header: string): number {
  * points may contain spaces.
  */
 export function parseDf(text: string): FileSystemUse[] {
-  const [header, ...lines] = splitLines(text);
+  const all = splitLines(text);
+  // A login's own scripts may print first.
+  const [header, ...lines] = all.slice(all.findIndex((line) => line.includes('-blocks')));
   const toMb = bytesPerBlock(header ?? '') / BYTES_PER_MB;
   return lines.map((line) => {
     const words = line.trim().split(/\s+/);

@@ -204,13 +204,17 @@ export async function runProgram(
 ): Promise<unknown> {
   const broken = new AbortController();
   let last: JobEvent | undefined;
-  let rest = '';
+  let [rest, hasBegun] = ['', false];
   const onStdout = (text: string): void => {
     try {
       const lines = (rest + text).split('\n');
       rest = lines.pop() ?? '';
       if (rest.length > MAX_LINE) throw badReply(replyOf(node), 'a line is too long');
-      for (const event of lines.map((line) => parseReply(JobEvent, line, replyOf(node)))) {
+      for (const line of lines) {
+        // On a server of the user, the login's own scripts may print first.
+        hasBegun ||= line.startsWith('{');
+        if (!hasBegun) continue;
+        const event = parseReply(JobEvent, line, replyOf(node));
         if (event.event === 'done' || event.event === 'error') last ??= event;
         else if (event.event !== 'alive') onEvent?.(event);
       }

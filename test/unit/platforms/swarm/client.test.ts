@@ -74,11 +74,15 @@ describe('The client of the agent', () => {
     });
   });
 
-  it('fails a job that prints something else than events, or ends without a result', async () => {
+  it('skips the greeting of a login, and fails a job that prints something else than events, or ends without a result', async () => {
     const done = line({ event: 'done', result: {} });
-    await assert.rejects(runJob(printing(['Welcome\n', done]), 'restart', { app: 'shop' }, { signal }), {
-      code: 'badReply',
-    });
+    assert.deepEqual(await runJob(printing(['Welcome\n', done]), 'restart', { app: 'shop' }, { signal }), {});
+    await assert.rejects(
+      runJob(printing([line({ event: 'alive' }), 'Welcome\n', done]), 'restart', { app: 'shop' }, { signal }),
+      {
+        code: 'badReply',
+      },
+    );
     await assert.rejects(runJob(printing([]), 'restart', { app: 'shop' }, { signal }), /Cannot find module/);
   });
 });

@@ -4,6 +4,8 @@ import { AGENT_PATH } from '../protocol';
 import { mustRun, runProgram } from '../system/program';
 import { DAEMON_JSON, JOURNAL_UNIT, nodeFiles } from './nodeFiles';
 
+/** System users only: a person may have such a name. */
+const OWN_USERS = /^deis-[\w-]+(?=:[^:]*:\d{1,3}:)/gm;
 const OWN_UNIT = /^\/etc\/systemd\/system\/(deis[^/]*)$/;
 
 /**
@@ -24,7 +26,7 @@ export async function uninstall(): Promise<void> {
   }
   await mustRun(['systemctl', 'daemon-reload']);
   await runProgram(['systemctl', 'try-restart', JOURNAL_UNIT]);
-  for (const user of (await readFile('/etc/passwd', 'utf8')).match(/^deis-[\w-]+(?=:)/gm) ?? []) {
+  for (const user of (await readFile('/etc/passwd', 'utf8')).match(OWN_USERS) ?? []) {
     await mustRun(['userdel', '--force', user]);
   }
   await rm(AGENT_PATH, { force: true });

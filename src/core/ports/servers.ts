@@ -7,6 +7,8 @@ import type { NodeConnection } from './nodeConnection';
 export interface ServerSoftware {
   /** Debian packages. Those that a server has already are left as they are. */
   readonly packages: readonly string[];
+  /** The users and groups that packages add and leave behind when they are purged, each with its package. */
+  readonly accounts: Readonly<Record<string, string>>;
   /** A bash script that installs the packages in its arguments. */
   readonly setup: string;
   /** The file that the script leaves when it is done. */

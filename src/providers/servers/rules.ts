@@ -158,7 +158,7 @@ function checkFirewall({ login: { name }, facts }: Probed): Obstacle[] {
   const rules = [...facts.all('nft'), ...facts.all('iptables')].filter((rule) => !/DOCKER|docker0/.test(rule));
   // Docker sets the policy of FORWARD itself, and gets around that of iptables.
   const closesAll = rules.some((rule) =>
-    /hook input .*policy drop|^:INPUT DROP|^-A INPUT -j (?:DROP|REJECT)|^(?:counter \D+\d+\D+\d+ )?(?:drop|reject)\b/.test(
+    /hook input .*policy drop|^:INPUT DROP|^-A INPUT -j (?:DROP|REJECT)|^(?:counter packets \d+ bytes \d+ |counter |)(?:drop|reject)\b/.test(
       rule,
     ),
   );

@@ -10,7 +10,8 @@ DAEMON_JSON=/etc/docker/daemon.json
 FIREWALL_UNIT=deis-firewall.service
 BRIDGES=(docker0 docker_gwbridge)
 # Docker and the packages leave these behind.
-LEFTOVERS=(/etc/docker /etc/haproxy /opt/containerd /var/lib/haproxy /run/docker /run/containerd /run/haproxy)
+LEFTOVERS=(/etc/docker /etc/haproxy /opt/containerd /var/lib/haproxy{/dev/log,} /run/docker /run/containerd /run/haproxy)
+PRESENT='^(installed|triggers|half|unpacked)'
 APT=(apt-get -qy -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold --no-install-recommends)
 
 fail() { echo "$*" >&2; exit 1; }
@@ -20,7 +21,6 @@ was() { grep -qxF -- "$2" "$BEFORE/$1"; }
 except() { grep -vxFf "$1" || true; }
 save() { cat > "$1.next"; sync "$1.next"; mv "$1.next" "$1"; }
 packages() { dpkg-query -Wf '${db:Status-Status} ${Package}\n' | awk -v state="$1" '$1 ~ state { print $2 }' | sort -u; }
-accounts() { awk -F: '$3 < 1000 { print $1 }' "/etc/$1"; }
 rules() { if has "$1-save"; then "$1-save" 2> /dev/null || true; fi; }
 nft_tables() { if has nft; then nft list tables 2> /dev/null || true; fi; }
 # On a folder, so that no file stays.
@@ -37,7 +37,7 @@ logged() {
 
 stage() {
   if ! is_of "$1" || [ ! -e $RECORD/claimed ]; then echo stage free
-  elif [ -e $RECORD/added-group ] && [ -e "$READY_FILE" ]; then echo stage installed
+  elif [ -e $RECORD/installed ] && [ -e "$READY_FILE" ]; then echo stage installed
   else echo stage claimed; fi
 }
 
@@ -58,11 +58,10 @@ note_before() {
   rm -rf $RECORD
   mkdir -p $BEFORE
   chmod 700 $RECORD
-  packages '^(installed|triggers|half-configured|unpacked)' > $BEFORE/packages
+  packages "$PRESENT" > $BEFORE/packages
   packages '^config-files' > $BEFORE/configurations
   apt-mark showauto > $BEFORE/automatic
-  accounts passwd > $BEFORE/passwd
-  accounts group > $BEFORE/group
+  for kind in passwd group; do cut -d : -f 1 /etc/$kind > $BEFORE/$kind; done
   for unit in "${UNITS[@]}"; do
     if [ "$(systemctl is-enabled "$unit" 2> /dev/null)" = enabled ]; then echo "$unit"; fi
   done > $BEFORE/enabled
@@ -107,14 +106,7 @@ install_packages() {
   mapfile -t missing < <(printf '%s\n' "${PACKAGES[@]}" | except $BEFORE/packages)
   : > $RECORD/log
   logged bash -c "$SETUP" setup "${missing[@]}"
-  note_added
-}
-
-# What the user installs or removes later is not the cluster's.
-note_added() {
-  packages '^(installed|triggers|half|unpacked)' > $RECORD/packages
-  except $RECORD/packages < $BEFORE/packages | save $RECORD/replaced
-  for kind in passwd group; do accounts $kind | except $BEFORE/$kind | save $RECORD/added-$kind; done
+  touch $RECORD/installed
 }
 
 # Arguments: who is admitted, as options of iptables. The mangle table comes before Docker's rules, and Docker leaves it alone.
@@ -278,7 +270,9 @@ undo() {
   for file in /run/lock/deis-*; do [ ! -f "$file" ] || { flock -w 600 0 < "$file" || true; rm -f "$file"; }; done
   rm -f $RECORD/claimed
   : > $RECORD/log
-  [ -e $RECORD/added-group ] || note_added
+  # After an install that was cut off. It may start services, so it comes before they are stopped.
+  dpkg --configure -a >> $RECORD/log 2>&1 < /dev/null || true
+  if grep -qs deis-setup /usr/sbin/policy-rc.d; then rm /usr/sbin/policy-rc.d; fi
   for timer in deis-drill deis-firewall-trial; do stop_timer $timer; done
   kill_units "${UNITS[@]}" $(own_units)
   systemctl -q disable $FIREWALL_UNIT 2> /dev/null || true
@@ -290,7 +284,7 @@ undo() {
   undo_data
   undo_packages
   for folder in "${DATA_FOLDERS[@]}" "${LEFTOVERS[@]}"; do
-    if [ -d "$folder" ] && ! was paths "$folder"; then
+    if [ -e "$folder" ] && ! was paths "$folder"; then
       if [[ $folder = /run/* ]]; then rm -rf --one-file-system "$folder"; else find "$folder" -depth \( -empty -o -type s \) -delete || true; fi
     fi
   done
@@ -340,39 +334,50 @@ undo_data() {
   [ ! -e $BEFORE/daemon.json ] || cp -a $BEFORE/daemon.json $DAEMON_JSON
 }
 
-# Only what the cluster has brought and no package of the user needs by now.
+# Only what the cluster has brought and no package of the user needs by now. The user may have installed others meanwhile.
 undo_packages() {
-  local named needless
-  if grep -qs deis-setup /usr/sbin/policy-rc.d; then rm /usr/sbin/policy-rc.d; fi
-  dpkg --configure -a >> $RECORD/log 2>&1 || true
-  packages '^(installed|triggers|half|unpacked)' > $RECORD/present
-  named=$(printf '%s\n' "${PACKAGES[@]}" | except $BEFORE/packages | grep -xFf $RECORD/present || true)
-  [ -z "$named" ] || logged apt-mark auto $named
-  { except $BEFORE/packages < $RECORD/packages
-    [ -z "$named" ] || apt-cache depends --recurse --installed --important $named | grep '^\w' | except $BEFORE/packages
-  } > $RECORD/brought
-  [ ! -s $RECORD/replaced ] || undo_replacements
+  local wanted present needless
+  wanted=$(printf '%s\n' "${PACKAGES[@]}" | except $BEFORE/packages)
+  [ -n "$wanted" ] || return 0
+  apt-cache depends --recurse --important $wanted 2> /dev/null | grep '^\w' | except $BEFORE/packages >> $RECORD/brought || true
+  present=$(packages "$PRESENT" | grep -xF "$wanted" || true)
+  [ -z "$present" ] || logged apt-mark auto $present
   : > $RECORD/log
   logged apt-get -s -f -o APT::AutoRemove::RecommendsImportant=false -o APT::AutoRemove::SuggestsImportant=false autoremove
   needless=$(awk '$1 == "Remv" || $1 == "Purg" { print $2 }' $RECORD/log | grep -xFf $RECORD/brought || true)
-  # dpkg, because apt would also remove what depends on one of them. sudo refuses to go while root has no password.
+  note_replaced $wanted
+  # The substitute goes when the original returns.
+  needless=$(except $RECORD/substitutes <<< "$needless")
+  # dpkg, because apt refuses after an install that was cut off. sudo refuses to go while root has no password.
   export SUDO_FORCE_REMOVE=yes
-  [ -z "$needless" ] || logged dpkg_waiting --remove $needless
+  [ -z "$needless" ] || logged dpkg_waiting --remove --force-remove-reinstreq $needless
+  [ ! -s $RECORD/replaced ] || undo_replacements
   needless=$(packages '^config-files' | grep -xFf $RECORD/brought | except $BEFORE/configurations || true)
   [ -z "$needless" ] || logged dpkg_waiting --purge $needless
-  for user in $(cat $RECORD/added-passwd); do userdel "$user" 2> /dev/null || true; done
-  for group in $(cat $RECORD/added-group); do groupdel "$group" 2> /dev/null || true; done
+  for entry in "${ACCOUNTS[@]}"; do
+    if packages "$PRESENT" | grep -xF "${entry#* }" > /dev/null; then continue; fi
+    was passwd "${entry% *}" || userdel "${entry% *}" 2> /dev/null || true
+    was group "${entry% *}" || groupdel "${entry% *}" 2> /dev/null || true
+  done
 }
 
-# Such as busybox, whose place busybox-static takes. Without Debian's mirrors the substitute stays.
+# Such as busybox, whose place busybox-static takes. Arguments: the packages of the cluster.
+note_replaced() {
+  packages "$PRESENT" > $RECORD/present
+  except $RECORD/present < $BEFORE/packages > $RECORD/gone
+  { apt-cache depends "$@" 2> /dev/null || true; } |
+    awk 'FILENAME != "-" { gone[$1]; next } /^[a-z0-9]/ { name = $1 } $1 == "Conflicts:" && $2 in gone { print name, $2 }' $RECORD/gone - > $RECORD/pairs
+  cut -d ' ' -f 1 $RECORD/pairs > $RECORD/substitutes
+  cut -d ' ' -f 2 $RECORD/pairs > $RECORD/replaced
+}
+
 undo_replacements() {
   local replaced
-  replaced=$(cat $RECORD/replaced)
+  replaced=$(xargs < $RECORD/replaced)
   if "${APT[@]}" install $replaced >> $RECORD/log 2>&1 < /dev/null; then
     grep -xFf $BEFORE/automatic $RECORD/replaced | xargs -r apt-mark auto >> $RECORD/log || true
   else
-    echo "note Install $(echo $replaced) again with apt: the cluster had replaced it, and could not download it now." >> $RECORD/notes
-    : > $RECORD/replaced
+    echo "note Install $replaced again with apt: the cluster had replaced it, and could not download it now." >> $RECORD/notes
   fi
 }
 

@@ -17,6 +17,7 @@ export function renderTool(software: ServerSoftware): string {
   const values = {
     TOOL: quote(SERVER_TOOL),
     PACKAGES: list(software.packages),
+    ACCOUNTS: list(Object.entries(software.accounts).map((entry) => entry.join(' '))),
     SETUP: quote(software.setup),
     READY_FILE: quote(software.readyFile),
     UNITS: list(software.units),

@@ -10,6 +10,7 @@ const VXLAN_PORT = 4789;
 /** What a Swarm node has on a server of the user. The agent keeps to these folders, and to names that begin with `deis`. */
 export const SERVER_SOFTWARE: ServerSoftware = {
   packages: NODE_PACKAGES,
+  accounts: { docker: 'docker.io', 'docker-registry': 'docker-registry', haproxy: 'haproxy', messagebus: 'dbus' },
   setup,
   readyFile: '/var/lib/deis-base-ready',
   units: ['docker.socket', UNITS.docker, 'containerd.service', UNITS.router, UNITS.registry],

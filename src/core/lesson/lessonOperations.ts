@@ -33,7 +33,8 @@ export function createLessonOperations(parts: StartOverParts): LessonOperations 
 
   const update = (): void => {
     const { reached } = progress;
-    const next = followClusters(progress, observer.snapshots(), (id) => startOver.isReplacing(id));
+    const withFaults = observer.snapshots().map(({ id }) => parts.snapshotOf(id));
+    const next = followClusters(progress, withFaults, (id) => startOver.isReplacing(id));
     // What Start Over does to a cluster is no progress of the learner.
     progress = startOver.isRunning ? { ...next, reached } : next;
     if (progress.reached.size > reached.size) parts.changed();

@@ -72,13 +72,15 @@ export const withBroken = (progress: Progress, clusterId: string): Progress =>
 function stepsOf(cluster: ClusterSnapshot, last: Condition): LessonStep[] {
   if (!isSetUp(cluster)) return [];
   const isHeld = cluster.quorum?.isHeld === true;
+  // A split that cuts off the leader begins with an election, which may be seen as a lost quorum.
+  const hasSplit = cluster.faults?.some(({ fault }) => fault.kind === 'network-split') === true;
   const isReached: Readonly<Partial<Record<LessonStep, boolean>>> = {
     create: true,
     deploy: cluster.units.some((unit) => isAppUnit(unit.name) && !unit.isStale && isRunning(unit)),
     powerOff: isHeld && countOff(cluster) >= Math.max(1, toleranceOf(cluster)),
     thirdOff: hasLostQuorum(cluster),
     repair: last === 'quorumLost' && cluster.state === 'healthy',
-    split: last === 'healthy' && isHeld && cluster.nodes.some(({ lacksQuorum }) => lacksQuorum === true),
+    split: (last === 'healthy' || hasSplit) && isHeld && cluster.nodes.some(({ lacksQuorum }) => lacksQuorum === true),
   };
   return (Object.keys(isReached) as LessonStep[]).filter((step) => isReached[step]);
 }

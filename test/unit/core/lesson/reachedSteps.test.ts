@@ -138,6 +138,15 @@ describe('The steps of the guide', () => {
     assert.deepEqual(stepsAt(HEALTHY, { state: 'noQuorum', nodes: nodes(2, 'cut', 3) }, HEALTHY), [['create'], [], []]);
   });
 
+  it('a split that the user has started counts, although its election was seen as a lost quorum', () => {
+    const faults = [{ id: 'a', fault: { kind: 'network-split', groups: [[1, 2, 3], [4, 5]] } }] as const;
+    const seen: Seen[] = [HEALTHY, { state: 'noQuorum', nodes: nodes(0, 'cut', 5) }, { state: 'atRisk', nodes: nodes(3, 'cut', 2) }];
+
+    const { reached } = seen.reduce((before, each) => followClusters(before, [{ ...cluster(each), faults }]), NO_PROGRESS);
+
+    assert.ok(reached.has('split'));
+  });
+
   it('nodes that hang and return one after the other are not a split network', () => {
     const returning: Seen = { state: 'atRisk', nodes: nodes(3, 'cut', 2) };
 

@@ -139,10 +139,28 @@ describe('The steps of the guide', () => {
   });
 
   it('a split that the user has started counts, although its election was seen as a lost quorum', () => {
-    const faults = [{ id: 'a', fault: { kind: 'network-split', groups: [[1, 2, 3], [4, 5]] } }] as const;
-    const seen: Seen[] = [HEALTHY, { state: 'noQuorum', nodes: nodes(0, 'cut', 5) }, { state: 'atRisk', nodes: nodes(3, 'cut', 2) }];
+    const faults = [
+      {
+        id: 'a',
+        fault: {
+          kind: 'network-split',
+          groups: [
+            [1, 2, 3],
+            [4, 5],
+          ],
+        },
+      },
+    ] as const;
+    const seen: Seen[] = [
+      HEALTHY,
+      { state: 'noQuorum', nodes: nodes(0, 'cut', 5) },
+      { state: 'atRisk', nodes: nodes(3, 'cut', 2) },
+    ];
 
-    const { reached } = seen.reduce((before, each) => followClusters(before, [{ ...cluster(each), faults }]), NO_PROGRESS);
+    const { reached } = seen.reduce(
+      (before, each) => followClusters(before, [{ ...cluster(each), faults }]),
+      NO_PROGRESS,
+    );
 
     assert.ok(reached.has('split'));
   });

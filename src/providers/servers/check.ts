@@ -1,11 +1,11 @@
 import { isIPv4 } from 'node:net';
 import { ClusterError } from '../../core/model/errors';
-import { obstacle } from '../../core/model/obstacles';
+import { obstacle, warning } from '../../core/model/obstacles';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
 import type { ServerLogins } from '../../core/ports/serverLogins';
 import type { FitServer, ServerCheck, ServerSoftware, WantedServers } from '../../core/ports/servers';
-import { privateCards, publicAddressOf } from './addresses';
+import { isPrivate, privateCards, publicAddressOf } from './addresses';
 import { describeChanges, describeServers } from './describe';
 import { readFacts } from './facts';
 import { callListeners, listen } from './links';
@@ -86,8 +86,11 @@ async function evaluate(
   const fit = placed.flatMap(({ login, card, publicAddress }): FitServer[] =>
     card === undefined ? [] : [{ login, privateAddress: card.address, publicAddress: publicAddress ?? card.address }],
   );
+  const hidden = fit
+    .filter(({ publicAddress }) => isPrivate(publicAddress))
+    .map(({ login }) => warning(`${login.name} has no public IPv4 address, so no visitor from the Internet reaches its router.`));
   return {
-    obstacles,
+    obstacles: [...obstacles, ...hidden],
     servers: obstacles.every(({ isWarning }) => isWarning) ? fit : [],
     table: describeServers(placed),
     changes: describeChanges(placed, software),

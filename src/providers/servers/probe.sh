@@ -22,6 +22,9 @@ ip -o -4 route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p' | say gateway
 ss -Hlntup | awk '{ n = split($5, part, ":"); split($7, user, "\""); print $1, part[n], user[2] }' | sort -u | say port
 sshd -T -C "user=${SUDO_USER:-root},host=localhost,addr=127.0.0.1" |
   grep -E '^(disableforwarding yes|allow(tcp|streamlocal)forwarding (no|remote))$' | say sshd
+# The ends of the login's keys that may not forward.
+grep -E '^[^#]*(restrict|no-port-forwarding).* AAAA' "$(getent passwd "${SUDO_USER:-$(id -un)}" | cut -d : -f 6)/.ssh/authorized_keys" |
+  grep -v ',port-forwarding' | grep -oE ' AAAA[^ ]+' | grep -oE '.{40}$' | say restricted
 
 dpkg-query -Wf '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' | say package
 dpkg --audit | head -n 1 | say audit

@@ -57,7 +57,13 @@ function checkSystem({ login: { name }, facts }: Probed): Obstacle[] {
   ];
 }
 
-const checkLogin = ({ login: { name, user }, facts }: Probed): Obstacle[] => [
+const checkLogin = ({ login: { name, user, acceptedKey = '' }, facts }: Probed): Obstacle[] => [
+  ...when(
+    facts.all('restricted').some((end) => acceptedKey.includes(end)),
+    obstacle(
+      `Your key may not forward on ${name}, by which the extension reaches a node. Remove "restrict" and "no-port-forwarding" from its line in authorized_keys.`,
+    ),
+  ),
   ...when(
     !facts.isRoot,
     obstacle(

@@ -18,7 +18,7 @@ export function probed(number: number, changes: Said = {}): Probed {
   return {
     login: {
       ...{ name: `web${number}`, host: `203.0.113.${number}`, port: 22, user: 'ada' },
-      ...{ keyFiles: [], identitiesOnly: false, hostKeys: [], jumps: [] },
+      ...{ keyFiles: [], acceptedKey: 'ssh-ed25519 AAAAmine', identitiesOnly: false, hostKeys: [], jumps: [] },
     },
     facts: parseFacts(['Welcome, says .bashrc', ...lines].join('\n'), NOW, NOW + 2_000),
   };

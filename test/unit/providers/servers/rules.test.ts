@@ -17,6 +17,7 @@ const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ audit: 'The following packages' }, /^Problem: .*dpkg --configure -a/],
   [{ uid: '1000' }, /^Problem: ada has no sudo without a password on web1\. Log in as root, or add "ada ALL/],
   [{ sshd: 'allowtcpforwarding no' }, /^Problem: sshd on web1 forbids forwarding/],
+  [{ restricted: ['AAother', 'AAmine'] }, /^Problem: Your key may not forward on web1/],
   [{ memory: '230' }, /^Problem: web1 has 230 MB of memory/],
   [{ available: '90' }, /^Problem: web1 has 90 MB of free memory/],
   [{ disk: '900' }, /^Problem: web1 has 900 MB of free disk/],

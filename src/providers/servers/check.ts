@@ -88,7 +88,9 @@ async function evaluate(
   );
   const hidden = fit
     .filter(({ publicAddress }) => isPrivate(publicAddress))
-    .map(({ login }) => warning(`${login.name} has no public IPv4 address, so no visitor from the Internet reaches its router.`));
+    .map(({ login }) =>
+      warning(`${login.name} has no public IPv4 address, so no visitor from the Internet reaches its router.`),
+    );
   return {
     obstacles: [...obstacles, ...hidden],
     servers: obstacles.every(({ isWarning }) => isWarning) ? fit : [],

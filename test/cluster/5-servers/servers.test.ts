@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { get } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { it } from 'node:test';
+import { deploy, siteOf } from '../2-apps/apps';
+import { eventually } from '../rig/eventually';
+import { assertAsBefore, describeServer, startRelay, startServer, testLogins, type TestServer } from '../rig/servers';
+import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
+
+const CUT_STEPS = [
+  'Record how',
+  'Install the packages',
+  'Set the host firewalls',
+  'Install the agent',
+  'Form the swarm',
+];
+
+const visit = ({ publicAddress }: TestServer): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const options = { host: publicAddress, headers: { host: 'site.example.com' }, agent: false };
+    get({ ...options, signal: AbortSignal.timeout(10_000) }, (reply) => resolve(text(reply))).on('error', reject);
+  });
+
+/** Those of the ports that answer `from` over the private network. */
+const findOpen = (from: TestServer, to: TestServer, ports: readonly string[]): Promise<string> =>
+  from.sh(`for port in ${ports.join(' ')}; do
+    (timeout 3 bash -c "< /dev/tcp/${to.privateAddress}/$port" && echo $port) &
+  done | sort -n | xargs`);
+
+it("A cluster on the user's servers", async (story) => {
+  const jump = startServer(2);
+  const starting = [
+    startServer(1, { isBare: true }),
+    jump,
+    startServer(3, { port: 2200, behind: jump }),
+    startServer(4),
+  ] as const;
+  story.after(async () => {
+    testLogins.dispose();
+    for (const each of await Promise.allSettled(starting)) if ('value' in each) await each.value.machine.remove();
+  });
+  const all = await Promise.all(starting);
+  const [bare, second, hidden, spare] = all;
+  await bare.sh('echo mine > /root/notes.txt');
+  const before = await Promise.all(all.map(describeServer));
+  const assertLeft = (server: TestServer): Promise<void> => assertAsBefore(server, before[all.indexOf(server)] ?? '');
+  const relay = await startRelay(bare);
+  story.after(() => relay.close());
+  const operator = await openOperator('servers');
+  story.after(() => operator.dispose());
+
+  const servers = [relay.login, second.login, hidden.login];
+  const spec = swarmSpec('own', { provider: 'servers', instances: 3, servers, domain: 'example.com' });
+  let id = '';
+  const assertHealthy = (members: readonly TestServer[]): Promise<void> =>
+    eventually(async () => {
+      const { state, summary, nodes, problem } = await openCluster(operator, id).look();
+      assert.deepEqual([state, problem], ['healthy', undefined], summary);
+      assert.deepEqual(
+        nodes.map((node) => [node.publicAddress, node.privateAddress]),
+        members.map((server) => [server.publicAddress, server.privateAddress]),
+      );
+    }, 90_000);
+
+  await story.test('is created although a connection is cut in each step', async () => {
+    const { markdown } = await operator.clusters.preview(spec, context);
+    assert.match(markdown, /docker\.io.* are installed on `web1`[^]*takes the place of busybox[^]*host firewall/);
+    assert.doesNotMatch(markdown, /droplet|DigitalOcean|## Problems/i);
+    for (const step of CUT_STEPS) {
+      const stop = new AbortController();
+      const report = (message: string): void => {
+        if (!message.startsWith(step) || message.includes(':')) return;
+        // After the step's first question, in the command that does its work.
+        let answers = 0;
+        relay.onAnswer(() => {
+          if (++answers < 5) return;
+          relay.onAnswer(() => undefined);
+          relay.cut();
+          stop.abort();
+        });
+      };
+      const cut = { signal: stop.signal, report, onCreated: (created: string) => (id = created) };
+      await assert.rejects(
+        id === '' ? operator.clusters.create(spec, cut) : operator.clusters.resume(id, cut),
+        (error) => stop.signal.aborted || assert.fail(error as Error),
+      );
+    }
+    await operator.clusters.resume(id, context);
+    await assertHealthy([bare, second, hidden]);
+  });
+
+  await story.test('serves an app, and keeps its ports from another customer in the private network', async () => {
+    await deploy({ operator, id }, 'site', siteOf('my own'));
+    for (const server of [bare, second, hidden])
+      await eventually(async () => assert.equal(await visit(server), 'my own'));
+    const published = await bare.sh("docker ps --format '{{.Ports}}' | grep -oP ':\\K\\d+(?=->)' | head -n 1");
+    const ports = ['22', '80', '443', '2222', '2377', '5002', '5003', '7946', published];
+    await eventually(async () => assert.equal(await findOpen(second, bare, ports), ports.join(' ')), 30_000);
+    assert.equal(await findOpen(spare, bare, ports), '22 80 443 2222');
+  });
+
+  await story.test('powers no server off, and stops only its services for a drill', async () => {
+    await assert.rejects(operator.nodes.power(id, 'own-2', 'power_off', context), /can't be powered on from here/);
+    let meanwhile: Promise<string> | undefined;
+    const report = (message: string): void => {
+      if (!/^(?:Waiting for|Everything answers)/.test(message)) return;
+      meanwhile ??= hidden.sh('systemctl is-active docker haproxy deis-agent deis-drill.timer | xargs');
+    };
+    const drill = await operator.drills.run(id, { nodes: ['own-3'] }, { ...context, report });
+    assert.equal(await meanwhile, 'inactive inactive inactive active');
+    assert.doesNotMatch(drill.markdown, /droplet|power|DigitalOcean/i);
+    assert.equal(hidden.machine.boots, 1);
+    await assertHealthy([bare, second, hidden]);
+  });
+
+  await story.test('replaces a node by another server, and leaves the old one as it was', async () => {
+    await assert.rejects(operator.members.replace(id, 'own-3', context), /own-3 needs a server/);
+    await assert.rejects(
+      operator.members.replace(id, 'own-3', context, second.login),
+      /Nothing was changed.*same machine/,
+    );
+    assert.equal((await operator.members.replace(id, 'own-3', context, spare.login)).notes, undefined);
+    await assertHealthy([bare, second, spare]);
+    await eventually(async () => assert.equal(await visit(spare), 'my own'));
+    await assertLeft(hidden);
+    assert.equal(await findOpen(hidden, bare, ['80', '2377', '5003']), '80');
+  });
+
+  await story.test('adds a node and removes another, and the firewalls follow', async () => {
+    await operator.members.add(id, context, hidden.login);
+    await assertHealthy([bare, second, spare, hidden]);
+    assert.equal((await operator.members.remove(id, 'own-1', context)).notes, undefined);
+    await assertHealthy([second, spare, hidden]);
+    await assertLeft(bare);
+    assert.equal(await findOpen(bare, hidden, ['80', '2377', '5003']), '80');
+  });
+
+  await story.test('is removed, and names the server that it could not reach', async () => {
+    await spare.machine.shutDown();
+    const left: string[] = [];
+    await operator.clusters.destroy(id, { ...context, onLeft: (note) => left.push(note) });
+    assert.equal(left.length, 1, left.join('\n'));
+    assert.match(left.join(), /still on ada@203\.0\.113\.204 \(own-3\).*"sudo deis-server undo"/);
+    assert.deepEqual(operator.snapshots(), []);
+    await spare.machine.powerOn();
+    await eventually(() => spare.sh('true'));
+    await spare.sh('deis-server undo');
+    await Promise.all(all.map(assertLeft));
+    assert.equal(await bare.sh('cat /root/notes.txt'), 'mine');
+  });
+});

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { connect } from 'node:net';
-import { Readable, type Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { TLSSocket } from 'node:tls';
@@ -169,6 +169,8 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
       upgrade.on('response', (reply) => upgrade.emit('error', new Error(`Status ${reply.resume().statusCode}`)));
       return ((await once(upgrade, 'upgrade')) as [unknown, Duplex])[1];
     });
+    // A node that loses power never closes it, and the test's process would not end.
+    cleanUps.push(() => socket.destroy());
     const broken: unknown[] = [];
     await eventually(async () => {
       const answers = await Promise.all(staying.map((router) => askSecurely(router))).catch((error: unknown) => {
@@ -180,7 +182,7 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
     });
     assert.deepEqual(broken, []);
     socket.write('still here');
-    assert.equal(await text(Readable.from(socket).take(1)), 'still here');
+    assert.equal(String(await Promise.race([once(socket, 'data'), once(socket, 'close')])), 'still here');
     assert.equal((await stateOf(SHARED)).state, 'givenUp');
   });
 

@@ -272,9 +272,11 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await tabSays('The next answer is 42, cheap and cheerful');
     await tab.close();
     await ui.openContainer(page, 'Deis');
-    await ui.expand(page, VIEW, 'Apps');
-    await ui.expand(page, VIEW, 'shop');
-    await rowSays('Releases', /v3\b/);
+    // The view shows its old rows first, and may then close the app's.
+    await ui.retry(page, 'The app does not show its third release', async (timeout) => {
+      await ui.expand(page, VIEW, 'shop');
+      await ui.treeRow(page, VIEW, /Releases\s*v3\b/).waitFor({ timeout });
+    });
   });
 
   storyStep('the dashboard shows the five nodes', async () => {

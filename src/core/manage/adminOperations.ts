@@ -4,7 +4,6 @@ import { parsePassword, parseUsername } from '../model/credentials';
 import { ClusterError, type RetryCommand } from '../model/errors';
 import type { RegistrationMode } from '../model/registrationModes';
 import type { OperationContext } from '../model/requests';
-import { nodesWithRouter } from '../model/routers';
 import type { Disposable } from '../ports/disposable';
 import type { Platform } from '../ports/platform';
 import type { Step } from '../ports/step';
@@ -77,8 +76,7 @@ export function createAdminOperations(parts: OperatorParts): AdminOperations {
 
     async addUser(clusterId, user, { signal }) {
       const run = await jobs.open(clusterId, signal);
-      const [router] = nodesWithRouter(parts.snapshotOf(clusterId));
-      const invitation = await required(run.platform, 'users').add(run, user, router?.publicAddress);
+      const invitation = await required(run.platform, 'users').add(run, user);
       await security.refresh(clusterId);
       return invitation;
     },

@@ -42,8 +42,7 @@ export interface Users {
   /** Checks the login and stores it. Rejects with loginRejected, also for a user who is no administrator. */
   logIn(run: Run, login: Login): Promise<void>;
   /** Rejects with invalidInput if the name is taken. */
-  /** `router`: the address of a node that runs one. */
-  add(run: Run, user: UserRequest, router?: string): Promise<Invitation>;
+  add(run: Run, user: UserRequest): Promise<Invitation>;
   /** Ends when the platform follows the new mode. */
   registrationStep(mode: RegistrationMode): Step;
   observe(run: Run): Promise<UsersSeen>;

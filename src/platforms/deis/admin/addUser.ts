@@ -1,6 +1,7 @@
 import { localUrlOf } from '../../../core/dns/checkDns';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { HTTP_PORT } from '../../../core/model/portNumbers';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import type { Invitation, UserRequest } from '../../../core/ports/users';
@@ -12,7 +13,7 @@ import { readPlatformConfig } from '../clients/storedConfig';
 import { readRegistrationMode } from './registration';
 
 /** Registers a user as the administrator. */
-export async function addUser(run: Run, request: UserRequest, router?: string): Promise<Invitation> {
+export async function addUser(run: Run, request: UserRequest): Promise<Invitation> {
   const user = {
     username: read(parseUsername(request.username)),
     email: read(parseEmail(request.email)),
@@ -31,14 +32,28 @@ export async function addUser(run: Run, request: UserRequest, router?: string): 
   });
   // The user exists now, so a failure to read the domain must not fail the command.
   const { domain = run.journal.data.domain } = await readPlatformConfig(run).catch(() => run.journal.data);
-  // The names of a simulated cluster lead nowhere, or to a stranger's computer.
-  const local = router === undefined ? undefined : await localUrlOf(run, router, 'deis');
+  const local = await findLocalUrl(run);
   const address = local ?? (domain === undefined ? undefined : `http://deis.${domain}`);
   return {
     username: user.username,
     password: user.password,
     ...(address === undefined ? {} : { address, command: `deis login ${address} --username=${user.username}` }),
   };
+}
+
+/** The names of a simulated cluster lead nowhere, or to a stranger's computer. Undefined for a real cluster. */
+async function findLocalUrl(run: Run): Promise<string | undefined> {
+  const { dialer } = run.provider;
+  if (dialer.locate === undefined) return undefined;
+  for (const { publicAddress } of run.journal.data.nodes) {
+    if (publicAddress === undefined) continue;
+    // Not every node is on and has a router.
+    const router = await dialer.connect(publicAddress, HTTP_PORT, run.signal).catch(() => undefined);
+    if (router === undefined) continue;
+    router.destroy();
+    return await localUrlOf(run, publicAddress, 'deis');
+  }
+  return undefined;
 }
 
 function read(parsed: { readonly value: string } | { readonly problem: string }): string {

@@ -1,7 +1,7 @@
 import { localUrlOf } from '../../../core/dns/checkDns';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { HTTP_PORT } from '../../../core/model/portNumbers';
+import { HEALTH_CHECK_PATH } from '../../../core/model/routers';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import type { Invitation, UserRequest } from '../../../core/ports/users';
@@ -43,15 +43,15 @@ export async function addUser(run: Run, request: UserRequest): Promise<Invitatio
 
 /** The names of a simulated cluster lead nowhere, or to a stranger's computer. Undefined for a real cluster. */
 async function findLocalUrl(run: Run): Promise<string | undefined> {
-  const { dialer } = run.provider;
+  const { dialer, names } = run.provider;
   if (dialer.locate === undefined) return undefined;
   for (const { publicAddress } of run.journal.data.nodes) {
     if (publicAddress === undefined) continue;
     // Not every node is on and has a router.
-    const router = await dialer.connect(publicAddress, HTTP_PORT, run.signal).catch(() => undefined);
-    if (router === undefined) continue;
-    router.destroy();
-    return await localUrlOf(run, publicAddress, 'deis');
+    const status = await names
+      .ask({ address: publicAddress, host: 'localhost', path: HEALTH_CHECK_PATH }, run.signal)
+      .catch(() => undefined);
+    if (status === 200) return await localUrlOf(run, publicAddress, 'deis');
   }
   return undefined;
 }

@@ -41,7 +41,10 @@ export class Connection {
     this.#client = transport.client;
     this.hostKey = toLine(transport.hostKey);
     this.#channels = new Channels(transport.client, endpoint.name);
-    transport.socket.on('data', () => (this.#lastHeard = performance.now()));
+    const { socket } = transport;
+    socket.on('data', () => (this.#lastHeard = performance.now()));
+    // ssh2 waits for the other side to close too, which a dead node never does.
+    socket.once('finish', () => socket.destroy());
   }
 
   get isOpen(): boolean {
@@ -125,7 +128,6 @@ export class Connection {
   close(): void {
     this.#channels.end();
     this.#client.end();
-    this.#client.destroy();
   }
 
   /** Runs `work` until the deadline, the caller's signal or the end of the connection. Failures become ClusterErrors. */

@@ -28,6 +28,7 @@ const findOpen = (from: TestServer, to: TestServer, ports: readonly string[]): P
   done | sort -n | xargs`);
 
 it("A cluster on the user's servers", async (story) => {
+  const operator = await openOperator('servers');
   const jump = startServer(2);
   const starting = [
     startServer(1, { isBare: true }),
@@ -36,7 +37,10 @@ it("A cluster on the user's servers", async (story) => {
     startServer(4),
   ] as const;
   story.after(async () => {
+    operator.dispose();
     testLogins.dispose();
+    // Lets the connections end while the machines answer. One to a dead machine would hold this process for 40 s.
+    await jump.then((server) => server.sh('true')).catch(() => undefined);
     for (const each of await Promise.allSettled(starting)) if ('value' in each) await each.value.machine.remove();
   });
   const all = await Promise.all(starting);
@@ -46,8 +50,6 @@ it("A cluster on the user's servers", async (story) => {
   const assertLeft = (server: TestServer): Promise<void> => assertAsBefore(server, before[all.indexOf(server)] ?? '');
   const relay = await startRelay(bare);
   story.after(() => relay.close());
-  const operator = await openOperator('servers');
-  story.after(() => operator.dispose());
 
   const servers = [relay.login, second.login, hidden.login];
   const spec = swarmSpec('own', { provider: 'servers', instances: 3, servers, domain: 'example.com' });

@@ -30,7 +30,7 @@ export function renderReport(input: Input): string {
   const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
   const advice = findAdvice(measured);
   return [
-    `# Fault drill on ${facts.cluster}`,
+    `# Fault drill on ${measured.cluster.name}`,
     isSimulated
       ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
       : undefined,

@@ -7,7 +7,7 @@ import type { DrillSupport } from '../ports/drillSupport';
 
 /** Everything that a drill has measured. Times are the provider's milliseconds since the epoch. */
 export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placement' | 'target' | 'visited'> {
-  readonly cluster: Pick<PreparedDrill['cluster'], 'software'>;
+  readonly cluster: Pick<PreparedDrill['cluster'], 'name' | 'software'>;
   readonly support: DrillSupport;
   readonly startedAt: number;
   /** When the first node was off. */

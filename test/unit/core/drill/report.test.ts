@@ -21,7 +21,7 @@ const probe = (isAnswered: (second: number) => boolean, detours = 0): Sample[] =
 
 function measure(web: Sample[], app?: string): DrillMeasurement {
   return {
-    cluster: { software: DEIS },
+    cluster: { name: 'deis', software: DEIS },
     support: drillSupport,
     plan: {
       nodes: ['deis-2', 'deis-4'],

@@ -68,7 +68,9 @@ describe("A droplet with a Swarm node's user data", () => {
   });
 
   it('has no open port but SSH before the agent is installed', async () => {
-    assert.equal(await shell('ss -Hltn | awk \'{ sub(".*:", "", $4); print $4 }\' | sort -u'), '22');
+    const ports = await shell('ss -Hltn | awk \'{ sub(".*:", "", $4); print $4 }\' | sort -un');
+    // The second is the rig's way to its API.
+    assert.equal(ports, `22\n${new URL(rig.apiUrl).port}`);
   });
 
   it('runs a container and a Swarm service as core', async () => {

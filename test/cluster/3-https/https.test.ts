@@ -111,8 +111,6 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
 
   after(async () => {
     for (const cleanUp of cleanUps.reverse()) await cleanUp();
-    // Any other connection to a machine that is gone must not hold up the next files.
-    setTimeout(() => process.exit(), 15_000).unref();
   });
 
   it('nothing is ordered before the terms are accepted', async () => {

@@ -43,7 +43,7 @@ async function pictureInAllThemes(name) {
 describe('An app from the first deploy to four processes', { timeout: 20 * MINUTE }, () => {
   before(async () => {
     const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launchWithCluster({ settings, viewport: { width: 1360, height: 900 } });
+    window = await launchWithCluster({ reservedIp: keepsPictures, settings, viewport: { width: 1360, height: 900 } });
     ({ page } = window);
     ui.watchExternal(page.context()); // Closes the tab that Open in Browser opens.
   });

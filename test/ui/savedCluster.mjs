@@ -21,10 +21,13 @@ export async function importTypeScript(file) {
 }
 
 /** Opens a window whose Clusters view shows the guide's cluster, healthy. It is the one that the integration tests save. */
-export async function launchWithCluster(options) {
+export async function launchWithCluster({ reservedIp = false, ...options } = {}) {
   const { saveReadyCluster } = await importTypeScript('test/integration/readyCluster.ts');
+  const { PRACTICE_SPEC } = await importTypeScript('test/samples.ts');
   const home = temporaryFolder();
-  cpSync(await saveReadyCluster(), storageOf(home), { recursive: true });
+  cpSync(await saveReadyCluster({ ...PRACTICE_SPEC, ...(reservedIp && { reservedIp }) }), storageOf(home), {
+    recursive: true,
+  });
   const file = path.join(storageOf(home), 'secrets.json');
   const secrets = Object.entries(JSON.parse(readFileSync(file, 'utf8'))).map(([key, value]) => ({
     extensionId: EXTENSION_ID,

@@ -201,7 +201,8 @@ describe('Apps on Docker Swarm', () => {
 
   it('A private base image gets its login too, and an app may have workers only', async () => {
     await secretsOf('shared').delete(registryLoginsSecret(id));
-    const source = folderOf({ Dockerfile: `FROM ${PRIVATE_IMAGE.name}\n`, Procfile: 'worker: sleep 1000\n' });
+    const Dockerfile = `FROM ${PRIVATE_IMAGE.name} AS site\nFROM busybox\nCOPY --from=site /www /www\n`;
+    const source = folderOf({ Dockerfile, Procfile: 'worker: sleep 1000\n' });
     await assert.rejects(deploy(cluster, 'snake', source), { code: 'buildFailed', line: 1 });
     const askForLogin = () => Promise.resolve({ username: PRIVATE_IMAGE.user, password: PRIVATE_IMAGE.password });
     const { release, address, hasOnlyWorkers } = await deploy(cluster, 'snake', source, { askForLogin });

@@ -5,6 +5,7 @@ import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
+import { visitRouter } from '../rig/visitRouter';
 import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 import { assertFormed, namesOf } from './formed';
 import { deploy, siteOf } from '../2-apps/apps';
@@ -117,13 +118,40 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     movesOnceInSplit(rig, cluster, withoutEditor),
   );
 
-  await story.test('forgets the token when it is withdrawn', async () => {
+  const readAddresses = async (): Promise<string[]> =>
+    ((await api.listDomainRecords('example.com')) ?? []).flatMap(({ type, data }) => (type === 'A' ? data : [])).sort();
+
+  await story.test('gets a DNS record for the address that moves by itself', async () => {
+    await api.createDomain('example.com');
+    await operator.platformConfig.change(id, { domain: 'apps.example.com', dnsZone: 'example.com' }, context);
+    const {
+      reservedIp,
+      nodes: [first],
+    } = await cluster.look();
+    assert.deepEqual(await readAddresses(), [reservedIp?.address]);
+    assert.equal(await visitRouter(first?.publicAddress ?? '', 'site.apps.example.com'), 'second');
+  });
+
+  await story.test('forgets the token when it is withdrawn, and lists all routers in DNS then', async () => {
     assert.equal((await operator.addressToken.withdraw(id, context)).reservedIp?.movesByItself, false);
     assert.doesNotMatch(await cluster.onNode('ocean-1', 'docker', 'config', 'ls'), /mover/);
+    const routers = (await cluster.look()).nodes.map(({ publicAddress }) => publicAddress);
+    assert.deepEqual(await readAddresses(), routers.sort());
+  });
+
+  await story.test('can be changed from another computer after Import Access', async (test) => {
+    const file = await operator.access.export(id, 'a long passphrase');
+    await secretsOf('colleague').store(tokenSecret('digitalocean'), rig.token);
+    const colleague = await openOperator('colleague', rig.apiUrl);
+    test.after(() => colleague.dispose());
+    await colleague.access.import(file, 'a long passphrase');
+    await colleague.apps.addDomain(id, 'site', 'www.example.org', context);
+    assert.deepEqual((await operator.apps.readDetails(id, 'site', context.signal)).domains, ['www.example.org']);
   });
 
   await story.test('leaves nothing in the account after a destroy', async () => {
     await operator.clusters.destroy(id, context);
     assert.deepEqual([await api.listDropletNames(), await api.listFirewalls(), operator.snapshots()], [[], [], []]);
+    assert.deepEqual([await api.listReservedIps(), await readAddresses()], [[], []]);
   });
 });

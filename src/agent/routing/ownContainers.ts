@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Labels, openDocker, tellDocker } from '../docker/api';
+import { Labels, openDocker, removeFromDocker, tellDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import type { Container } from '../protocol';
 import { jsonLines } from '../system/lines';
@@ -10,6 +10,8 @@ const DRAIN_MS = 10 * SECOND;
 /** For this part of that time a router that knows of no successor may still use the process. */
 const FALLBACK_MS = 6 * SECOND;
 const SIGCONT = '18';
+/** Longer than a list may be under way. */
+const LISTED_MS = 10 * SECOND;
 
 const Event = v.object({
   Type: v.string(),
@@ -41,6 +43,8 @@ export class OwnContainers {
   readonly hints = new Changes();
   /** By id: the time of the first signal, in milliseconds since the epoch. */
   readonly #stopping = new Map<string, number>();
+  /** By id: when it ended. */
+  readonly #ended = new Map<string, number>();
   readonly #onChange: () => void;
 
   constructor(onChange: () => void) {
@@ -53,7 +57,8 @@ export class OwnContainers {
       throw error;
     });
     this.dockerAnswers = true;
-    const list = listed.map((container) => {
+    const running = listed.filter(({ Id }) => !this.#ended.has(Id));
+    const list = running.map((container) => {
       const since = this.#stopping.get(container.Id);
       return toContainer(container, since === undefined ? undefined : Date.now() - since);
     });
@@ -66,6 +71,16 @@ export class OwnContainers {
       if (type !== 'web' || state !== 'up' || port !== undefined) continue;
       log(`A process of ${app} has no published port. Replacing it.`);
       await kill(id, 'SIGKILL');
+    }
+    await this.#removeEnded(listed);
+  }
+
+  /** If a container ends while the disk is full, Docker can't store that, and lists it as running until it is removed. */
+  async #removeEnded(listed: readonly ListedContainer[]): Promise<void> {
+    for (const [id, time] of this.#ended) {
+      if (Date.now() - time < LISTED_MS) continue;
+      if (listed.some(({ Id }) => Id === id)) await removeFromDocker(`/containers/${id}`).catch(() => undefined);
+      else this.#ended.delete(id);
     }
   }
 
@@ -85,7 +100,11 @@ export class OwnContainers {
       if (Type !== 'container') onSwarmEvent();
       if (Type !== 'container' || Actor.Attributes[LABEL.type] === undefined) continue;
       if (Action === 'kill' && !this.#stopping.has(Actor.ID)) this.#drain(Actor, timeNano / 1e6);
-      if (Action === 'die') this.#stopping.delete(Actor.ID);
+      if (Action === 'start') this.#ended.delete(Actor.ID);
+      if (Action === 'die') {
+        this.#stopping.delete(Actor.ID);
+        this.#ended.set(Actor.ID, timeNano / 1e6);
+      }
       this.hints.announce();
     }
   }

@@ -17,7 +17,16 @@ it('A process that ends while Docker cannot write is not reported as running', a
     await runCommand(connection, UPLOAD_COMMAND, { stdin: readFileSync('dist/agent.cjs', 'utf8') });
     await runCommand(connection, installCommand(node.address), { timeoutMs: 180_000 });
   });
-  await run('docker', 'run', '--detach', '--label=deis.app=shop', '--label=deis.type=worker', 'busybox', 'sleep', '987');
+  await run(
+    'docker',
+    'run',
+    '--detach',
+    '--label=deis.app=shop',
+    '--label=deis.type=worker',
+    'busybox',
+    'sleep',
+    '987',
+  );
   await eventually(async () => assert.equal(await countReported(), 1));
 
   // A full disk refuses Docker's write only if another program takes the blocks that the container has freed. A limit always does.

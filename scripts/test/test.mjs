@@ -33,19 +33,7 @@ const PARTS = [
 /** What each of the words runs; part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
   quick: ['unit', 'host', 'integration'],
-  rest: [
-    'lint',
-    'types',
-    'format',
-    'integration',
-    'practice',
-    'faults',
-    'host',
-    'ui',
-    'base',
-    'cluster',
-    'cluster-faults',
-  ],
+  rest: PARTS.filter((name) => name !== 'unit' && name !== 'clients'),
   all: PARTS.filter((name) => name !== 'clients'),
 };
 /** They run the bundles in dist/. */

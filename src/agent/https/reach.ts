@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIPv6 } from 'node:net';
 import * as v from 'valibot';
+import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../httpsProtocol';
 import { PORTS } from '../protocol';
@@ -28,7 +29,7 @@ function networks(...ranges: string[]): (address: string) => boolean {
 }
 
 const isLocal = networks('0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10');
-const isPrivate = networks('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7');
+const isPrivate = networks(...PRIVATE_NETWORKS, 'fc00::/7');
 
 async function ask(address: string, domain: string, account: HttpsRecord): Promise<Reach[number]['answer']> {
   if (isLocal(address) || (isPrivate(address) && isLetsEncrypt(account.directory))) return 'private';

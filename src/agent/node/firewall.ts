@@ -1,10 +1,10 @@
+import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { PORTS } from '../protocol';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
 
-const PRIVATE_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];
 /** Link-local addresses, and those that Alibaba and Azure use beside them. */
 const METADATA = ['169.254.0.0/16', '100.100.100.200', '168.63.129.16'];
 const VXLAN_PORT = 4789;

@@ -1,13 +1,11 @@
 import { BlockList, isIPv4 } from 'node:net';
+import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { Card, Facts } from './facts';
 import type { Probed } from './rules';
 
 const PRIVATE = new BlockList();
-PRIVATE.addSubnet('10.0.0.0', 8);
-PRIVATE.addSubnet('172.16.0.0', 12);
-PRIVATE.addSubnet('192.168.0.0', 16);
-// Tailscale and some vendors use the range for carriers.
-PRIVATE.addSubnet('100.64.0.0', 10);
+for (const [first = '', bits] of PRIVATE_NETWORKS.map((network) => network.split('/')))
+  PRIVATE.addSubnet(first, Number(bits));
 
 export const isPrivate = (address: string): boolean => PRIVATE.check(address);
 

@@ -8,7 +8,7 @@ import { waitFor, waitUntil } from '../plan/poll';
 import type { Clock } from '../ports/clock';
 import { offers, partOf, type Cloud } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
-import { findAtDroplets, tellGivenIp, tellOtherIps, type Teller } from './leftReservedIps';
+import { findAtDroplets, tellGivenIp, tellOtherIps, tellUnread, type Teller } from './leftReservedIps';
 import { findRequested } from './obtainReservedIp';
 import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
 
@@ -83,7 +83,7 @@ async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undef
 /** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
   const found = await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run);
-  if (found.length === 0) return;
+  if (found === undefined || found.length === 0) return;
   await run.journal.change((journal) => {
     const others = found.filter((address) => address !== journal.reservedIp?.address);
     journal.otherReservedIps = [...new Set([...(journal.otherReservedIps ?? []), ...others])];
@@ -119,5 +119,7 @@ export async function deleteWithoutJournal(
       throw notDeleted(address, isBilled({ provider }), error);
     });
   }
-  tellOtherIps(teller, await findAtDroplets(cloud, () => ids, teller));
+  const others = await findAtDroplets(cloud, () => ids, teller);
+  if (others !== undefined) tellOtherIps(teller, others);
+  else if (address === undefined) tellUnread(teller);
 }

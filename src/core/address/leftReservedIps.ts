@@ -1,5 +1,5 @@
 import type { OperationContext } from '../model/requests';
-import { describeOtherIps } from '../model/reservedIp';
+import { describeOtherIps, UNASSIGNED_COST } from '../model/reservedIp';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Run } from '../ports/step';
 
@@ -20,12 +20,18 @@ export function tellOtherIps(teller: Teller, addresses: readonly string[]): void
 export const tellGivenIp = (teller: Teller, address: string): void =>
   tell(teller, `You assigned the reserved IP ${address} to another droplet, so it was kept.`);
 
-/** The reserved IPs that these droplets have. Empty if they can't be read: a token needs no scope for what the cluster does not use. */
+export const tellUnread = (teller: Teller): void =>
+  tell(
+    teller,
+    `The account's reserved IPs could not be read. If the cluster had one, it now costs ${UNASSIGNED_COST}: delete it in the control panel.`,
+  );
+
+/** The reserved IPs that these droplets have. Undefined if they can't be read: that must not keep billed droplets from being deleted. */
 export async function findAtDroplets(
   cloud: Cloud,
   readIds: () => Promise<readonly number[]> | readonly number[],
   { clusterId, log, signal }: Context,
-): Promise<string[]> {
+): Promise<string[] | undefined> {
   if (!offers(cloud, 'reservedIps')) return [];
   try {
     const ips = await cloud.listReservedIps(signal);
@@ -34,13 +40,23 @@ export async function findAtDroplets(
   } catch (error) {
     signal.throwIfAborted();
     log.info(`${clusterId}: can't look for reserved IPs at its droplets: ${String(error)}`);
-    return [];
+    return undefined;
   }
 }
 
 /** Those of the addresses that the account still has without a droplet, or all if it does not tell. */
 export async function findUnassigned(cloud: Cloud, addresses: readonly string[], signal: AbortSignal) {
   if (addresses.length === 0) return [];
-  const ips = await cloud.listReservedIps?.(signal).catch(() => undefined);
-  return addresses.filter((one) => ips?.some((ip) => ip.address === one && ip.dropletId === undefined) ?? true);
+  try {
+    const unassigned: string[] = [];
+    for (const { address, dropletId } of (await cloud.listReservedIps?.(signal)) ?? []) {
+      if (!addresses.includes(address)) continue;
+      // The list may still name a droplet that was just deleted.
+      if (dropletId === undefined || (await cloud.getDroplet(dropletId, signal)) === undefined)
+        unassigned.push(address);
+    }
+    return unassigned;
+  } catch {
+    return [...addresses];
+  }
 }

@@ -44,7 +44,7 @@ async function create(run: Run): Promise<void> {
   const { dropletId } = target;
   await effect(run, async (signal) => {
     const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
-    // The API may answer 404 for an address that is new.
+    // An address that is new may have been missing a moment ago.
     if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
     await record(run, { reservedIpRequest: { dropletId, others, at: run.provider.clock.now() } });
     const { address } = await cloud.createReservedIp(dropletId, signal).catch(async (error: unknown) => {

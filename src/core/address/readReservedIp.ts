@@ -11,7 +11,13 @@ export const PENDING_MS = 3 * 60_000;
 /** The cluster's reserved IP. Undefined: it has none, or it was deleted. */
 export async function readReservedIp({ journal, provider, signal }: Run): Promise<ReservedIp | undefined> {
   const { reservedIp } = journal.data;
-  return reservedIp && (await partOf(provider, 'reservedIps').getReservedIp(reservedIp.address, signal));
+  if (reservedIp === undefined) return undefined;
+  const cloud = partOf(provider, 'reservedIps');
+  return (
+    (await cloud.getReservedIp(reservedIp.address, signal)) ??
+    // The API may answer 404 for an address that is new.
+    (await cloud.listReservedIps(signal)).find(({ address }) => address === reservedIp.address)
+  );
 }
 
 /** The same, once no action is pending. Another window or the cluster may have begun one. */

@@ -84,10 +84,11 @@ export async function destroyDamaged(
       { code: 'notFound', remedy: 'setToken', cause: damage },
     );
   }
+  const ip = lost.reservedIp === undefined ? '' : ` and its reserved IP ${lost.reservedIp}`;
   throw new ClusterError(
     `${damage.message} No droplet with the tag ${clusterTag(id)} was found in ` +
       `${describeAccounts(searched)}. Set the token of the team that owns the cluster, then run Destroy Cluster again. ` +
-      "If the token is already the right one, delete the cluster's droplets in the control panel, if any are left, and the file.",
+      `If the token is already the right one, delete the cluster's droplets${ip} in the control panel, if any are left, and the file.`,
     { code: 'journalDamaged', remedy: 'setToken', cause: damage },
   );
 }

@@ -10,7 +10,7 @@ export interface OperationContext {
   report(message: string, fraction?: number): void;
   /** A create calls it with the id of the new cluster, before there are droplets. */
   readonly onCreated?: (clusterId: string) => void;
-  /** A destroy calls it for each thing that is left, on a server of the user or in the account, with what to do. */
+  /** A destroy or a resumed node change calls it for each thing that is left, on a server of the user or in the account, with what to do. */
   readonly onLeft?: (note: string) => void;
 }
 

@@ -1,3 +1,4 @@
+import * as vscode from 'vscode';
 import { isResumable } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
@@ -19,10 +20,11 @@ export const resumeSetup: Command = async (services, call) => {
   }
   const { id, name } = found.cluster;
   const operator = await services.operator.get();
+  const onLeft = (note: string): void => void vscode.window.showWarningMessage(note);
   return await runSetup(services, {
     title: `Resuming the setup of ${name}`,
     isInteractive: call.by === 'user',
     clusterId: id,
-    run: (context) => operator.clusters.resume(id, context),
+    run: (context) => operator.clusters.resume(id, { ...context, onLeft }),
   });
 };

@@ -95,7 +95,7 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
     assert.deepEqual([snapshot().domain, await inAccount()], [wildcardDomain(address()), [address()]]);
   });
 
-  it("Remove Node moves it first, and names the user's own that loses its droplet", async () => {
+  it("Remove Node moves it first, and names the user's own that loses its droplet, also after a cancel", async () => {
     await until(({ state }) => state === 'healthy');
     const from = holder();
     await operator.members.remove(id, from, context());
@@ -104,7 +104,13 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
     const other = snapshot().nodes.find(({ name }) => name !== holder()) ?? assert.fail('no other node');
     const own = at(await world.call('POST', '/v2/reserved_ips', { droplet_id: other.dropletId }), 'reserved_ip.ip');
     await until(({ state }) => state === 'healthy');
-    const { notes = [] } = await operator.members.remove(id, other.name, context());
+    const cancel = new AbortController();
+    const report = (message: string): void => {
+      if (message.startsWith('Delete the old')) cancel.abort();
+    };
+    await assert.rejects(operator.members.remove(id, other.name, { signal: cancel.signal, report }));
+    const notes: string[] = [];
+    await operator.clusters.resume(id, { ...context(), onLeft: (note) => notes.push(note) });
     assert.match(notes.join(), new RegExp(`${String(own)} was kept`));
     await world.call('DELETE', `/v2/reserved_ips/${String(own)}`);
   });

@@ -1,3 +1,5 @@
+import { readMemberStatus } from '../../../core/machines/memberStatus';
+import { OUTDATED_RECORDS } from '../../../core/model/members';
 import { quorumSize } from '../../../core/model/quorum';
 import { onAnyNode } from '../../../core/nodes/nodes';
 import type { AddressMover } from '../../../core/ports/addressMover';
@@ -60,9 +62,11 @@ export const dropletsPart: Part = {
   id: 'droplets',
   title: tellDropletsStep.title,
   needsQuorum: true,
-  find: async (run) => ({
-    missing: (await knowsDroplets(run)) ? [] : ["the nodes' list of where the reserved IP may go"],
-    left: [],
-  }),
+  async find(run) {
+    if (await knowsDroplets(run)) return { missing: [], left: [] };
+    // The nodes' list is then the newer one.
+    if ((await readMemberStatus(run)).isJournalOutdated === true) return { missing: [], left: [OUTDATED_RECORDS] };
+    return { missing: ["the nodes' list of where the reserved IP may go"], left: [] };
+  },
   restore: tellDroplets,
 };

@@ -236,6 +236,37 @@ describe('The reserved IP of a cluster', () => {
     assert.match(notes.join(), /192\.0\.2\.2 was kept/);
   });
 
+  it('is deleted although the API answers 404 for it', async () => {
+    await create();
+    cloud.api.getReservedIp = () => Promise.resolve(undefined);
+
+    await destroy();
+
+    assert.deepEqual(account(), []);
+  });
+
+  it('gets a warning when a destroy without a journal cannot look for it', async () => {
+    await create();
+    await rm(harness.fileOf(id));
+    cloud.fail('listReservedIps', 'tokenForbidden', { times: Infinity });
+
+    await destroy();
+
+    assert.deepEqual([account(), cloud.droplets], [['192.0.2.1 unassigned'], []]);
+    assert.match(notes.join(), /could not be read.*\$5 a month/);
+  });
+
+  it("names the user's own while the list still shows its deleted droplet", async () => {
+    await create({ ...WANTED, reservedIp: false });
+    cloud.reservedIps.add(dropletOf('deis-2').id);
+    const stale = cloud.reservedIps.list();
+    cloud.api.listReservedIps = () => Promise.resolve(stale);
+
+    await destroy();
+
+    assert.match(notes.join(), /192\.0\.2\.1 was kept/);
+  });
+
   it('stays in the records when an older access file is imported', async () => {
     await create();
     const here = await harness.journal(id);

@@ -55,6 +55,6 @@ async function findStart(
   return found?.cluster.id;
 }
 
-/** The guide's cluster. Unlike that of the wizard, it has no reserved IP. */
+/** The guide's cluster, as the wizard creates it. */
 const guideSpec = async (core: Operator): Promise<ClusterSpec> =>
-  await readSpec(readArguments({ provider: 'practice', confirmed: true }), core);
+  await readSpec(readArguments({ provider: 'practice', reservedIp: true, confirmed: true }), core);

@@ -1,6 +1,7 @@
 import { leaveReservedIpStep } from '../address/addressSteps';
 import { followNodesStep, leaveDnsStep } from '../dns/records/dnsSteps';
 import { ClusterError } from '../model/errors';
+import { ensureSameAccount } from '../machines/account';
 import { findDroplets, findNamesakes, mayStillAppear } from '../machines/droplets';
 import { forgetFailedResume } from '../cluster/finishedSetup';
 import { refuseOpenDroplet } from '../machines/firewall';
@@ -44,11 +45,13 @@ export function changePlan(
     ? [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])]
     : [deleteDropletStep(node, spec)];
   return [
+    // It may fail, so it comes before anything is deleted.
+    ...(verb === 'remove' ? [] : [nodeImageStep]),
     beginStep(wanted, platform, given),
     ...(verb !== 'add' && spec.reservedIp === true ? [leaveReservedIpStep(node)] : []),
     ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, ...endMachine]),
     ...between,
-    ...(verb === 'remove' ? [] : [nodeImageStep, sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
+    ...(verb === 'remove' ? [] : [sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
     followNodesStep,
     ...settle,
     finishStep(wanted),
@@ -137,10 +140,20 @@ async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boole
     return dropletId !== undefined || dropletsRequestedAt !== undefined;
   }
   const isNew = dropletId !== undefined && dropletId !== nodeChange.leaving?.dropletId;
-  const exists = async (id: number): Promise<boolean> =>
-    mayStillAppear(run) || (await run.provider.cloud.getDroplet(id, run.signal)) !== undefined;
-  return !isNew || (await exists(dropletId));
+  return !isNew || (await exists(run, dropletId));
 }
+
+/** Whether an interrupted Add Node has lost its droplet. That may have a vote already, which only a replace takes away. */
+export async function hasLostNewDroplet(run: Run): Promise<boolean> {
+  const { nodeChange } = run.journal.data;
+  const dropletId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).dropletId : undefined;
+  if (dropletId === undefined || (await exists(run, dropletId))) return false;
+  await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  return true;
+}
+
+const exists = async (run: Run, dropletId: number): Promise<boolean> =>
+  mayStillAppear(run) || (await run.provider.cloud.getDroplet(dropletId, run.signal)) !== undefined;
 
 async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
   const { dropletId, publicAddress, privateAddress } = node;

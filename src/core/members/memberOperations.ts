@@ -19,7 +19,7 @@ import { readDomain } from '../nodes/readDomain';
 import type { WantedChange } from '../ports/membership';
 import type { Platform } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { changePlan, undoEmptyAdd } from './changeSteps';
+import { changePlan, hasLostNewDroplet, undoEmptyAdd } from './changeSteps';
 import { forecastVotes } from './forecastVotes';
 import type { ServerLogin } from '../model/serverLogin';
 import { renderNewServerPlan } from '../preflight/serversPlan';
@@ -87,6 +87,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const notes: string[] = [];
     let wanted: WantedChange | undefined;
     let oldAddress: string | undefined;
+    const isLost = await hasLostNewDroplet(await jobs.open(clusterId, context.signal));
     await jobs.run({
       clusterId,
       activity: 'working',
@@ -94,8 +95,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       needsQuorum: true,
       changesNodes: true,
       steps: ({ data }, platform) => {
-        wanted = choose(data, platform);
-        const { node } = wanted;
+        const { verb, node } = choose(data, platform);
+        wanted = { verb: verb === 'add' && isLost ? 'replace' : verb, node };
         oldAddress =
           data.nodeChange?.leaving?.publicAddress ?? data.nodes.find(({ name }) => name === node)?.publicAddress;
         return changePlan(wanted, data.spec, platform, { server, onLeft: (note) => notes.push(note) });
@@ -168,7 +169,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     async finish(clusterId, context) {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
       if (nodeChange === undefined) return false;
-      await change(clusterId, ({ nodeChange: { verb, node } = nodeChange }) => ({ verb, node }), context);
+      const wanted = ({ nodeChange: { verb, node } = nodeChange }: Journal): WantedChange => ({ verb, node });
+      for (const note of (await change(clusterId, wanted, context)).notes ?? []) context.onLeft?.(note);
       return true;
     },
   };

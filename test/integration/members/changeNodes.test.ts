@@ -349,6 +349,16 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     assert.deepEqual(await world.holdings(), one(SMALL));
   });
 
+  it('If the droplet of an interrupted Add Node is deleted, Resume Setup leaves no vote of it', async () => {
+    const { operator, id } = await world.openReady({ ...SMALL, installPlatform: false, openPorts: false });
+    await cancelAt('Update the records', (run) => operator.members.add(id, run));
+    await lose('small-4');
+
+    const { state, summary, quorum } = await operator.clusters.resume(id, context());
+
+    assert.deepEqual([state, quorum?.members, quorum?.up], ['healthy', 4, 4], summary);
+  });
+
   it('Add Node and Remove Node keep at least three nodes, and refuse what would stop etcd', async () => {
     const { operator, id } = await world.openReady(SMALL);
 

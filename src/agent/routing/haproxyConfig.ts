@@ -1,3 +1,4 @@
+import { JOINED_PATH } from '../../core/model/routers';
 import { OWN_REGISTRY } from '../images/registry';
 import { HEALTH_PATH, PORTS } from '../protocol';
 import { RUN_FOLDER } from '../system/files';
@@ -99,9 +100,10 @@ frontend check
 `;
 
 /** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
-export function haproxyConfig(address: string, { routes, tls }: Routing): string {
+export function haproxyConfig(address: string, { domain, routes, tls }: Routing): string {
   return [
     fixedPart(address),
+    ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
     ...(tls === undefined ? [] : tlsPart(tls)),
     ...routes.flatMap(({ app, hosts }) =>
       hosts.map((host) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${host} }`),

@@ -22,8 +22,8 @@ async function command(socketPath: string, text: string): Promise<string> {
   return (await readAll(socket)).toString().trim();
 }
 
-const hostsOf = ({ routes, tls }: Routing): string =>
-  JSON.stringify([routes.map(({ app, hosts }) => [app, hosts]), tls]);
+const hostsOf = ({ domain, routes, tls }: Routing): string =>
+  JSON.stringify([domain, routes.map(({ app, hosts }) => [app, hosts]), tls]);
 
 /** The settings of each server, by the name that HAProxy's commands take. */
 const serversOf = ({ routes }: Routing): Map<string, string> =>

@@ -4,6 +4,9 @@ import { conditionOf, healthOf } from './unitHealth';
 /** A router answers it with 200 at its HTTP port. */
 export const HEALTH_CHECK_PATH = '/health-check';
 
+/** A router answers it with 503 until it knows its cluster, and with that the apps. */
+export const JOINED_PATH = `${HEALTH_CHECK_PATH}/joined`;
+
 /** A router redirects to HTTPS with this status, whatever the state of the app. */
 export const TO_HTTPS = 308;
 

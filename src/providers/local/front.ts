@@ -1,5 +1,6 @@
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
+import { JOINED_PATH } from '../../core/model/routers';
 import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
 import { ignoring, type Docker } from './docker';
 import { label, nameOf, withLabel } from './labels';
@@ -32,7 +33,10 @@ listen front
 const nodesAt = (port: number): string =>
   `server-template node ${MAX_NODES} ${NODES_NAME}:${port} resolvers docker resolve-prefer ipv4 init-addr none`;
 
+/** A new node would answer 404 for every app until it has joined. */
 const APPS_CONFIG = `${COMMON}  mode http
+  option httpchk GET ${JOINED_PATH}
+  http-check expect ! status 503
   retry-on conn-failure empty-response
   http-request disable-l7-retry unless METH_GET
   ${nodesAt(HTTP_PORT)} check inter 1s fall 2 rise 1

@@ -23,6 +23,7 @@ import { createSocketServer } from './socketServer';
 import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
+import { SessionGuard } from '../cluster/sessionGuard';
 import { AddressMover } from '../address/addressMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
@@ -85,6 +86,8 @@ export async function serve(address: string, user: string): Promise<void> {
   const mover = new AddressMover(agent);
   repeat('reserved IP', SECOND, () => mover.run());
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
+  const guard = new SessionGuard(view, () => images.isFull());
+  repeat('session', 5 * SECOND, () => guard.run());
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);

@@ -6,6 +6,7 @@ import { checkRoom } from '../../../src/agent/apps/distribute';
 import type { Task } from '../../../src/agent/apps/services';
 import type { SwarmMember } from '../../../src/agent/cluster/members';
 import type { TurnRecord } from '../../../src/agent/cluster/records';
+import { findStuck } from '../../../src/agent/cluster/sessionGuard';
 import { countTwins, planAvailability } from '../../../src/agent/upkeep/placement';
 import { withTurn } from '../../../src/agent/upkeep/turn';
 
@@ -14,6 +15,20 @@ const member = (id: string, changes: Partial<SwarmMember> = {}): SwarmMember => 
   ...{ availability: 'active', ...changes },
 });
 const task = (nodeId: string, state = 'running', type = 'web') => ({ serviceId: 's', nodeId, state, type }) as Task;
+
+describe('A node that votes but is listed as down', () => {
+  const [stuck, dead] = [{ state: 'down' }, { state: 'down', isReachable: false }];
+  const restarts = (...others: Partial<SwarmMember>[]) =>
+    findStuck(['a', 'b', 'c', 'd', 'e'].map((id, index) => member(id, others[index])))?.id;
+
+  it('restarts its Docker, one at a time', () => {
+    assert.deepEqual([restarts(), restarts(dead), restarts(dead, stuck, stuck)], [undefined, undefined, 'b']);
+  });
+
+  it('does not if the quorum needs its vote', () => {
+    assert.equal(restarts(dead, dead, stuck), undefined);
+  });
+});
 
 describe('The turn to go down', () => {
   const free: TurnRecord = { kind: 'turn', purposes: [], drains: false, renewedAt: 0 };

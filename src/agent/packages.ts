@@ -15,4 +15,6 @@ export const NODE_PACKAGES: readonly string[] = [
   'iptables',
   'nodejs',
   'uacme',
+  // Without it, ADD copies a .tar.xz file instead of unpacking it.
+  'xz-utils',
 ];

@@ -29,8 +29,8 @@ export const LIMITS = {
   keptReleases: 20,
   /** Releases with an older image can't be rolled back to. */
   keptImages: 3,
-  /** How long a new process may take to listen. */
-  startSeconds: { default: 60, most: 120 },
+  /** How long a new process may take to listen. START_SECONDS in the app's config sets it. */
+  startSeconds: { default: 60, most: 300 },
   buildMinutes: 60,
   releaseCommandMinutes: 30,
   /** A deploy must leave this much free on most nodes. */
@@ -97,6 +97,8 @@ export function configValueProblem(value: string, key = 'The value'): string | u
     return `${key} is not text: it has a zero byte or half a character. Encode it with base64.`;
   if (key === 'PORT' && !(/^[1-9]\d{0,4}$/.test(value) && Number(value) <= 65_535))
     return 'PORT must be a number from 1 to 65535.';
+  if (key === 'START_SECONDS' && !(/^[1-9]\d*$/.test(value) && Number(value) <= LIMITS.startSeconds.most))
+    return `START_SECONDS must be a number from 1 to ${LIMITS.startSeconds.most}.`;
   return lengthProblem(key, value, LIMITS.configValue);
 }
 

@@ -8,7 +8,7 @@ import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
 import type { Input, Result } from '../protocol';
 import { changeApp } from './change';
-import { changeConfig, describeBuild, withRelease } from './releases';
+import { changeConfig, describeBuild, warnOfTypes, withRelease } from './releases';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -38,9 +38,7 @@ function deploy(
 
       const data = { config, build };
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data);
-      for (const [type, count] of Object.entries(app.scale))
-        if (count === 0 && !Object.hasOwn(old.scale, type))
-          warn(`The new type ${type} has no process. Scale it to start one.`);
+      warnOfTypes(old.scale, app.scale).forEach(warn);
       return { app, data };
     } finally {
       // The builder removes it later if this fails.
@@ -72,7 +70,9 @@ export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Rele
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
     const data = await readRelease(release);
-    return { app: withRelease(old, id, `Roll back to v${input.version}`, data), data };
+    const app = withRelease(old, id, `Roll back to v${input.version}`, data);
+    for (const text of warnOfTypes(old.scale, app.scale)) job.send({ event: 'warning', text });
+    return { app, data };
   });
 
 function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void {

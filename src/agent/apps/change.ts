@@ -93,7 +93,7 @@ export async function changeApp(
   request: { readonly app: string; readonly what: string; readonly startSeconds?: number | undefined },
   prepare: (change: Change) => Promise<Wanted | undefined> | Wanted | undefined,
 ): Promise<{ version: number }> {
-  const { app: name, what, startSeconds = LIMITS.startSeconds.default } = request;
+  const { app: name, what } = request;
   const result = await withLock(agent, { app: name, what, signal: job.signal }, async (id, old) => {
     const editOnce: Change['edit'] = (edit) =>
       updateApp(name, (record) => {
@@ -105,6 +105,7 @@ export async function changeApp(
     if (wanted === undefined) return old;
 
     const { app, data } = wanted;
+    const startSeconds = request.startSeconds ?? Number(data.config['START_SECONDS'] ?? LIMITS.startSeconds.default);
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       await runReleaseCommand(job, data);

@@ -38,7 +38,7 @@ export function describeBuild(
       `The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`,
     );
   const build = { tag: tagOf(image.Id), port: port ?? DEFAULT_PORT, stopSignal: StopSignal, commands, releaseCommand };
-  return { build, warnings };
+  return { build: { ...build, ...(Entrypoint[0] === '/init' && { hasOwnInit: true }) }, warnings };
 }
 
 /** Types keep their number. A new one starts only if it is `web`, or the app would run nothing without it. */
@@ -47,6 +47,16 @@ function scaleFor(old: AppRecord['scale'], types: readonly string[]): AppRecord[
   const isAllNew = !types.includes('web') && !types.some((type) => known.has(type));
   const first = (type: string): number => (type === 'web' ? FIRST_WEB_PROCESSES : Number(isAllNew));
   return Object.fromEntries(types.map((type) => [type, known.get(type) ?? first(type)]));
+}
+
+/** What a user would not expect of a release with other process types. */
+export function warnOfTypes(old: AppRecord['scale'], scale: AppRecord['scale']): string[] {
+  const added = Object.keys(scale).filter((type) => scale[type] === 0 && !Object.hasOwn(old, type));
+  const dropped = Object.keys(old).filter((type) => old[type] !== 0 && !Object.hasOwn(scale, type));
+  return [
+    ...added.map((type) => `The new type ${type} has no process. Scale it to start one.`),
+    ...dropped.map((type) => `This release has no type ${type}, so those processes stop. A Procfile names the types.`),
+  ];
 }
 
 /** The record of `app` once `data` is its current release. */

@@ -22,6 +22,23 @@ const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
 const hasFailed = ({ state, error }: Task): boolean =>
   ['failed', 'complete', 'rejected'].includes(state) && !/No such image|no space left on device/i.test(error);
 
+/**
+ * Gives the tasks whose node has not been away since they were made. Call it with each list. A node that returns from a loss of
+ * power reports its tasks as failed with exit code 255, and Swarm replaces them.
+ */
+function watchNodes({ view, peers }: Agent): (tasks: readonly Task[]) => Task[] {
+  const madeAfter = new Map<string, number>();
+  let listedAt = now();
+  return (tasks) => {
+    for (const { id } of tasks) if (!madeAfter.has(id)) madeAfter.set(id, listedAt);
+    listedAt = now();
+    return tasks.filter(({ id, nodeId }) => {
+      const node = view.known.members.find((member) => member.id === nodeId);
+      return node === undefined || !peers.wasAwaySince(node.address, madeAfter.get(id) ?? listedAt);
+    });
+  };
+}
+
 /** How many of the wanted processes run, and whether nothing else does. */
 export function countReady(targets: readonly ServiceTarget[], tasks: readonly Task[]) {
   const wanted = tasks.filter((task) => task.isWanted && targets.some(({ type }) => type === task.type));
@@ -81,6 +98,7 @@ export async function rollOut(
     );
   };
 
+  const undisturbed = watchNodes(agent);
   await apply();
   const starting = new Durations();
   let [shown, changedAt, busyAt] = [-1, now(), now()];
@@ -89,7 +107,7 @@ export async function rollOut(
     const fresh = tasks.filter(
       (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
     );
-    const failed = fresh.find(hasFailed);
+    const failed = undisturbed(fresh).find(hasFailed);
     if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
 
     const ids = fresh.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
@@ -97,7 +115,7 @@ export async function rollOut(
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {
       const port = portOf(data.config, data.build);
-      const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port.`;
+      const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port. If it needs longer, set START_SECONDS.`;
       throw await unhealthy(
         `A new web process did not listen on port ${port} within ${startSeconds} s. ${advice}`,
         slow,

@@ -26,6 +26,13 @@ export const shellCommand = (command: string): string[] => [
   ...['if [ -x /bin/sh ]; then exec /bin/sh -c "$0"; else eval "$0"; fi', command],
 ];
 
+/**
+ * Debian's sh passes no signal on, and its end would kill the command. So init signals the whole group, and the trap makes the shell
+ * wait for the command.
+ */
+const procfileCommand = (command: string): string[] => shellCommand(`trap exit INT QUIT TERM; ${command}`);
+const SIGNAL_GROUP = 'TINI_KILL_PROCESS_GROUP=1';
+
 export const portOf = (config: ReleaseData['config'], build: Build): number => Number(config['PORT'] ?? build.port);
 
 export const environment = (config: ReleaseData['config'], build: Build): string[] =>
@@ -71,6 +78,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
   const isWeb = type === 'web';
   const port = portOf(config, build);
   const command = build.commands[type];
+  const isListed = typeof command === 'string';
   const labels = {
     [LABEL.app]: app,
     [LABEL.type]: type,
@@ -96,10 +104,12 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
       ContainerSpec: {
         Image: imageName(build.tag),
         Labels: { ...labels, ...(isWeb && { [LABEL.stopSignal]: build.stopSignal }) },
-        ...(typeof command === 'string' && { Command: shellCommand(command) }),
+        ...(isListed && { Command: procfileCommand(command) }),
         // Swarm reads each value as a Go template.
-        Env: environment(config, build).map((entry) => entry.replaceAll('{{', '{{"{{"}}')),
-        Init: true,
+        Env: [...environment(config, build), ...(isListed ? [SIGNAL_GROUP] : [])].map((entry) =>
+          entry.replaceAll('{{', '{{"{{"}}'),
+        ),
+        Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT],
         ...(isWeb ? webSettings(port) : WORKER_SETTINGS),
       },

@@ -61,6 +61,7 @@ export const readProgress = (address: string, app: string): Promise<Progress | u
 interface Peer {
   report?: Report;
   heardAt: number;
+  missedAt: number;
   hasTried: boolean;
 }
 
@@ -92,12 +93,17 @@ export class Peers {
     return now() - (this.#peers.get(address)?.heardAt ?? -Infinity) < SILENT_MS;
   }
 
+  /** Whether a request to it has failed since then, however briefly it was away. */
+  wasAwaySince(address: string, time: number): boolean {
+    return (this.#peers.get(address)?.missedAt ?? -Infinity) >= time;
+  }
+
   lastReport(address: string): Report | undefined {
     return this.#peers.get(address)?.report;
   }
 
   async #listen(address: string): Promise<void> {
-    const peer: Peer = { heardAt: -Infinity, hasTried: false };
+    const peer: Peer = { heardAt: -Infinity, missedAt: -Infinity, hasTried: false };
     this.#peers.set(address, peer);
     while (this.#peers.get(address) === peer) {
       const seen = peer.report?.count;
@@ -105,6 +111,7 @@ export class Peers {
         peer.report = v.parse(Report, await readJson(await askPeer(address, '/report', { after: `${seen ?? ''}` })));
         peer.heardAt = now();
       } catch {
+        peer.missedAt = now();
         await sleep(500);
       }
       const isNews = !peer.hasTried || peer.report?.count !== seen;

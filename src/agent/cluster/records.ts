@@ -108,6 +108,8 @@ const Build = v.object({
   /** By process type. Null stands for the image's own command. */
   commands: v.record(v.string(), v.nullable(v.string())),
   releaseCommand: v.optional(v.string()),
+  /** The image's own command must be process 1, as that of s6-overlay. */
+  hasOwnInit: v.optional(v.boolean()),
 });
 export type Build = v.InferOutput<typeof Build>;
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import type { OperationContext } from '../../../src/core/model/requests';
 import { appPortAt, publishedPorts } from '../../../src/providers/local/addresses';
 import { assertFormed, namesOf } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
@@ -15,10 +16,11 @@ describe('The nodes of a Swarm cluster', () => {
   let cluster: OpenCluster;
   let operator: OpenCluster['operator'];
   let id: string;
+  let address: string;
   before(async () => {
     cluster = await sharedCluster();
     ({ operator, id } = cluster);
-    await deploy(cluster, 'stays', siteOf('here'));
+    ({ address } = await deploy(cluster, 'stays', siteOf('here')));
   });
   after(() => destroyApps(cluster, 'stays'));
 
@@ -58,12 +60,51 @@ describe('The nodes of a Swarm cluster', () => {
     assert.deepEqual(await operator.repairs.find(id, context), { missing: [], left: [] });
   });
 
-  it('Replace Node gives a dead node a new machine, which serves the apps', async () => {
+  /** Cancels the change when a step has begun. */
+  async function interrupt(step: RegExp, change: (context: OperationContext) => Promise<unknown>): Promise<void> {
+    const cancel = new AbortController();
+    const report = (message: string): void => {
+      if (step.test(message)) setImmediate(() => cancel.abort());
+    };
+    await assert.rejects(change({ signal: cancel.signal, report }), { name: 'AbortError' });
+  }
+
+  it('A deploy goes on when a node with one of its new processes loses power and returns', async () => {
+    const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 15' }));
+    deployed.catch(() => undefined);
+    const victim = await eventually(async () => {
+      for (const { name, dropletId } of (await cluster.look()).nodes) {
+        const starting = await cluster.onNode(name, 'docker', 'ps', '--quiet', '--filter=health=starting');
+        const jobs = await cluster.onNode(
+          name,
+          'sh',
+          '-c',
+          'cat /proc/[0-9]*/cmdline | grep -c "agent.cjs.jo[b]"; true',
+        );
+        if (starting !== '' && jobs === '0') return dropletId;
+      }
+      assert.fail('No process starts beside the node that deploys.');
+    });
+
+    await containers.power(victim, 'power_off');
+    await containers.power(victim, 'power_on');
+
+    assert.equal((await deployed).release, 2);
+    await assertWhole();
+  });
+
+  it('Replace Node gives a dead node a new machine, which serves the apps, although it is interrupted', async () => {
     const old = (await cluster.look()).nodes.find(({ name }) => name === 'shared-5');
     const { sentence } = await operator.nodes.forecastPowerOff(id, 'shared-5', context.signal);
     assert.equal(sentence, 'After this 4 of 5 Swarm members are up; 1 more may fail.');
     await operator.nodes.power(id, 'shared-5', 'power_off', context);
 
+    for (const step of [/from the swarm/, /Join the swarm/])
+      await interrupt(step, (cancelled) => operator.members.replace(id, 'shared-5', cancelled));
+    // The new node's router runs, but knows no app.
+    await eventually(async () => {
+      for (let i = 0; i < 10; i++) assert.equal(await visit(address), '200 here');
+    }, 30_000);
     const { cluster: replaced, advice } = await operator.members.replace(id, 'shared-5', context);
 
     assert.notEqual(replaced.nodes.find(({ name }) => name === 'shared-5')?.dropletId, old?.dropletId);
@@ -71,13 +112,17 @@ describe('The nodes of a Swarm cluster', () => {
     await assertWhole();
   });
 
-  it('Remove Node takes the leader out, and Add Node brings a new one', async () => {
+  it('Remove Node takes the leader out, and Add Node brings a new one, although its first machine is lost', async () => {
     const leader = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader')?.name ?? '';
     const { sentence } = await operator.members.forecast(id, 'remove', leader);
     assert.equal(sentence, '4 Swarm members need 3 for a majority, so 1 may fail.');
 
     await operator.members.remove(id, leader, context);
     await assertWhole(NAMES.filter((name) => name !== leader));
+
+    await interrupt(/Copy the images|Update the records/, (cancelled) => operator.members.add(id, cancelled));
+    const added = (await cluster.look()).nodes.find(({ name }) => name === leader) ?? assert.fail();
+    await containers.delete(added.dropletId);
 
     assert.equal((await operator.members.add(id, context)).node, leader);
     await assertWhole();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseProcfile } from '../../../src/agent/images/procfile';
 import { changeConfig, describeBuild, withRelease } from '../../../src/agent/apps/releases';
+import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Image } from '../../../src/agent/docker/images';
 import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/images/dockerfile';
@@ -54,6 +55,13 @@ describe('Process types', () => {
       web: 0,
       clock: 0,
     });
+  });
+
+  it("run below Docker's init, unless the image has one that must be process 1", () => {
+    const target = { name: 'shop_web', app: 'shop', type: 'web', count: 1, version: 1, generation: '' };
+    const hasInit = (Entrypoint: string[], procfile?: string): boolean =>
+      serviceSpec(target, {}, built({ Entrypoint }, procfile).build).TaskTemplate.ContainerSpec.Init;
+    assert.deepEqual([hasInit(['node']), hasInit(['/init']), hasInit(['/init'], 'web: serve')], [true, false, true]);
   });
 
   it('have no web beside workers, unless the image names a port', () => {

@@ -39,6 +39,8 @@ socketserver.ThreadingTCPServer(("", 8000), Page).serve_forever()
 `,
 };
 
+const SLOW_TO_END = `sh -c 'trap "sleep 1; echo finished; exit" TERM; sleep 1000 & wait'`;
+
 /** Each test goes on with the apps of those before it. */
 describe('Apps on Docker Swarm', () => {
   let cluster: OpenCluster;
@@ -201,12 +203,30 @@ describe('Apps on Docker Swarm', () => {
 
   it('A private base image gets its login too, and an app may have workers only', async () => {
     await secretsOf('shared').delete(registryLoginsSecret(id));
-    const Dockerfile = `FROM ${PRIVATE_IMAGE.name} AS site\nFROM busybox\nCOPY --from=site /www /www\n`;
-    const source = folderOf({ Dockerfile, Procfile: 'worker: sleep 1000\n' });
-    await assert.rejects(deploy(cluster, 'snake', source), { code: 'buildFailed', line: 1 });
+    const Dockerfile = `ARG BASE=${PRIVATE_IMAGE.name}\nFROM $BASE AS site\nFROM busybox\nCOPY --from=site /www /www\n`;
+    const source = folderOf({ Dockerfile, Procfile: `worker: ${SLOW_TO_END} && true\n` });
+    await assert.rejects(deploy(cluster, 'snake', source), { code: 'buildFailed', line: 2 });
     const askForLogin = () => Promise.resolve({ username: PRIVATE_IMAGE.user, password: PRIVATE_IMAGE.password });
     const { release, address, hasOnlyWorkers } = await deploy(cluster, 'snake', source, { askForLogin });
     assert.deepEqual([release, hasOnlyWorkers], [1, true]);
     assert.match(await visit(address), /^503 /);
+  });
+
+  it("A Procfile's command gets SIGTERM, and time to end", async () => {
+    const node = await eventually(
+      async () => (await cluster.look()).units.find(({ name }) => name.startsWith('snake_'))?.node ?? assert.fail(),
+    );
+    const stop = 'docker logs "$(docker stop "$(docker ps --quiet --filter name=snake_)")"';
+    assert.equal(await cluster.onNode(node, 'sh', '-c', stop), 'finished');
+  });
+
+  it('A release that drops a process type says so, and START_SECONDS limits its start', async () => {
+    await apps.setConfig(id, 'snake', { START_SECONDS: '2' }, context);
+    let output = '';
+    await assert.rejects(
+      deploy(cluster, 'snake', siteOf('late', { first: 'sleep 1000' }), { write: (text) => (output += text) }),
+      /did not listen on port 8080 within 2 s/,
+    );
+    assert.match(output, /Warning: This release has no type worker/);
   });
 });

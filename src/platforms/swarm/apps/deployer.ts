@@ -2,7 +2,7 @@ import { packFolder } from '../../../agent/images/packFolder';
 import type { Step } from '../../../agent/protocol';
 import { asksForLogin, imageNameProblem } from '../../../agent/rules';
 import { BuildFailure } from '../../../core/apps/buildFailure';
-import { baseImageOf } from '../../../core/apps/dockerfile';
+import { neededImages, readStages } from '../../../core/apps/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
@@ -12,7 +12,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
-import { withLogins, type Login } from './registryLogins';
+import { registryOf, withLogins, type Login } from './registryLogins';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -63,13 +63,14 @@ async function deployFolder(
   const warn = (text: string): void => context.write(`Warning: ${text}\n`);
   const { packed, instructions, port: named } = await packFolder(folders, { folder, dockerfile }, run.signal, warn);
   const port = given ?? named;
-  const images = instructions.flatMap((instruction) => baseImageOf(instruction) ?? []);
-  const findRefused = (error: unknown): string | undefined => {
+  const needed = neededImages(readStages(instructions));
+  const images = needed.map(({ name }) => name);
+  const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
     if (!(error instanceof BuildFailure) || !asksForLogin(error.message)) return undefined;
-    const failed = instructions.find(({ line }) => line === error.line);
-    const image = failed && baseImageOf(failed);
-    // Docker Hub refuses a misspelt name in the same words, and its official images are never private.
-    return image?.includes('/') === true && !image.includes('$') ? image : undefined;
+    // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.
+    const mayNeedLogin = (name: string): boolean =>
+      name.includes('/') || sent.some(({ registry }) => registry === registryOf(name));
+    return needed.find(({ name, line }) => line === error.line && mayNeedLogin(name))?.name;
   };
   const build =
     (logins: Login[]): Job =>

@@ -28,7 +28,7 @@ interface Pulls {
   /** For the first image, in place of a stored one. */
   readonly login?: RegistryLogin | undefined;
   /** The image whose registry has refused, if that is why the deploy failed. */
-  findRefused(error: unknown): string | undefined;
+  findRefused(error: unknown, sent: readonly Login[]): string | undefined;
 }
 
 /** Deploys with the logins for the registries of `images`, and asks while one refuses. `deploy` calls `onPulled`. */
@@ -47,7 +47,7 @@ export async function withLogins<T>(
       try {
         return await deploy(merged(stored, added), () => (accepted = added));
       } catch (error) {
-        const image = pulls.findRefused(error);
+        const image = pulls.findRefused(error, merged(stored, added));
         if (image === undefined) throw error;
         const registry = registryOf(image);
         const login = await askForLogin?.(registry, image);

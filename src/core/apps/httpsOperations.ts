@@ -1,7 +1,8 @@
 import type { OperatorParts } from '../cluster/operatorParts';
+import { isPortOpen } from '../machines/isPortOpen';
 import { required } from '../manage/required';
 import { refuse } from '../model/appRules';
-import { isPublic } from '../model/cluster';
+import { isOnServers, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { HTTPS_PORT } from '../model/portNumbers';
 import type { Authority, Https } from '../ports/https';
@@ -19,7 +20,7 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
   const httpsOf = (id: string): Https =>
     required(parts.deps.platformOf({ platform: parts.snapshotOf(id).software.name }), 'https');
 
-  async function ensurePossible(id: string, authority: Authority): Promise<void> {
+  async function ensurePossible(id: string, authority: Authority, signal: AbortSignal): Promise<void> {
     const https = httpsOf(id);
     refuse(https.findProblem(authority));
     const cluster = parts.snapshotOf(id);
@@ -32,6 +33,11 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
         `Port ${HTTPS_PORT} of ${cluster.name} is closed, so redirected visitors would get no answer. Run Open Router Ports first.`,
         { code: 'invalidInput', remedy: 'openRouterPorts' },
       );
+    // The firewall of the servers' vendor can't be read.
+    if (isOnServers(cluster) && !(await isPortOpen(await parts.jobs.open(id, signal), cluster, HTTPS_PORT)))
+      refuse(
+        `No server of ${cluster.name} answers on port ${HTTPS_PORT}, so redirected visitors would get no answer. Open it in your vendor's firewall.`,
+      );
   }
 
   const change = (id: string, signal: AbortSignal, work: (https: Https, run: Run) => Promise<void>): Promise<void> =>
@@ -42,11 +48,11 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
   return {
     findProblem: (id, authority) => httpsOf(id).findProblem(authority),
     async readTerms(id, directory, signal) {
-      await ensurePossible(id, { directory });
+      await ensurePossible(id, { directory }, signal);
       return await httpsOf(id).readTerms(await parts.jobs.open(id, signal), directory);
     },
     async enable(id, authority, signal) {
-      await ensurePossible(id, authority);
+      await ensurePossible(id, authority, signal);
       await change(id, signal, (https, run) => https.enable(run, authority));
     },
     disable: (id, signal) => change(id, signal, (https, run) => https.disable(run)),

@@ -4,8 +4,6 @@ import { wildcardDomain } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { Run } from '../ports/step';
 
-const CONNECT_MS = 5_000;
-
 export interface GitAddress {
   readonly host: string;
   readonly port: number;
@@ -26,9 +24,15 @@ const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
  */
 export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port: number): Promise<GitAddress[]> {
   const { computer, names } = run.provider;
+  const { nodes } = run.journal.data;
   // A push would reach the server's own sshd, and known_hosts would get a wrong key for it.
-  const taken = run.journal.data.nodes.filter(({ login }) => login?.port === port).map((node) => node.publicAddress);
-  const addresses = addressesOf(cluster).filter((address) => !taken.includes(address));
+  const taken = nodes.filter(({ login }) => login?.port === port).map((node) => node.publicAddress);
+  // The user's git takes no jump host.
+  const isHidden = (address: string): boolean =>
+    nodes.some(({ publicAddress, login }) => publicAddress === address && (login?.jumps.length ?? 0) > 0);
+  const addresses = addressesOf(cluster)
+    .filter((address) => !taken.includes(address))
+    .sort((a, b) => Number(isHidden(a)) - Number(isHidden(b)));
   const [first] = addresses;
   if (first === undefined && taken.length > 0)
     throw invalidInput(
@@ -51,19 +55,4 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port:
   return found.length > 0 && found.every((address) => addresses.includes(address))
     ? [{ host, port }, ...direct]
     : direct;
-}
-
-/** Whether a node that is up accepts a connection from this computer. */
-export async function isGitPortOpen(run: Run, { nodes }: ClusterSnapshot, port: number): Promise<boolean> {
-  const { computer, clock, dialer } = run.provider;
-  if (computer !== undefined) return true;
-  const deadline = clock.deadline(CONNECT_MS, run.signal);
-  const tries = nodes
-    .flatMap(({ state, publicAddress }) => (state === 'ready' ? (publicAddress ?? []) : []))
-    .map(async (address) => (await dialer.connect(address, port, deadline.signal)).destroy());
-  try {
-    return (await Promise.allSettled(tries)).some(({ status }) => status === 'fulfilled');
-  } finally {
-    deadline.dispose();
-  }
 }

@@ -1,4 +1,5 @@
 import type { OperatorParts } from '../cluster/operatorParts';
+import { isPortOpen } from '../machines/isPortOpen';
 import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
@@ -11,7 +12,7 @@ import type { PlatformRun } from '../ports/platform';
 import type { UserSsh } from '../ports/userTools';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';
-import { findGitAddresses, isGitPortOpen, type GitAddress } from './gitAddress';
+import { findGitAddresses, type GitAddress } from './gitAddress';
 import { remoteNameProblem } from './remoteName';
 
 /** Keys rarely change on another computer. */
@@ -150,8 +151,8 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
       const { signal } = context;
       context.report('Adding the key', 0.2);
       const added = await addKey(id, key, signal);
-      const [apps, isPortOpen] = await withServer(id, signal, ({ port }, run) =>
-        Promise.all([run.platform.apps.list(run), isGitPortOpen(run, parts.snapshotOf(id), port)]),
+      const [apps, isOpen] = await withServer(id, signal, ({ port }, run) =>
+        Promise.all([run.platform.apps.list(run), isPortOpen(run, parts.snapshotOf(id), port)]),
       );
       if (!apps.some((one) => one.id === app)) await createApp(id, app, context);
       await tools.ssh.addKnownHosts(added.knownHosts);
@@ -159,7 +160,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
       const { branch } = await tools.repositories.read(folder, signal);
       const refspec =
         branch === 'main' || branch === 'master' ? branch : `HEAD:${branch === undefined ? 'refs/heads/' : ''}main`;
-      return { ...added, url, command: `git push ${name} ${refspec}`, isPortOpen };
+      return { ...added, url, command: `git push ${name} ${refspec}`, isPortOpen: isOpen };
     },
 
     dispose() {

@@ -16,9 +16,11 @@ const reservedIp = { address: '192.0.2.9', state: 'assigned', movesByItself: fal
 async function hostsOf(
   changes: Partial<ClusterSnapshot>,
   resolved: string[] = [],
-  sshAt2222: string[] = [],
+  logins: Record<string, { port: number; jumps: unknown[] }> = {},
 ): Promise<string[]> {
-  const journal = { data: { nodes: sshAt2222.map((publicAddress) => ({ publicAddress, login: { port: 2222 } })) } };
+  const journal = {
+    data: { nodes: Object.entries(logins).map(([publicAddress, login]) => ({ publicAddress, login })) },
+  };
   const names = { resolve: () => Promise.resolve(resolved) };
   const run = { provider: { names }, journal, signal: new AbortController().signal } as unknown as Run;
   return (await findGitAddresses(run, { nodes, ...changes } as ClusterSnapshot, 2222)).map(({ host }) => host);
@@ -42,8 +44,13 @@ describe('The host of a git remote', () => {
   });
 
   it('is never a server whose own sshd has the port, or a name that leads to one', async () => {
+    const login = { port: 2222, jumps: [] };
     const both = ['192.0.2.0', '192.0.2.1'];
-    assert.deepEqual(await hostsOf({ domain: 'example.com' }, both, ['192.0.2.1']), ['192.0.2.0']);
-    await assert.rejects(hostsOf({}, [], both), /use port 2222 for SSH/);
+    assert.deepEqual(await hostsOf({ domain: 'example.com' }, both, { '192.0.2.1': login }), ['192.0.2.0']);
+    await assert.rejects(hostsOf({}, [], { '192.0.2.0': login, '192.0.2.1': login }), /use port 2222 for SSH/);
+  });
+
+  it('is a server behind a jump host only if there is no other', async () => {
+    assert.equal((await hostsOf({}, [], { '192.0.2.1': { port: 22, jumps: [{}] } }))[0], '192.0.2.0');
   });
 });

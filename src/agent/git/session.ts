@@ -17,6 +17,9 @@ export const APP_VARIABLE = 'DEIS_APP';
 
 /** The app in what git asks for: `git-receive-pack '/shop.git'`. */
 export function appOfCommand(command: string): string {
+  // Git LFS asks first, and its hook ends the push.
+  if (command.startsWith('git-lfs-'))
+    throw new AgentError('invalidInput', 'The cluster stores no Git LFS files. Push with --no-verify.');
   const [, verb, repository = ''] = /^git[- ]([a-z-]+) '([^']*)'$/.exec(command) ?? [];
   if (verb !== 'receive-pack')
     throw new AgentError(

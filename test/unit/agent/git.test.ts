@@ -22,6 +22,7 @@ describe('The command of a git key', () => {
       assert.throws(() => appOfCommand(command), /can only push/);
     for (const repository of ['/../shop.git', '/--help', '/', '/Shop.git'])
       assert.throws(() => appOfCommand(`git-receive-pack '${repository}'`), /must end with \/APP\.git/);
+    assert.throws(() => appOfCommand('git-lfs-authenticate /shop.git upload'), /--no-verify/);
   });
 });
 

@@ -25,7 +25,7 @@ const addresses = (address: string) => ({
 });
 
 async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
-  for await (const waited of every(200)) {
+  for await (const waited of every(50)) {
     if (await holds().catch(() => false)) return;
     if (waited > MINUTE) throw new Error(`${what} within a minute. Try again.`);
   }

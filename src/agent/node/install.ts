@@ -44,7 +44,9 @@ export async function install(program: string, address: string, user: string): P
   if (changed.length > 0 || left !== undefined) {
     await replaceFile(PENDING, [...restarts].join('\n'));
     for (const { path, text, mode } of changed) await replaceFile(path, text, mode);
-    await systemctl('--no-reload', 'enable', UNITS.docker, UNITS.registry, UNITS.agent);
+    // The links of SysV init are not used, and would cost four more reloads of systemd.
+    const enable = ['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', '--no-reload', 'enable'];
+    await mustRun([...enable, UNITS.docker, UNITS.registry, UNITS.agent]);
     await systemctl('daemon-reload');
     // The agent comes last: it would reload a router that still has the package's configuration.
     const others = [...restarts].filter((unit) => unit !== UNITS.agent);

@@ -2,7 +2,7 @@ import { invalidInput } from '../model/errors';
 import type { Platform } from '../ports/platform';
 
 const LACKS = {
-  https: "can't order certificates. Add your own to its routers, or use Docker Swarm",
+  https: "can't order certificates. Add your own to its routers",
   installation: 'has no swap unit, and is not installed, started or stopped by itself. Run Repair Cluster instead',
   settings: "can't be configured",
   units: 'has no units that can be changed or read one by one. Run Repair Cluster to restart what has stopped',

@@ -43,7 +43,7 @@ export const swarmUpdates: NodeUpdates = {
       const failure = (await readStatus(node, run.signal)).upkeep?.updateFailure;
       if (failure === undefined) throw commandFailed(node, command, result);
       throw new ClusterError(
-        `${name} was not updated. ${failure.reason}. See journalctl -u ${UPDATE_UNIT} there. ${tryAgain(run)}`,
+        `The update of ${name} failed. ${failure.reason}. See journalctl -u ${UPDATE_UNIT} there. ${tryAgain(run)}`,
         { code: 'commandFailed', remedy: 'resumeSetup' },
       );
     });

@@ -20,6 +20,8 @@ const MINUTE = 60_000;
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 const MAX_ACTIONS = 8;
+/** As in rig/stage.ts, which this file can't import. */
+const PRIVATE_IMAGE = { name: 'registry.example.com/team/site:1', user: 'ada', password: 'analytical engine' };
 
 const serverOf = (words) => `declare const require: (name: string) => any, process: any;
 const answer: number = 6 * 7;
@@ -277,6 +279,41 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
       await ui.expand(page, VIEW, 'shop');
       await ui.treeRow(page, VIEW, /Releases\s*v3\b/).waitFor({ timeout });
     });
+  });
+
+  storyStep('a private image asks for its login, and hides the password', async () => {
+    await ui.runWithoutNotifications(page, 'Deis: Deploy App…');
+    await ui.question(page, 'What do you want to deploy?');
+    await ui.pick(page, 'An image…');
+    await ui.inputMessage(page, 'The name as in docker pull');
+    await ui.answer(page, PRIVATE_IMAGE.name);
+    await ui.question(page, 'As which app?');
+    await ui.pick(page, /shop, new release/);
+    await ui.inputMessage(page, 'enter your user name');
+    await picture('login');
+    await ui.answer(page, PRIVATE_IMAGE.user);
+    await ui.inputMessage(page, 'Password or access token');
+    assert.equal(await ui.answer(page, PRIVATE_IMAGE.password), 'password');
+    await ui.notification(page, 'shop v4 is running');
+  });
+
+  storyStep('a git key is added with a word on its power, and removed in the tree', async () => {
+    const file = path.join(home, 'key');
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'ci@example.com', '-f', file]);
+    await ui.runWithoutNotifications(page, 'Deis: Add Git Key…');
+    await ui.question(page, 'Which SSH key may push?');
+    await ui.pick(page, 'Paste a public key…');
+    await ui.inputMessage(page, 'configuration');
+    await ui.answer(page, fs.readFileSync(`${file}.pub`, 'utf8').trim());
+    await ui.notification(page, 'The key can push to');
+    await ui.expand(page, VIEW, 'Security');
+    await ui.expand(page, VIEW, 'Git keys');
+    const row = ui.treeRow(page, VIEW, /ci@example\.com/);
+    await row.waitFor();
+    await pictureInAllThemes('git-key');
+    await ui.chooseFromContextMenu(page, row, 'Remove Git Key…');
+    await ui.answerDialog(page, 'Remove Key');
+    await row.waitFor({ state: 'hidden' });
   });
 
   storyStep('the dashboard shows the five nodes', async () => {

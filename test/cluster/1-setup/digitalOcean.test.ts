@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
+import { voteOf } from '../../../src/core/model/snapshot';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
+import { run } from '../../base/program';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
 import { visitRouter } from '../rig/visitRouter';
@@ -10,6 +12,7 @@ import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenClus
 import { assertFormed, namesOf } from './formed';
 import { deploy, siteOf } from '../2-apps/apps';
 import {
+  addressOf,
   giveToken,
   holderId,
   movesAfterDeath,
@@ -80,16 +83,22 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     takesOnlyNarrowToken(rig, cluster, 'ocean'),
   );
 
-  const lost =
-    nodes.find(({ dropletId }) => dropletId === holderId(rig)) ?? assert.fail('No node has the reserved IP.');
+  // The slowest case: the others must elect a leader first.
+  const lost = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader') ?? assert.fail('No leader.');
 
-  await story.test("moves the reserved IP within 45 s of its node's death, with no editor running", async (test) => {
+  await story.test("moves the reserved IP within 45 s of the leader's death, with no editor running", async (test) => {
+    if (holderId(rig) !== lost.dropletId) await api.assignReservedIp(addressOf(rig), lost.dropletId);
+    await eventually(() => Promise.resolve(assert.equal(holderId(rig), lost.dropletId)));
     await withoutEditor(async () => test.diagnostic(`It moved after ${(await movesAfterDeath(rig)).toFixed(1)} s.`));
   });
 
   await story.test(
     'Update Nodes fails no request, continues after a cancel, and skips a node that is down',
-    async () => {
+    async (test) => {
+      // Else each of twenty tries to reach the dead node would take three seconds.
+      const route = (verb: string) => run('ip', 'route', verb, 'unreachable', lost.publicAddress ?? '');
+      await route('add');
+      test.after(() => route('del'));
       // For the next test. The extension must take over.
       setTokens(rig, { isRevoked: true });
       await updatesNodes(cluster, [lost.name]);

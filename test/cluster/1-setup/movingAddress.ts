@@ -20,6 +20,7 @@ export function setTokens(rig: DigitalOcean, { isRevoked = false } = {}): void {
   rig.cloud.accounts.put({ name: 'Rig', tokens });
 }
 
+export const addressOf = (rig: DigitalOcean): string => rig.cloud.reservedIps.all[0]?.address ?? '';
 export const holderId = (rig: DigitalOcean): number => rig.cloud.reservedIps.all[0]?.dropletId ?? 0;
 
 export async function giveToken(rig: DigitalOcean, { operator, id }: OpenCluster): Promise<void> {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { get } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { assertAsBefore, describeServer, startRelay, startServer, testLogins, type TestServer } from '../rig/servers';
+import { visitRouter } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
 const CUT_STEPS = [
@@ -15,11 +14,7 @@ const CUT_STEPS = [
   'Form the swarm',
 ];
 
-const visit = ({ publicAddress }: TestServer): Promise<string> =>
-  new Promise((resolve, reject) => {
-    const options = { host: publicAddress, headers: { host: 'site.example.com' }, agent: false };
-    get({ ...options, signal: AbortSignal.timeout(10_000) }, (reply) => resolve(text(reply))).on('error', reject);
-  });
+const visit = ({ publicAddress }: TestServer) => visitRouter(publicAddress, 'site.example.com');
 
 /** Those of the ports that answer `from` over the private network. */
 const findOpen = (from: TestServer, to: TestServer, ports: readonly string[]): Promise<string> =>

@@ -21,6 +21,8 @@ const HEALTHS: Readonly<Record<string, UnitHealth>> = {
   error: 'failed',
 };
 
+const STOPPING = 'stopping';
+
 type Units = Pick<ClusterSnapshot, 'units' | 'missingUnits'>;
 
 export function processesOf(
@@ -51,10 +53,24 @@ function fromInstance(unit: Instance, app: string): ShownProcess | undefined {
         ...process,
         unitName: unit.name,
         health: healthOf(unit),
-        state: describeUnitState(unit),
+        state: unit.active === 'deactivating' && !unit.isStale ? STOPPING : describeUnitState(unit),
         machineId: unit.machineId,
         ...(unit.node === undefined ? {} : { node: unit.node }),
       };
+}
+
+/** One for each process that there should be. One that is stopping has been replaced, or scaled away. */
+export function healthsOf({ structure }: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {
+  const types = new Set([...Object.keys(structure), ...processes.map(({ type }) => type)]);
+  return [...types]
+    .filter((type) => only === undefined || type === only)
+    .flatMap((type) => {
+      const healths = processes
+        .filter((process) => process.type === type && process.state !== STOPPING)
+        .map(({ health }) => health);
+      const missing = Math.max(0, (structure[type] ?? 0) - healths.length);
+      return [...healths, ...Array<UnitHealth>(missing).fill('missing')];
+    });
 }
 
 /** The apps that the controller listed. When it does not answer, also those whose processes run. */

@@ -1,11 +1,10 @@
 import * as vscode from 'vscode';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/unitHealth';
 import type { Operator } from '../../core/operator';
 import { appTarget, Target } from '../target';
 import { age, count, lastSeen, READING } from '../words';
-import { appsToShow, processesOf, type ShownProcess } from './appProcesses';
+import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
 import { domainsRow } from './domainsRow';
 import { groupIcon, UNIT_ICONS } from './icons';
 import { Row } from './row';
@@ -107,18 +106,6 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ];
     },
   });
-}
-
-/** One for each process that there should be. */
-function healthsOf({ structure }: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {
-  const types = new Set([...Object.keys(structure), ...processes.map(({ type }) => type)]);
-  return [...types]
-    .filter((type) => only === undefined || type === only)
-    .flatMap((type) => {
-      const healths = processes.filter((process) => process.type === type).map(({ health }) => health);
-      const missing = Math.max(0, (structure[type] ?? 0) - healths.length);
-      return [...healths, ...Array<UnitHealth>(missing).fill('missing')];
-    });
 }
 
 function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownProcess[]): Row[] {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { appsToShow, processesOf } from '../../../../src/ui/tree/appProcesses';
+import { appsToShow, healthsOf, processesOf } from '../../../../src/ui/tree/appProcesses';
 import { unitSeen } from '../../../samples';
 
 describe('The processes of an app', () => {
@@ -40,6 +40,18 @@ describe('The processes of an app', () => {
         [2, 'failed', undefined],
       ],
     );
+  });
+
+  it('one of the last release is shown as stopping, and does not count', () => {
+    const units = [
+      unitSeen('shop_v1.web.1.service', 'deactivating stop'),
+      unitSeen('shop_v2.web.1.service', 'active running'),
+    ];
+
+    const shown = processesOf({ units, missingUnits: [] }, 'shop');
+
+    assert.equal(shown[0]?.state, 'stopping');
+    assert.deepEqual(healthsOf({ id: 'shop', owner: '', structure: { web: 1 } }, shown), ['running']);
   });
 
   it('apps whose processes run are shown while the controller does not answer', () => {

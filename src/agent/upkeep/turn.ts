@@ -38,7 +38,9 @@ async function findFault({ peers }: Agent, member: SwarmMember): Promise<string 
 }
 
 /** What keeps a node that has the turn from going down. */
-function findWork({ peers }: Agent, { address, availability }: SwarmMember): string | undefined {
+export function findWork({ peers }: Agent, { address, availability, state }: SwarmMember): string | undefined {
+  // It has died during its drain. Its last report still lists its processes.
+  if (state === 'down' && !peers.answers(address)) return undefined;
   const { containers = [], changes = [] } = peers.lastReport(address) ?? {};
   const apps = [...new Set(containers.map(({ app }) => app))].sort();
   if (apps.length > 0) return `the processes of ${joinNames(apps)} have not moved yet`;

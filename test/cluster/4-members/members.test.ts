@@ -94,20 +94,22 @@ describe('The nodes of a Swarm cluster', () => {
   });
 
   it('Replace Node gives a dead node a new machine, which serves the apps, although it is interrupted', async () => {
-    const old = (await cluster.look()).nodes.find(({ name }) => name === 'shared-5');
-    const { sentence } = await operator.nodes.forecastPowerOff(id, 'shared-5', context.signal);
+    // Right after its death it still counts as living, so the replace begins to drain it.
+    const dead = (await cluster.look()).units.find(({ name }) => name.startsWith('stays_v2'))?.node ?? assert.fail();
+    const old = (await cluster.look()).nodes.find(({ name }) => name === dead);
+    const { sentence } = await operator.nodes.forecastPowerOff(id, dead, context.signal);
     assert.equal(sentence, 'After this 4 of 5 Swarm members are up; 1 more may fail.');
-    await operator.nodes.power(id, 'shared-5', 'power_off', context);
+    await operator.nodes.power(id, dead, 'power_off', context);
 
     for (const step of [/from the swarm/, /Join the swarm/])
-      await interrupt(step, (cancelled) => operator.members.replace(id, 'shared-5', cancelled));
+      await interrupt(step, (cancelled) => operator.members.replace(id, dead, cancelled));
     // The new node's router runs, but knows no app.
     await eventually(async () => {
       for (let i = 0; i < 10; i++) assert.equal(await visit(address), '200 here');
     }, 30_000);
-    const { cluster: replaced, advice } = await operator.members.replace(id, 'shared-5', context);
+    const { cluster: replaced, advice } = await operator.members.replace(id, dead, context);
 
-    assert.notEqual(replaced.nodes.find(({ name }) => name === 'shared-5')?.dropletId, old?.dropletId);
+    assert.notEqual(replaced.nodes.find(({ name }) => name === dead)?.dropletId, old?.dropletId);
     assert.equal(advice, undefined);
     await assertWhole();
   });

@@ -8,7 +8,7 @@ import type { SwarmMember } from '../../../src/agent/cluster/members';
 import type { TurnRecord } from '../../../src/agent/cluster/records';
 import { findStuck } from '../../../src/agent/cluster/sessionGuard';
 import { countTwins, planAvailability } from '../../../src/agent/upkeep/placement';
-import { withTurn } from '../../../src/agent/upkeep/turn';
+import { findWork, withTurn } from '../../../src/agent/upkeep/turn';
 
 const member = (id: string, changes: Partial<SwarmMember> = {}): SwarmMember => ({
   ...{ id, hostname: id, address: id, isManager: true, isLeader: false, isReachable: true, state: 'ready' },
@@ -34,6 +34,12 @@ describe('The turn to go down', () => {
   const free: TurnRecord = { kind: 'turn', purposes: [], drains: false, renewedAt: 0 };
   const updates = { address: 'a', purpose: 'updates', drains: false } as const;
   const held = withTurn(free, updates, 1_000);
+
+  it('waits for the processes of its node, unless that has died', () => {
+    const peers = { answers: () => false, lastReport: () => ({ containers: [{ app: 'shop' }], changes: [] }) };
+    const waitsFor = (state: string) => findWork({ peers } as unknown as Agent, member('a', { state }));
+    assert.deepEqual([waitsFor('ready'), waitsFor('down')], ['the processes of shop have not moved yet', undefined]);
+  });
 
   it('is not given to a second node, however old it is', () => {
     assert.equal(held.address, 'a');

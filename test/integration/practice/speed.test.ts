@@ -55,7 +55,7 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
 
   it(
     'A practice cloud that gets no processor says so, and no node looks dead for it',
-    { skip: process.platform === 'win32' },
+    { skip: process.platform === 'win32' && 'needs a POSIX system' },
     async (t) => {
       const { operator, computer, id } = ready;
       const { pid } = JSON.parse(readFileSync(path.join(computer.folder, 'practice/process.json'), 'utf8')) as {

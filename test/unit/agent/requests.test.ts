@@ -87,16 +87,20 @@ describe('What the agent reads', () => {
     assert.deepEqual(await all(logMessages(byteByByte(Buffer.concat([frame('é\n'), frame('b')])))), ['é\n', 'b']);
   });
 
-  it('is never a file outside the deployed folder', { skip: process.platform === 'win32' }, async (t) => {
-    const root = await mkdtemp(path.join(tmpdir(), 'deis-agent-'));
-    t.after(() => rm(root, { recursive: true }));
-    const folder = path.join(root, 'app');
-    await mkdir(folder);
-    await writeFile(path.join(root, 'app-secret'), 'secret');
-    await writeFile(path.join(folder, 'real'), 'FROM a');
-    await symlink('real', path.join(folder, 'Dockerfile'));
-    await symlink('../app-secret', path.join(folder, 'Procfile'));
-    assert.equal(await readUnpacked(folder, 'Dockerfile'), 'FROM a');
-    await assert.rejects(readUnpacked(folder, 'Procfile'), /not a file inside the folder/);
-  });
+  it(
+    'is never a file outside the deployed folder',
+    { skip: process.platform === 'win32' && 'needs a POSIX system' },
+    async (t) => {
+      const root = await mkdtemp(path.join(tmpdir(), 'deis-agent-'));
+      t.after(() => rm(root, { recursive: true }));
+      const folder = path.join(root, 'app');
+      await mkdir(folder);
+      await writeFile(path.join(root, 'app-secret'), 'secret');
+      await writeFile(path.join(folder, 'real'), 'FROM a');
+      await symlink('real', path.join(folder, 'Dockerfile'));
+      await symlink('../app-secret', path.join(folder, 'Procfile'));
+      assert.equal(await readUnpacked(folder, 'Dockerfile'), 'FROM a');
+      await assert.rejects(readUnpacked(folder, 'Procfile'), /not a file inside the folder/);
+    },
+  );
 });

@@ -35,7 +35,7 @@ function engineWith({
 }
 
 const containersOf = (docker: Docker): Containers => new Containers(docker, new NodeImage(docker, {}));
-const withShell = { skip: process.platform === 'win32' };
+const withShell = { skip: process.platform === 'win32' && 'needs a POSIX system' };
 
 describe('The Docker of this computer', () => {
   it('says that it is not installed', async (test) => {

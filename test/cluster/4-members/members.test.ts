@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { LABEL } from '../../../src/agent/docker/containers';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { appPortAt, publishedPorts } from '../../../src/providers/local/addresses';
 import { assertFormed, namesOf } from '../1-setup/formed';
@@ -10,6 +11,8 @@ import { context, sharedCluster, type OpenCluster } from '../rig/window';
 import { voteOf } from '../../../src/core/model/snapshot';
 
 const NAMES = namesOf('shared', 5);
+/** grep takes a NUL for the end of a line, and must not find its own arguments. */
+const LIST_JOBS = `cat /proc/[0-9]*/cmdline | tr '\\0' ' ' | grep -o 'agent.cjs jo[b]'; true`;
 
 /** Each test leaves five managers and the app. */
 describe('The nodes of a Swarm cluster', () => {
@@ -49,10 +52,7 @@ describe('The nodes of a Swarm cluster', () => {
       'deis-agent.service on shared-3, which is not running',
       'shared-4 as a manager of the swarm',
     ];
-    await eventually(
-      async () => assert.deepEqual(await operator.repairs.find(id, context), { missing, left: [] }),
-      30_000,
-    );
+    await eventually(async () => assert.deepEqual(await operator.repairs.find(id, context), { missing, left: [] }));
 
     assert.deepEqual((await operator.repairs.restore(id, context)).missing, missing);
 
@@ -72,18 +72,18 @@ describe('The nodes of a Swarm cluster', () => {
   it('A deploy goes on when a node with one of its new processes loses power and returns', async () => {
     const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 15' }));
     deployed.catch(() => undefined);
+    const { nodes } = await cluster.look();
+    const nodesWith = async (...command: string[]) => {
+      const outputs = await Promise.all(nodes.map(({ name }) => cluster.onNode(name, ...command)));
+      return nodes.filter((_, index) => outputs[index] !== '');
+    };
     const victim = await eventually(async () => {
-      for (const { name, dropletId } of (await cluster.look()).nodes) {
-        const starting = await cluster.onNode(name, 'docker', 'ps', '--quiet', '--filter=health=starting');
-        const jobs = await cluster.onNode(
-          name,
-          'sh',
-          '-c',
-          'cat /proc/[0-9]*/cmdline | grep -c "agent.cjs.jo[b]"; true',
-        );
-        if (starting !== '' && jobs === '0') return dropletId;
-      }
-      assert.fail('No process starts beside the node that deploys.');
+      const starting = await nodesWith('docker', 'ps', '-q', '-f', 'health=starting', '-f', `label=${LABEL.version}=2`);
+      const deploying = await nodesWith('sh', '-c', LIST_JOBS);
+      assert.equal(deploying.length, 1);
+      return (
+        starting.find((node) => node !== deploying[0])?.dropletId ?? assert.fail('No other node starts a process.')
+      );
     });
 
     await containers.power(victim, 'power_off');

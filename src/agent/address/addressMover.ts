@@ -1,7 +1,9 @@
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
+import type { Report } from '../cluster/peers';
 import { updateMover, type MoverRecord } from '../cluster/records';
 import { messageOf } from '../errors';
+import { LIMITS } from '../rules';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { drainedMember, takesProcesses } from '../upkeep/placement';
 import { routerAnswers } from '../upkeep/turn';
@@ -44,6 +46,10 @@ export function chooseNode(
     .find((nodes) => nodes.length > 0);
   return best?.[tries % best.length];
 }
+
+/** A build fills the disk for a while, and a move would cut its push off. */
+const refusesPushes = (report: Report | undefined): boolean =>
+  report !== undefined && report.freeBytes < LIMITS.diskReserveBytes && report.changes.length === 0;
 
 /** Moves the reserved IP off a node that can't serve. Every node watches, so that a new leader can act at once. */
 export class AddressMover {
@@ -101,8 +107,8 @@ export class AddressMover {
     const healthOf = (member: SwarmMember): Health => {
       if (dead.includes(member.address)) return 'dead';
       if ([...withoutRouter, ...withoutAgent].includes(member.address)) return 'unsure';
-      // A node that is held for its full disk would refuse every git push.
       if (member === leaving || member.availability === 'drain' || member.isHeld === true) return 'drained';
+      if (refusesPushes(peers.lastReport(member.address))) return 'drained';
       return takesProcesses(member) && member.isReachable ? 'well' : 'paused';
     };
     return new Map(members.map((member) => [member.address, healthOf(member)]));

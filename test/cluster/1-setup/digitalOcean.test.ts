@@ -6,7 +6,7 @@ import { voteOf } from '../../../src/core/model/snapshot';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { run } from '../../base/program';
 import { startDigitalOcean } from '../rig/digitalOcean';
-import { eventually } from '../rig/eventually';
+import { eventually, eventuallyInCloud } from '../rig/eventually';
 import { visitRouter } from '../rig/visitRouter';
 import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 import { assertFormed, namesOf } from './formed';
@@ -15,6 +15,7 @@ import {
   addressOf,
   giveToken,
   holderId,
+  leavesFullNode,
   movesAfterDeath,
   movesOnceInSplit,
   setTokens,
@@ -53,7 +54,7 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   };
 
   await story.test('is formed without a reboot', async () => {
-    await eventually(() => assertFormed(cluster, NAMES), 30_000);
+    await eventuallyInCloud(() => assertFormed(cluster, NAMES), 30_000);
     assert.deepEqual(
       [...rig.machines.values()].map(({ boots }) => boots),
       [1, 1, 1, 1, 1],
@@ -83,6 +84,10 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     takesOnlyNarrowToken(rig, cluster, 'ocean'),
   );
 
+  await story.test('moves the reserved IP off a node that is too full for a git push', () =>
+    leavesFullNode(rig, cluster),
+  );
+
   // The slowest case: the others must elect a leader first.
   const lost = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader') ?? assert.fail('No leader.');
 
@@ -92,13 +97,13 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     await withoutEditor(async () => test.diagnostic(`It moved after ${(await movesAfterDeath(rig)).toFixed(1)} s.`));
   });
 
+  // Else each try to reach the dead node would take three seconds.
+  const routeToLost = (verb: string) => run('ip', 'route', verb, 'unreachable', lost.publicAddress ?? '');
+  await routeToLost('add');
+
   await story.test(
     'Update Nodes fails no request, continues after a cancel, and skips a node that is down',
-    async (test) => {
-      // Else each of twenty tries to reach the dead node would take three seconds.
-      const route = (verb: string) => run('ip', 'route', verb, 'unreachable', lost.publicAddress ?? '');
-      await route('add');
-      test.after(() => route('del'));
+    async () => {
       // For the next test. The extension must take over.
       setTokens(rig, { isRevoked: true });
       await updatesNodes(cluster, [lost.name]);
@@ -107,18 +112,20 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   );
 
   await story.test('says that its token was revoked, and takes a new one', async () => {
-    await eventually(async () => {
+    await eventuallyInCloud(async () => {
       const { movesByItself, tokenProblem } = (await cluster.look()).reservedIp ?? {};
       assert.deepEqual([movesByItself, tokenProblem], [false, 'DigitalOcean rejects the token']);
     });
     await giveToken(rig, cluster);
   });
 
+  await routeToLost('del');
+
   await story.test('replaces a droplet that was deleted', async () => {
     await api.deleteDroplet(lost.dropletId);
-    await eventually(async () => assert.equal(await api.getDroplet(lost.dropletId), undefined));
+    await eventuallyInCloud(async () => assert.equal(await api.getDroplet(lost.dropletId), undefined));
     await operator.members.replace(id, lost.name, context);
-    await eventually(() => assertFormed(cluster, NAMES), 30_000);
+    await eventuallyInCloud(() => assertFormed(cluster, NAMES), 30_000);
     assert.equal(rig.machines.size, 5);
     assert.deepEqual(await operator.repairs.find(id, context), { missing: [], left: [] });
   });

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { voteOf } from '../../../src/core/model/snapshot';
 import type { DigitalOcean } from '../rig/digitalOcean';
-import { eventually } from '../rig/eventually';
+import { eventually, eventuallyInCloud, whenFree } from '../rig/eventually';
 import { context, storageOf, type OpenCluster } from '../rig/window';
 
 const tokenOf = (digit: number): string => `dop_v1_${`${digit}`.repeat(64)}`;
@@ -25,7 +25,7 @@ export const holderId = (rig: DigitalOcean): number => rig.cloud.reservedIps.all
 
 export async function giveToken(rig: DigitalOcean, { operator, id }: OpenCluster): Promise<void> {
   setTokens(rig);
-  const { reservedIp } = await operator.addressToken.give(id, NARROW, context);
+  const { reservedIp } = await whenFree(() => operator.addressToken.give(id, NARROW, context));
   assert.deepEqual([reservedIp?.movesByItself, reservedIp?.tokenProblem], [true, undefined]);
 }
 
@@ -49,6 +49,20 @@ function watchMoves(rig: DigitalOcean): number[] {
   const holders: number[] = [];
   rig.cloud.reservedIps.onChange = ({ dropletId = 0 }) => void holders.push(dropletId);
   return holders;
+}
+
+/** Leaves 400 MB: enough for processes, too little for a deploy. */
+const FILL = `fallocate -l $(($(df --output=avail /var/lib/docker | tail -n 1) - 400000))K /var/lib/docker/filler`;
+
+export async function leavesFullNode(rig: DigitalOcean, cluster: OpenCluster): Promise<void> {
+  const { name, dropletId } =
+    (await cluster.look()).nodes.find((node) => node.dropletId === holderId(rig)) ?? assert.fail();
+  await cluster.onNode(name, 'sudo', 'sh', '-c', FILL);
+  try {
+    await eventually(() => Promise.resolve(assert.notEqual(holderId(rig), dropletId)), 60_000);
+  } finally {
+    await cluster.onNode(name, 'sudo', 'rm', '/var/lib/docker/filler');
+  }
 }
 
 /** No editor may run. Gives the seconds until the address was at another droplet. */
@@ -92,7 +106,13 @@ export async function movesOnceInSplit(
     eventually(() => Promise.resolve(assert.notEqual(moves.length, 0)), 60_000),
   );
   await wall(reopened, '-D');
-  await eventually(async () => assert.equal((await reopened.look()).quorum?.up, 5));
+  // A node counts as up before its Docker has found the leader again.
+  for (const { name } of nodes)
+    await eventually(async () => {
+      const listed = await reopened.onNode(name, 'docker', 'node', 'ls', '--format={{.ManagerStatus}}');
+      assert.deepEqual(listed.split('\n').sort(), ['Leader', ...Array<string>(4).fill('Reachable')]);
+    });
+  await eventuallyInCloud(async () => assert.equal((await reopened.look()).quorum?.up, 5));
 
   assert.equal(moves.length, 1);
   assert.ok(three.some(({ dropletId }) => dropletId === holderId(rig)));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { voteOf } from '../../../src/core/model/snapshot';
 import { deploy, siteOf } from '../2-apps/apps';
-import { eventually } from '../rig/eventually';
+import { eventuallyInCloud, whenFree } from '../rig/eventually';
 import { visitRouter } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
@@ -32,12 +32,12 @@ async function assertInstalled(cluster: OpenCluster, version: number): Promise<v
 }
 
 const assertUpkeep = (cluster: OpenCluster, expected: (name: string) => unknown): Promise<void> =>
-  eventually(async () => {
+  eventuallyInCloud(async () => {
     for (const { name, upkeep } of await living(cluster)) assert.deepEqual(upkeep, expected(name), name);
   }, 60_000);
 
 const assertAvailable = (cluster: OpenCluster): Promise<void> =>
-  eventually(async () => {
+  eventuallyInCloud(async () => {
     const [node] = await living(cluster);
     const listed = await cluster.onNode(node?.name ?? '', 'docker', 'node', 'ls', '--format={{.Availability}}');
     assert.deepEqual([...new Set(listed.split('\n'))], ['Active']);
@@ -104,7 +104,7 @@ export async function updatesNodes(cluster: OpenCluster, down: readonly string[]
     await assert.rejects(operator.updates.update(id, { signal: cancel.signal, report: cancelSecond }), /abort/i);
     await assertAvailable(cluster);
 
-    const { updated, skipped } = await operator.updates.update(id, { ...context, report });
+    const { updated, skipped } = await whenFree(() => operator.updates.update(id, { ...context, report }));
     assert.deepEqual([updated, skipped], [names, down]);
   });
 
@@ -138,6 +138,6 @@ export async function survivesFullLeader(cluster: OpenCluster): Promise<void> {
 
   await cluster.onNode(leader, 'sudo', 'rm', '/var/lib/docker/filler');
   await assertAvailable(cluster);
-  await eventually(async () => assert.equal((await cluster.look()).state, 'healthy'));
+  await eventuallyInCloud(async () => assert.equal((await cluster.look()).state, 'healthy'));
   assert.equal((await operator.apps.list(id, context.signal)).length, 1);
 }

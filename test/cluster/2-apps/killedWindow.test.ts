@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ClusterError } from '../../../src/core/model/errors';
+import { whenFree } from '../rig/eventually';
 import { context, openOperator, sharedCluster } from '../rig/window';
 import { deploy, destroyApps, siteOf, visit } from './apps';
 
@@ -22,23 +22,13 @@ const KILLS = [
 const fraction = (index: number): number =>
   createHash('sha256').update(`${SEED}/${index}`).digest().readUInt32BE() / 2 ** 32;
 
-/** The agent needs some seconds to notice a lost window and to undo its change. */
-async function whenFree<T>(change: () => Promise<T>): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await change();
-    } catch (error) {
-      if (!ClusterError.is(error, 'locked') || attempt === 20) throw error;
-    }
-  }
-}
-
 /** Its release would need half a minute to listen, so the kill always comes first. */
 async function beWindow(id: string, message: string, delayMs: number): Promise<void> {
   const operator = await openOperator('shared');
   const report = (text: string): void => {
     if (text.startsWith(message)) setTimeout(() => process.kill(process.pid, 'SIGKILL'), delayMs);
   };
+  // The agent needs some seconds to notice a lost window and to undo its change.
   await whenFree(() =>
     deploy({ operator, id }, APP, siteOf(message, { build: 'sleep 1', first: 'sleep 30' }), { report }),
   );

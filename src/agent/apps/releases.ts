@@ -41,7 +41,7 @@ export function describeBuild(
   return { build: { ...build, ...(Entrypoint[0] === '/init' && { hasOwnInit: true }) }, warnings };
 }
 
-/** Types keep their number. A new one starts only if it is `web`, or the app would run nothing without it. */
+/** Types keep their number, also across a release without them. A new one starts only if it is `web`, or the app would run nothing without it. */
 function scaleFor(old: AppRecord['scale'], types: readonly string[]): AppRecord['scale'] {
   const known = new Map(Object.entries(old));
   const isAllNew = !types.includes('web') && !types.some((type) => known.has(type));
@@ -65,11 +65,15 @@ export function withRelease(app: AppRecord, id: string, summary: string, { confi
   const added: ReleaseEntry = { id, version, summary, createdAt: Date.now(), tag: build?.tag };
   const releases = [added, ...app.releases].slice(0, LIMITS.keptReleases);
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
+  const counts = { ...app.formerScale, ...app.scale };
+  const scale = scaleFor(counts, Object.keys(build?.commands ?? {}));
+  const former = Object.entries(counts).filter(([type, count]) => count > 0 && !Object.hasOwn(scale, type));
   return {
     ...app,
     releases: releases.map((release) => ({ ...release, tag: kept.find((tag) => tag === release.tag) })),
     configNames: Object.keys(config).sort(),
-    scale: scaleFor(app.scale, Object.keys(build?.commands ?? {})),
+    scale,
+    formerScale: Object.fromEntries(former.slice(-LIMITS.types)),
     restarts: {},
   };
 }

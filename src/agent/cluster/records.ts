@@ -33,6 +33,8 @@ const AppRecord = v.looseObject({
   releases: v.array(ReleaseEntry),
   configNames: v.array(v.string()),
   scale: v.record(v.string(), v.number()),
+  /** Of the types that earlier releases had and this one lacks. */
+  formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
   /** The lock. `id` is also that of the release being made, `tag` its new image. */
   change: v.optional(v.looseObject({ id: v.string(), node: v.string(), job: v.string(), tag: v.optional(v.string()) })),

@@ -57,6 +57,18 @@ describe('Process types', () => {
     });
   });
 
+  it('have their numbers again after a release without them', () => {
+    const old = { ...NEW, scale: { web: 5, worker: 2 } };
+    const without = deployed(deployed(old, 'a', 'web: serve'), 'b', 'web: serve');
+    assert.deepEqual(without.scale, { web: 5 });
+
+    const again = deployed(without, 'c', 'web: serve\nworker: work');
+    assert.deepEqual(again.scale, old.scale);
+
+    const stopped = deployed({ ...again, scale: { web: 5, worker: 0 } }, 'd', 'web: serve');
+    assert.deepEqual(deployed(stopped, 'e', 'web: serve\nworker: work').scale, { web: 5, worker: 0 });
+  });
+
   it("run below Docker's init, unless the image has one that must be process 1", () => {
     const target = { name: 'shop_web', app: 'shop', type: 'web', count: 1, version: 1, generation: '' };
     const hasInit = (Entrypoint: string[], procfile?: string): boolean =>

@@ -2,6 +2,8 @@ import { ClusterError, invalidInput } from '../model/errors';
 import { clusterTag } from '../model/cluster';
 import { wildcardDomain } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
+import { onEachNode } from '../nodes/nodes';
+import type { GitServer } from '../ports/gitServer';
 import type { Run } from '../ports/step';
 
 export interface GitAddress {
@@ -18,15 +20,28 @@ const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
     .flatMap(({ publicAddress }) => publicAddress ?? []),
 ];
 
+/** The addresses of the user's servers at which a push would reach another program, and known_hosts would get a wrong key for that. */
+async function findTaken(run: Run, cluster: ClusterSnapshot, git: GitServer): Promise<(string | undefined)[]> {
+  const servers = run.journal.data.nodes.filter(({ login }) => login !== undefined);
+  const scope = cluster.nodes
+    .filter(({ name, state }) => state === 'ready' && servers.some((server) => server.name === name))
+    .map(({ name }) => name);
+  const outcomes = await onEachNode({ ...run, scope }, (node) => git.runsOn(node, run.signal));
+  const without = outcomes.filter((outcome) => 'value' in outcome && !outcome.value).map(({ name }) => name);
+  return servers
+    .filter(({ name, login }) => login?.port === git.port || without.includes(name))
+    .map(({ publicAddress }) => publicAddress);
+}
+
 /**
  * Where to push: the first is for the remote, the others lead to the same server. The cluster's name counts only if it points to
  * the cluster, not to a proxy, and is more than another spelling of one address.
  */
-export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port: number): Promise<GitAddress[]> {
+export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: GitServer): Promise<GitAddress[]> {
+  const { port } = git;
   const { computer, names } = run.provider;
   const { nodes } = run.journal.data;
-  // A push would reach the server's own sshd, and known_hosts would get a wrong key for it.
-  const taken = nodes.filter(({ login }) => login?.port === port).map((node) => node.publicAddress);
+  const taken = await findTaken(run, cluster, git);
   // The user's git takes no jump host.
   const isHidden = (address: string): boolean =>
     nodes.some(({ publicAddress, login }) => publicAddress === address && (login?.jumps.length ?? 0) > 0);
@@ -36,7 +51,7 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, port:
   const [first] = addresses;
   if (first === undefined && taken.length > 0)
     throw invalidInput(
-      `The servers of ${cluster.name} use port ${port} for SSH, so they take no git push. Run Deploy App.`,
+      `Port ${port} is in use on the servers of ${cluster.name}, so they take no git push. Run Deploy App.`,
     );
   if (first === undefined)
     throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });

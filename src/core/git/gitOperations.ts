@@ -90,7 +90,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
 
   const addKey: GitOperations['addKey'] = (id, key, signal) =>
     withServer(id, signal, async (server, run) => {
-      const addresses = await findGitAddresses(run, parts.snapshotOf(id), server.port);
+      const addresses = await findGitAddresses(run, parts.snapshotOf(id), server);
       const access = await server.addKey(run, key);
       const knownHosts = addresses.map(({ host, port }) => `[${host}]:${port} ${access.hostKey}`);
       return { keys: remember(id, access), knownHosts };
@@ -137,11 +137,11 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
     },
 
     planRemote: (id, { app, folder, name }, signal) =>
-      withServer(id, signal, async ({ user, port }, run) => {
+      withServer(id, signal, async (server, run) => {
         refuse(run.platform.apps.rules.appNameProblem(app) ?? remoteNameProblem(name));
         const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
-        const urlAt = (at: GitAddress): string => `ssh://${user}@${at.host}:${at.port}/${app}.git`;
-        const urls = (await findGitAddresses(run, parts.snapshotOf(id), port)).map(urlAt);
+        const urlAt = (at: GitAddress): string => `ssh://${server.user}@${at.host}:${at.port}/${app}.git`;
+        const urls = (await findGitAddresses(run, parts.snapshotOf(id), server)).map(urlAt);
         // Another address of the same app is no loss.
         const others = present.filter((url) => !urls.includes(url));
         return { app, folder, name, url: urls[0] ?? '', ...(others.length > 0 && { replaces: others.join(', ') }) };

@@ -1,4 +1,5 @@
 import type { PublicKey } from '../model/publicKey';
+import type { NodeConnection } from './nodeConnection';
 import type { Run } from './step';
 
 export interface GitKey extends PublicKey {
@@ -16,6 +17,8 @@ export interface GitAccess {
 export interface GitServer {
   readonly user: string;
   readonly port: number;
+  /** False where another program had the port first. */
+  runsOn(node: NodeConnection, signal: AbortSignal): Promise<boolean>;
   read(run: Run): Promise<GitAccess>;
   addKey(run: Run, key: PublicKey): Promise<GitAccess>;
   removeKey(run: Run, fingerprint: string): Promise<GitAccess>;

@@ -1,8 +1,18 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { generateHostKey } from '../../../src/core/keys/hostKey';
+import { parsePublicKey } from '../../../src/core/model/publicKey';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
-import { assertAsBefore, describeServer, startRelay, startServer, testLogins, type TestServer } from '../rig/servers';
+import {
+  assertAsBefore,
+  describeServer,
+  listenOn,
+  startRelay,
+  startServer,
+  testLogins,
+  type TestServer,
+} from '../rig/servers';
 import { visitRouter } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
@@ -41,6 +51,7 @@ it("A cluster on the user's servers", async (story) => {
   const all = await Promise.all(starting);
   const [bare, second, hidden, spare] = all;
   await bare.sh('echo mine > /root/notes.txt');
+  await second.sh(listenOn(2222));
   const before = await Promise.all(all.map(describeServer));
   const assertLeft = (server: TestServer): Promise<void> => assertAsBefore(server, before[all.indexOf(server)] ?? '');
   const relay = await startRelay(bare);
@@ -94,6 +105,13 @@ it("A cluster on the user's servers", async (story) => {
     const ports = ['22', '80', '443', '2222', '2377', '5002', '5003', '7946', published];
     await eventually(async () => assert.equal(await findOpen(second, bare, ports), ports.join(' ')), 30_000);
     assert.equal(await findOpen(spare, bare, ports), '22 80 443 2222');
+  });
+
+  await story.test('offers git push at the servers whose port for it was free', async () => {
+    const key = parsePublicKey((await generateHostKey()).publicLine);
+    const { knownHosts } = await operator.git.addKey(id, key, context.signal);
+    const scan = (server: TestServer) => spare.sh(`ssh-keyscan -q -t ed25519 -p 2222 ${server.publicAddress}`);
+    await eventually(async () => assert.deepEqual(knownHosts, [await scan(bare), await scan(hidden)]), 30_000);
   });
 
   await story.test('powers no server off, and stops only its services for a drill', async () => {

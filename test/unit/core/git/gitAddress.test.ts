@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findGitAddresses } from '../../../../src/core/git/gitAddress';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
+import type { GitServer } from '../../../../src/core/ports/gitServer';
 import type { Run } from '../../../../src/core/ports/step';
 
 const nodes = (['off', 'ready', 'gone'] as const).map((state, index): NodeSnapshot => ({
@@ -19,11 +20,14 @@ async function hostsOf(
   logins: Record<string, { port: number; jumps: unknown[] }> = {},
 ): Promise<string[]> {
   const journal = {
-    data: { nodes: Object.entries(logins).map(([publicAddress, login]) => ({ publicAddress, login })) },
+    data: {
+      nodes: Object.entries(logins).map(([publicAddress, login]) => ({ name: publicAddress, publicAddress, login })),
+    },
   };
   const names = { resolve: () => Promise.resolve(resolved) };
   const run = { provider: { names }, journal, signal: new AbortController().signal } as unknown as Run;
-  return (await findGitAddresses(run, { nodes, ...changes } as ClusterSnapshot, 2222)).map(({ host }) => host);
+  const git = { port: 2222 } as GitServer;
+  return (await findGitAddresses(run, { nodes, ...changes } as ClusterSnapshot, git)).map(({ host }) => host);
 }
 
 describe('The host of a git remote', () => {
@@ -47,7 +51,10 @@ describe('The host of a git remote', () => {
     const login = { port: 2222, jumps: [] };
     const both = ['192.0.2.0', '192.0.2.1'];
     assert.deepEqual(await hostsOf({ domain: 'example.com' }, both, { '192.0.2.1': login }), ['192.0.2.0']);
-    await assert.rejects(hostsOf({}, [], { '192.0.2.0': login, '192.0.2.1': login }), /use port 2222 for SSH/);
+    await assert.rejects(
+      hostsOf({}, [], { '192.0.2.0': login, '192.0.2.1': login }),
+      /Port 2222 is in use on the servers/,
+    );
   });
 
   it('is a server behind a jump host only if there is no other', async () => {

@@ -1,8 +1,9 @@
 /** Whether a domain leads to this cluster. Asking the routers through the name also covers reserved IPs, NAT and load balancers. */
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { BlockList, isIPv6 } from 'node:net';
+import { isIPv6 } from 'node:net';
 import * as v from 'valibot';
+import { inNetworks } from '../../adapters/net/inNetworks';
 import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../httpsProtocol';
@@ -20,16 +21,8 @@ export const Reach = v.array(
 );
 export type Reach = v.InferOutput<typeof Reach>;
 
-function networks(...ranges: string[]): (address: string) => boolean {
-  const list = new BlockList();
-  const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
-  for (const [first = '', bits] of ranges.map((range) => range.split('/')))
-    list.addSubnet(first, Number(bits), familyOf(first));
-  return (address) => list.check(address, familyOf(address));
-}
-
-const isLocal = networks('0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10');
-const isPrivate = networks(...PRIVATE_NETWORKS, 'fc00::/7');
+const isLocal = inNetworks('0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10');
+const isPrivate = inNetworks(...PRIVATE_NETWORKS, 'fc00::/7');
 
 async function ask(address: string, domain: string, account: HttpsRecord): Promise<Reach[number]['answer']> {
   if (isLocal(address) || (isPrivate(address) && isLetsEncrypt(account.directory))) return 'private';

@@ -1,13 +1,10 @@
-import { BlockList, isIPv4 } from 'node:net';
+import { isIPv4 } from 'node:net';
+import { inNetworks } from '../../adapters/net/inNetworks';
 import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { Card, Facts } from './facts';
 import type { Probed } from './rules';
 
-const PRIVATE = new BlockList();
-for (const [first = '', bits] of PRIVATE_NETWORKS.map((network) => network.split('/')))
-  PRIVATE.addSubnet(first, Number(bits));
-
-export const isPrivate = (address: string): boolean => PRIVATE.check(address);
+export const isPrivate = inNetworks(...PRIVATE_NETWORKS);
 
 const MAX_CANDIDATES = 8;
 const LEADS_NOWHERE = /^(?:docker|br-[0-9a-f]{12}$|virbr|lxcbr|cni|podman)/;

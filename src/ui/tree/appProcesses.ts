@@ -1,7 +1,7 @@
 import { parseProcessUnit, type App, type AppProcess, type ProcessUnit } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
-import { describeUnitState, type Instance } from './unitSummary';
+import { describeUnitState, STOPPING, type Instance } from './unitSummary';
 
 /** A process as shown: from fleet, which knows its node, or from the controller if fleet does not run it. */
 export interface ShownProcess extends ProcessUnit {
@@ -20,8 +20,6 @@ const HEALTHS: Readonly<Record<string, UnitHealth>> = {
   crashed: 'failed',
   error: 'failed',
 };
-
-const STOPPING = 'stopping';
 
 type Units = Pick<ClusterSnapshot, 'units' | 'missingUnits'>;
 
@@ -53,7 +51,7 @@ function fromInstance(unit: Instance, app: string): ShownProcess | undefined {
         ...process,
         unitName: unit.name,
         health: healthOf(unit),
-        state: unit.active === 'deactivating' && !unit.isStale ? STOPPING : describeUnitState(unit),
+        state: describeUnitState(unit),
         machineId: unit.machineId,
         ...(unit.node === undefined ? {} : { node: unit.node }),
       };

@@ -17,7 +17,9 @@ const WORST_FIRST: readonly UnitHealth[] = [
 export const worstHealth = (healths: readonly UnitHealth[]): UnitHealth | undefined =>
   WORST_FIRST.find((health) => healths.includes(health));
 
-/** `running` for `active running`, otherwise the states as systemd reports them. */
+export const STOPPING = 'stopping';
+
+/** `running` for `active running`, `stopping`, otherwise the states as systemd reports them. */
 export function describeUnitState(instance: Instance): string {
   const health = healthOf(instance);
   if (health === 'unavailable') {
@@ -28,6 +30,9 @@ export function describeUnitState(instance: Instance): string {
   }
   if (!instance.isStale && instance.restartingSince !== undefined) {
     return `restarting repeatedly since ${clockTime(instance.restartingSince)}`;
+  }
+  if (!instance.isStale && instance.active === 'deactivating') {
+    return STOPPING;
   }
   const state = instance.active === 'active' ? instance.sub : `${instance.active} ${instance.sub}`;
   return instance.isStale ? `last seen ${state}` : state;

@@ -9,6 +9,7 @@ describe('The health of a unit', () => {
 
     assert.equal(describeUnitState(unit), 'running');
     assert.equal(describeUnitState({ ...unit, isStale: true }), 'last seen running');
+    assert.equal(describeUnitState({ ...unit, active: 'deactivating', sub: 'stop' }), 'stopping');
     assert.equal(describeUnitState({ ...unit, active: 'activating', sub: 'auto-restart' }), 'activating auto-restart');
   });
 

@@ -1,4 +1,5 @@
 import { ClusterError } from '../model/errors';
+import { quorumSize } from '../model/quorum';
 import { Stopwatch } from '../plan/stopwatch';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -43,9 +44,9 @@ export async function readMemberStatus(run: Run): Promise<MemberStatus> {
   const electionMs = Math.max(MIN_ELECTION_MS, run.platform.votes.electionMs(run.journal.data.spec));
   for (;;) {
     const status = await readOnce(run);
-    if (status.answering.length === 0 || status.inQuorum.length > 0 || stopwatch.elapsedMs >= electionMs) {
-      return status;
-    }
+    // The members learn of a new leader one after the other.
+    const hasLeader = status.inQuorum.length >= Math.min(status.answering.length, quorumSize(status.members));
+    if (hasLeader || stopwatch.elapsedMs >= electionMs) return status;
     await run.provider.clock.sleep(PAUSE_MS, run.signal);
   }
 }

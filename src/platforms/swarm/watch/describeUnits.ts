@@ -51,7 +51,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       activity === undefined && reported.length > 0 ? { state: 'complete', missing: [], stopped: [] } : undefined,
     isCurrent: current.length > 0,
     isInstalled: true,
-    trouble: describeTrouble(current),
+    trouble: describeTrouble(nodes, current),
     upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.dropletId, upkeep]] : []))),
     losses: listDown(current.filter(({ report }) => report.isLongDown)),
   };
@@ -67,15 +67,16 @@ const listDown = (reported: readonly Reported[]): string[] =>
   reported.flatMap(({ node, report }) => report.down.map((unit) => `${unit} does not answer on ${node.name}`));
 
 /** The state of an app says nothing about the cluster. A node without its images can't take over its processes. */
-function describeTrouble(current: readonly Reported[]): string | undefined {
+function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[]): string | undefined {
   const having = (fact: keyof NodeUpkeep): string =>
     current.flatMap(({ node, report }) => (report.upkeep?.[fact] === undefined ? [] : node.name)).join(', ');
   // First, because it may be the cause of the others.
   if (having('isDiskFull') !== '') return `the disk is full on ${having('isDiskFull')}`;
   const down = listDown(current);
   if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform do not answer`;
-  const late = current.find(({ node }) => voteOf(node) === 'member' && node.lacksQuorum !== true);
-  if (late !== undefined) return `${late.node.name} has not found the leader yet`;
+  // Its vote may be known before its report.
+  const late = nodes.find((node) => node.state === 'ready' && voteOf(node) === 'member' && node.lacksQuorum !== true);
+  if (late !== undefined) return `${late.name} has not found the leader yet`;
   if (having('drainedFor') !== '') return `drained: ${having('drainedFor')}`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);
   return behind.length === 0 ? undefined : `images of apps are not yet on ${behind.join(', ')}`;

@@ -14,14 +14,13 @@ import { copyCheckout } from '../../ui/checkout.mjs';
 import { keepsPictures } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
+import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 const MAX_ACTIONS = 8;
-/** As in rig/stage.ts, which this file can't import. */
-const PRIVATE_IMAGE = { name: 'registry.example.com/team/site:1', user: 'ada', password: 'analytical engine' };
 
 const serverOf = (words) => `declare const require: (name: string) => any, process: any;
 const answer: number = 6 * 7;
@@ -148,6 +147,9 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
   after(async () => {
     if (steps.hasFailed && page !== undefined) await picture('failed');
     await window?.close();
+    // After a failed step the cluster is left, and would slow the other files down.
+    const left = docker('ps', '-aq', '--filter=label=deis.cluster').filter((id) => !atStart[0].includes(id));
+    if (left.length > 0) docker('rm', '--force', '--volumes', ...left);
     docker('volume', 'rm', 'volume-of-the-user');
   });
 

@@ -7,7 +7,7 @@ import { ClusterError } from '../../../src/core/model/errors';
 import { registryLoginsSecret } from '../../../src/core/model/secretKeys';
 import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
 import { eventually } from '../rig/eventually';
-import { PRIVATE_IMAGE } from '../rig/stage';
+import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { context, openOperator, secretsOf, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
 import { deploy, destroyApps, folderOf, siteOf, visit } from './apps';
 

@@ -17,12 +17,5 @@ if (given === undefined) throw new Error('These tests need the rig: start them w
 /** What scripts/cluster/rig.mjs has prepared. */
 export const stage = v.parse(schema, JSON.parse(given));
 
-/** The rig's second registry, which asks for a login. */
-export const PRIVATE_IMAGE = {
-  name: 'registry.example.com/team/site:1',
-  user: 'ada',
-  password: 'analytical engine',
-} as const;
-
 /** The rig's computer as droplets see it: their gateway, name server and Docker Hub. */
 export const INTERNET = '203.0.113.1';

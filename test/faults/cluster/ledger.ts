@@ -8,11 +8,11 @@ import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
 
 export const APPS = ['red', 'green', 'blue'];
 
-/** The page has the app's name, the number of its build, and its values: `red 7 K3=3 K9=9`. */
+/** The page has the app's name, the number of its build, and its values: `red 7 K3=3 K9=9`. It is in memory: the disk may be full. */
 const sourceOf = (app: string, build: number) =>
   folderOf({
     page: `${app} ${build}`,
-    Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /www/index.html; exec httpd -f -h /www\n`,
+    Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /dev/shm/index.html; exec httpd -f -h /dev/shm\n`,
   });
 
 /** A change that takes longer hangs. */

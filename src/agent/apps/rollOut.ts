@@ -107,10 +107,11 @@ export async function rollOut(
     const fresh = tasks.filter(
       (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
     );
-    const failed = undisturbed(fresh).find(hasFailed);
+    const judged = undisturbed(fresh);
+    const failed = judged.find(hasFailed);
     if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
 
-    const ids = fresh.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
+    const ids = judged.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {

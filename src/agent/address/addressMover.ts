@@ -1,6 +1,5 @@
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
-import type { Report } from '../cluster/peers';
 import { updateMover, type MoverRecord } from '../cluster/records';
 import { messageOf } from '../errors';
 import { LIMITS } from '../rules';
@@ -21,8 +20,15 @@ const SETTLE_MS = 10 * SECOND;
 /** After this time of failures, the extension takes over. */
 const FAILING_MS = 2 * MINUTE;
 
-/** `drained`: it still routes. `unsure`: not well, but not for long enough to count as dead. */
-export type Health = 'well' | 'paused' | 'unsure' | 'drained' | 'dead';
+/** `full`: it refuses git pushes. `drained`: it still routes. `unsure`: not well, but not for long enough to lose the address. */
+export type Health = 'well' | 'paused' | 'unsure' | 'full' | 'drained' | 'dead';
+
+/** Where the address goes from a node in this state, the best first. */
+const TARGETS: Partial<Record<Health, readonly Health[]>> = {
+  full: ['well', 'paused'],
+  drained: ['well', 'paused', 'full'],
+  dead: ['well', 'paused', 'full', 'drained'],
+};
 
 /**
  * The private address of the node that should get the reserved IP, if it should move. It never moves back to a node that returns.
@@ -39,17 +45,11 @@ export function chooseNode(
   // It has no droplet if its own was deleted. While no node is dead, the owner has unassigned it.
   const ofUnassigned = [...health.values()].includes('dead') ? 'dead' : 'well';
   const state = holder === undefined ? ofUnassigned : (health.get(holder) ?? 'dead');
-  if (state !== 'dead' && state !== 'drained') return undefined;
-  const ranks: Health[] = state === 'dead' ? ['well', 'paused', 'drained'] : ['well', 'paused'];
-  const best = ranks
-    .map((rank) => Object.keys(droplets).filter((address) => health.get(address) === rank))
+  const best = TARGETS[state]
+    ?.map((rank) => Object.keys(droplets).filter((address) => health.get(address) === rank))
     .find((nodes) => nodes.length > 0);
   return best?.[tries % best.length];
 }
-
-/** A build fills the disk for a while, and a move would cut its push off. */
-const refusesPushes = (report: Report | undefined): boolean =>
-  report !== undefined && report.freeBytes < LIMITS.diskReserveBytes && report.changes.length === 0;
 
 /** Moves the reserved IP off a node that can't serve. Every node watches, so that a new leader can act at once. */
 export class AddressMover {
@@ -108,7 +108,10 @@ export class AddressMover {
       if (dead.includes(member.address)) return 'dead';
       if ([...withoutRouter, ...withoutAgent].includes(member.address)) return 'unsure';
       if (member === leaving || member.availability === 'drain' || member.isHeld === true) return 'drained';
-      if (refusesPushes(peers.lastReport(member.address))) return 'drained';
+      const report = peers.lastReport(member.address);
+      // A build fills the disk for a while, and a move would cut its push off.
+      if (report !== undefined && report.freeBytes < LIMITS.diskReserveBytes)
+        return report.changes.length === 0 ? 'full' : 'unsure';
       return takesProcesses(member) && member.isReachable ? 'well' : 'paused';
     };
     return new Map(members.map((member) => [member.address, healthOf(member)]));

@@ -122,6 +122,13 @@ describe('Where the cluster moves its reserved IP', () => {
     assert.equal(choose(1, { b: 'well', c: 'well' }), 'b');
   });
 
+  it('off a node that is too full for a git push, and to one only as a last resort', () => {
+    assert.equal(choose(1, { a: 'full', b: 'full', c: 'well' }), 'c');
+    assert.equal(choose(1, { a: 'full', b: 'full', c: 'drained' }), undefined);
+    assert.equal(choose(1, { a: 'drained', b: 'full', c: 'well' }), 'c');
+    assert.equal(choose(1, { a: 'dead', b: 'drained', c: 'full' }), 'c');
+  });
+
   it('to the next node after a droplet has refused it', () => {
     assert.equal(choose(1, { a: 'dead', b: 'well', c: 'well' }, 1), 'c');
   });

@@ -67,7 +67,9 @@ export function withRelease(app: AppRecord, id: string, summary: string, { confi
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
   const counts = { ...app.formerScale, ...app.scale };
   const scale = scaleFor(counts, Object.keys(build?.commands ?? {}));
-  const former = Object.entries(counts).filter(([type, count]) => count > 0 && !Object.hasOwn(scale, type));
+  const former = Object.entries(counts).filter(
+    ([type, count]) => (count > 0 || type === 'web') && !Object.hasOwn(scale, type),
+  );
   return {
     ...app,
     releases: releases.map((release) => ({ ...release, tag: kept.find((tag) => tag === release.tag) })),

@@ -26,10 +26,10 @@ async function findTaken(run: Run, cluster: ClusterSnapshot, git: GitServer): Pr
   const scope = cluster.nodes
     .filter(({ name, state }) => state === 'ready' && servers.some((server) => server.name === name))
     .map(({ name }) => name);
-  const outcomes = await onEachNode({ ...run, scope }, (node) => git.runsOn(node, run.signal));
-  const without = outcomes.filter((outcome) => 'value' in outcome && !outcome.value).map(({ name }) => name);
+  const outcomes = await onEachNode({ ...run, scope }, (node) => git.isPortTaken(node, run.signal));
+  const held = outcomes.filter((outcome) => 'value' in outcome && outcome.value).map(({ name }) => name);
   return servers
-    .filter(({ name, login }) => login?.port === git.port || without.includes(name))
+    .filter(({ name, login }) => login?.port === git.port || held.includes(name))
     .map(({ publicAddress }) => publicAddress);
 }
 

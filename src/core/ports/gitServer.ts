@@ -17,8 +17,8 @@ export interface GitAccess {
 export interface GitServer {
   readonly user: string;
   readonly port: number;
-  /** False where another program had the port first. */
-  runsOn(node: NodeConnection, signal: AbortSignal): Promise<boolean>;
+  /** Whether another program listens on the port. */
+  isPortTaken(node: NodeConnection, signal: AbortSignal): Promise<boolean>;
   read(run: Run): Promise<GitAccess>;
   addKey(run: Run, key: PublicKey): Promise<GitAccess>;
   removeKey(run: Run, fingerprint: string): Promise<GitAccess>;

@@ -1,6 +1,7 @@
 import { GIT_UNIT } from '../../../agent/git/sshd';
 import { GIT_USER, PORTS } from '../../../agent/protocol';
 import { localPortOf } from '../../../core/apps/appAddresses';
+import { runCommand } from '../../../core/nodes/command';
 import { isRunning } from '../../../core/nodes/systemctl';
 import type { GitServer } from '../../../core/ports/gitServer';
 import { callCluster } from '../client';
@@ -9,7 +10,9 @@ import { withQuorum } from './agentApps';
 export const swarmGit: GitServer = {
   user: GIT_USER,
   port: PORTS.git,
-  runsOn: (node, signal) => isRunning(node, GIT_UNIT, signal),
+  isPortTaken: async (node, signal) =>
+    (await runCommand(node, ['ss', '-Hltn', `sport = :${PORTS.git}`], { signal })).trim() !== '' &&
+    !(await isRunning(node, GIT_UNIT, signal)),
   read: (run) => callCluster(run, 'gitAccess', {}),
   addKey: (run, { line, comment }) =>
     withQuorum(run, () => callCluster(run, 'addGitKey', { key: line, comment, appPort: localPortOf(run) })),

@@ -36,7 +36,10 @@ export class Joining {
   resume(tries = 0): void {
     const client = this.#client();
     if (client?.hasQuorum === true) {
-      this.parts.joined(client, new Registry(client), true);
+      const registry = new Registry(client);
+      // The saved entry may run out before the first heartbeat, which also repeats a failed write.
+      this.parts.machine.save(registry).catch(() => undefined);
+      this.parts.joined(client, registry, true);
     } else if (tries < RESUME_TRIES) {
       this.parts.waits.later(RESUME_PAUSE_MS, () => this.resume(tries + 1));
     } else {

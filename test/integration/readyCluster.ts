@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { MAX_WAIT_MS } from '../../practice/test/integration/support';
 import { aloneAsync } from '../../scripts/shared/lock.mjs';
 import type { EngineSettings } from '../../src/core/ports/engine';
 import type { ClusterSpec } from '../../src/core/model/cluster';
@@ -44,6 +46,12 @@ export async function openReadyClusterOn(
   const id = await healthyCluster(operator);
   // The controller answers a moment after its unit has started. Reading the apps waits for it.
   if (spec.installPlatform) await operator.apps.list(id, context().signal);
+  // The first healthy snapshot may have its units from the cache.
+  const end = performance.now() + MAX_WAIT_MS;
+  do {
+    assert.ok(performance.now() < end, 'the cluster is healthy');
+    await operator.refresh(id);
+  } while (operator.snapshots().find((each) => each.id === id)?.state !== 'healthy');
   return { operator, id };
 }
 

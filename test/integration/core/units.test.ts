@@ -44,17 +44,6 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   const stateOf = (name: string): string | undefined =>
     operator.snapshots()[0]?.units.find((unit) => unit.name === name)?.active;
 
-  /** An early snapshot may lack the unit. */
-  async function homeOf(name: string): Promise<string> {
-    const end = performance.now() + MAX_WAIT_MS;
-    for (;;) {
-      await operator.refresh(cluster.id);
-      const home = operator.snapshots()[0]?.units.find((unit) => unit.name === name)?.node;
-      if (home !== undefined) return home;
-      assert.ok(performance.now() < end, `fleet lists ${name}`);
-    }
-  }
-
   it('A unit can be stopped, started and restarted', async () => {
     await operator.units.run(cluster.id, ROUTER, 'stop', context());
     assert.equal(stateOf(ROUTER), 'inactive');
@@ -65,7 +54,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   });
 
   it('Start Unit starts a unit that was stopped with systemctl on its node', async () => {
-    const home = await homeOf(ROUTER);
+    const home = cluster.units.find(({ name }) => name === ROUTER)?.node ?? assert.fail('no router');
     const node = await operator.nodes.connect(cluster.id, home);
     await node.exec(systemctl.stop(ROUTER));
     node.dispose();
@@ -99,7 +88,7 @@ describe('one unit of a running cluster', SUITE_LIMIT, () => {
   });
 
   it("fleetctl reads a unit's journal from another node, with an agent that holds this cluster's key only", async () => {
-    const home = await homeOf('deis-controller.service');
+    const home = cluster.units.find(({ name }) => name === 'deis-controller.service')?.node;
     const other = cluster.nodes.find(({ name }) => name !== home)?.name ?? '';
     const node = await operator.nodes.connect(cluster.id, other);
     const shell = await node.openShell({ columns: 200, rows: 50 });

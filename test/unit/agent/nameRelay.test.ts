@@ -28,13 +28,27 @@ async function freePort(): Promise<number> {
   return port;
 }
 
+/** A port that was free for TCP may be in use for UDP, or be taken by another test meanwhile. */
+async function onFreePorts(start: () => Promise<number>): Promise<number> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await start();
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || attempt === 5) throw error;
+    }
+  }
+}
+
 describe('names in the containers of a node that is a container', () => {
   it('gives each client its own answer, by UDP and by TCP', async (test) => {
     const end = new AbortController();
     test.after(() => end.abort());
-    const resolver = { host, port: await startResolver(end.signal) };
-    const port = await freePort();
-    await relayNames({ host, port }, resolver, end.signal);
+    const port = await onFreePorts(async () => {
+      const resolver = { host, port: await startResolver(end.signal) };
+      const free = await freePort();
+      await relayNames({ host, port: free }, resolver, end.signal);
+      return free;
+    });
 
     const ask = async (name: string): Promise<string> => {
       const client = createSocket({ type: 'udp4', signal: end.signal });

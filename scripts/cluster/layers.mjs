@@ -1,5 +1,7 @@
 /** The Debian 13 of the rig, as layers of an overlay file system: minimal, with a node's packages, with cloud-init. */
+import { once } from 'node:events';
 import path from 'node:path';
+import { isMainThread, Worker } from 'node:worker_threads';
 import { minimalTree } from '../base/bootstrap.mjs';
 import { cached, source } from '../base/cache.mjs';
 import { runContained } from '../base/contained.mjs';
@@ -56,17 +58,23 @@ chroot . sh -euc 'cd /var/cache/apt/archives; apt-get download busybox; mkdir /s
 echo 'deb [trusted=yes] file:/srv/debs ./' > etc/apt/sources.list`;
 
 /** Gives the layers of each kind of machine, the top one first. */
-export function prepareLayers(nodePackages) {
+export async function prepareLayers(nodePackages) {
   const minimal = [minimalTree()];
+  // The slowest layer is made beside the others.
+  const worker = new Worker(new URL(import.meta.url));
   const node = addLayer('node', minimal, nodePackages, FOR_NODES);
   const droplet = addLayer('droplet', node, ['cloud-init'], FOR_DROPLETS);
   // The rig's own computer also has a certificate authority.
   const [pebble] = addLayer('pebble', minimal, ['pebble'], '');
-  const languages = addLayer('languages', minimal, LANGUAGES, FOR_LANGUAGES);
-
   const server = addLayer('server', minimal, OF_SERVERS, forServers(nodePackages));
+  await once(worker, 'exit');
+  const languages = addLanguages();
   return { minimal, node, droplet, languages, server, computer: [...node.slice(0, -1), pebble, ...minimal] };
 }
+
+const addLanguages = () => addLayer('languages', [minimalTree()], LANGUAGES, FOR_LANGUAGES);
+
+if (!isMainThread) addLanguages();
 
 function addLayer(name, lower, packages, finish) {
   const script = `${INSTALL}\n${finish}`;

@@ -22,7 +22,7 @@ export async function withRig(work) {
   await removeLeftovers(CACHE);
   let holder;
   try {
-    const layers = prepareLayers(await readNodePackages());
+    const layers = await prepareLayers(await readNodePackages());
     const images = prepareImages(layers);
     const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
     const folder = path.join(fs.realpathSync(CACHE), runName);

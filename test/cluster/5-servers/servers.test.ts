@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { generateHostKey } from '../../../src/core/keys/hostKey';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
+import { run } from '../../base/program';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import {
@@ -152,11 +153,15 @@ it("A cluster on the user's servers", async (story) => {
 
   await story.test('is removed, and names the server that it could not reach', async () => {
     await spare.machine.shutDown();
+    // Else each try to reach it would take three seconds.
+    const route = (verb: string) => run('ip', 'route', verb, 'unreachable', spare.publicAddress);
+    await route('add');
     const left: string[] = [];
     await operator.clusters.destroy(id, { ...context, onLeft: (note) => left.push(note) });
     assert.equal(left.length, 1, left.join('\n'));
     assert.match(left.join(), /still on ada@203\.0\.113\.204 \(own-3\).*"sudo deis-server undo"/);
     assert.deepEqual(operator.snapshots(), []);
+    await route('del');
     await spare.machine.powerOn();
     await eventually(() => spare.sh('true'));
     await spare.sh('deis-server undo');

@@ -5,7 +5,6 @@ import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import { healthOf } from '../../../src/core/model/unitHealth';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
-import { assertFormed } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
@@ -69,9 +68,8 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
   after(async () => {
     await cluster.operator.faults.end('local');
     await power(inState('off'), 'power_on');
-    // Swarm may list a node as down long after a split, and the next file would meet that.
-    const isFormed = eventually(() => assertFormed(cluster, namesOf(now().nodes)), 300_000);
-    await isFormed.finally(() => destroyApps(cluster, 'watched'));
+    // Swarm needs another minute to list all nodes as ready. So this is the last file on the shared cluster.
+    await until(({ state }) => assert.equal(state, 'healthy')).finally(() => destroyApps(cluster, 'watched'));
   });
 
   it('all on: a leader, five routers, and three processes where they run', async () => {

@@ -6,7 +6,8 @@ import { MINUTE, now, SECOND, sleep } from '../system/timing';
 
 const ENGINE = { socketPath: '/run/docker.sock' };
 const SWARM_PATH = /^\/(nodes|services|tasks|configs|swarm$)/;
-const NO_LEADER = /not have a leader|leadership|deadline ?exceeded|code = (Unavailable|Canceled)|being prepared/i;
+const NO_LEADER =
+  /not have a leader|leadership|raft: (failed to process|no elected)|proposal dropped|deadline ?exceeded|code = (Unavailable|Canceled)|being prepared/i;
 
 export interface DockerAsk extends Omit<Ask, 'body'> {
   readonly query?: Readonly<Record<string, string | number | boolean>>;

@@ -1,4 +1,5 @@
 import type { Agent } from './agent';
+import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
@@ -37,6 +38,12 @@ function watchNodes({ view, peers }: Agent): (tasks: readonly Task[]) => Task[] 
       return node === undefined || !peers.wasAwaySince(node.address, madeAfter.get(id) ?? listedAt);
     });
   };
+}
+
+/** A process that was made during an election may lack its port. Its node then ends it, and Swarm starts another. */
+async function wasReplaced({ view }: Agent, { nodeId, containerId }: Task): Promise<boolean> {
+  const node = view.known.members.find(({ id }) => id === nodeId);
+  return node !== undefined && (await readProgress(node.address, ''))?.replaced?.includes(containerId) === true;
 }
 
 /** How many of the wanted processes run, and whether nothing else does. */
@@ -81,7 +88,8 @@ export async function rollOut(
       !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
   );
   const apply = () => patiently(() => checkLock().then(() => applyServices(app, data)), signal);
-  const failedBefore = new Set(
+  // Tasks that have failed before, or by no fault of the release.
+  const excused = new Set(
     (await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id),
   );
   const unhealthy = async (reason: string, task?: Task): Promise<AgentError> => {
@@ -104,12 +112,14 @@ export async function rollOut(
   let [shown, changedAt, busyAt] = [-1, now(), now()];
   while (targets.length > 0) {
     const tasks = await patiently(() => tasksOf(app), signal);
-    const fresh = tasks.filter(
-      (task) => !failedBefore.has(task.id) && targets.some((target) => belongsTo(task, target)),
-    );
+    const fresh = tasks.filter((task) => !excused.has(task.id) && targets.some((target) => belongsTo(task, target)));
     const judged = undisturbed(fresh);
     const failed = judged.find(hasFailed);
-    if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
+    if (failed !== undefined) {
+      if (!(await wasReplaced(agent, failed))) throw await unhealthy(explainEnd(failed), failed);
+      excused.add(failed.id);
+      continue;
+    }
 
     const ids = judged.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);

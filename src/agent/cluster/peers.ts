@@ -27,6 +27,8 @@ const Progress = v.object({
   tags: v.array(v.string()),
   /** Of the git keys that the node accepts. */
   gitRevision: v.optional(v.number()),
+  /** The processes that the agent itself has ended. */
+  replaced: v.optional(v.array(v.string())),
   imageProblem: v.optional(v.string()),
   /** What the router serves. Absent while it does not run. */
   routed: v.optional(

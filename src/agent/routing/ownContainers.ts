@@ -12,6 +12,7 @@ const FALLBACK_MS = 6 * SECOND;
 const SIGCONT = '18';
 /** Longer than a list may be under way. */
 const LISTED_MS = 10 * SECOND;
+const MOST_REPLACED = 100;
 
 const Event = v.object({
   Type: v.string(),
@@ -40,6 +41,8 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
 export class OwnContainers {
   list: Container[] = [];
   dockerAnswers = false;
+  /** The ids of the last processes that were ended because they had no port. */
+  replaced: string[] = [];
   readonly hints = new Changes();
   /** By id: the time of the first signal, in milliseconds since the epoch. */
   readonly #stopping = new Map<string, number>();
@@ -70,6 +73,7 @@ export class OwnContainers {
     for (const { id, app, type, state, port } of list) {
       if (type !== 'web' || state !== 'up' || port !== undefined) continue;
       log(`A process of ${app} has no published port. Replacing it.`);
+      this.replaced = [...this.replaced, id].slice(-MOST_REPLACED);
       await kill(id, 'SIGKILL');
     }
     await this.#removeEnded(listed);

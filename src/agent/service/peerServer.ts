@@ -27,13 +27,14 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
   };
 }
 
-async function readProgress({ images, router }: Agent, app: string): Promise<Progress> {
+async function readProgress({ containers, images, router }: Agent, app: string): Promise<Progress> {
   const gitRevision = await readServedRevision();
   const { served } = router;
   const route = served?.routes.find((candidate) => candidate.app === app);
   return {
     tags: [...images.stored],
     gitRevision,
+    replaced: containers.replaced,
     imageProblem: images.problem,
     routed: served && {
       domain: served.domain,

@@ -69,33 +69,51 @@ describe('The nodes of a Swarm cluster', () => {
     await assert.rejects(change({ signal: cancel.signal, report }), { name: 'AbortError' });
   }
 
+  /** What the command prints on each node where it prints anything. */
+  async function findOnNodes(...command: string[]): Promise<Map<string, string>> {
+    const outputs = await Promise.all(
+      NAMES.map(async (name) => [name, await cluster.onNode(name, ...command)] as const),
+    );
+    return new Map(outputs.filter(([, output]) => output !== ''));
+  }
+
+  const findStarting = (release: number) =>
+    findOnNodes('docker', 'ps', '-ql', '-f', 'health=starting', '-f', `label=${LABEL.version}=${release}`);
+
   it('A deploy goes on when a node with one of its new processes loses power and returns', async () => {
     const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 15' }));
     deployed.catch(() => undefined);
-    const { nodes } = await cluster.look();
-    const nodesWith = async (...command: string[]) => {
-      const outputs = await Promise.all(nodes.map(({ name }) => cluster.onNode(name, ...command)));
-      return nodes.filter((_, index) => outputs[index] !== '');
-    };
     const victim = await eventually(async () => {
-      const starting = await nodesWith('docker', 'ps', '-q', '-f', 'health=starting', '-f', `label=${LABEL.version}=2`);
-      const deploying = await nodesWith('sh', '-c', LIST_JOBS);
-      assert.equal(deploying.length, 1);
+      const starting = await findStarting(2);
+      const deploying = await findOnNodes('sh', '-c', LIST_JOBS);
+      assert.equal(deploying.size, 1);
       return (
-        starting.find((node) => node !== deploying[0])?.dropletId ?? assert.fail('No other node starts a process.')
+        [...starting.keys()].find((name) => !deploying.has(name)) ?? assert.fail('No other node starts a process.')
       );
     });
 
-    await containers.power(victim, 'power_off');
-    await containers.power(victim, 'power_on');
+    await setPower([victim], 'power_off');
+    await setPower([victim], 'power_on');
 
     assert.equal((await deployed).release, 2);
     await assertWhole();
   });
 
+  it('A deploy goes on when a new process has no port, as after an election', async () => {
+    const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 3' }));
+    deployed.catch(() => undefined);
+    await eventually(async () => {
+      const [[name, container] = assert.fail('No process starts.')] = await findStarting(3);
+      await cluster.onNode(name, 'docker', 'network', 'disconnect', 'bridge', container);
+    }, 60_000);
+
+    assert.equal((await deployed).release, 3);
+    await assertWhole();
+  });
+
   it('Replace Node gives a dead node a new machine, which serves the apps, although it is interrupted', async () => {
     // Right after its death it still counts as living, so the replace begins to drain it.
-    const dead = (await cluster.look()).units.find(({ name }) => name.startsWith('stays_v2'))?.node ?? assert.fail();
+    const dead = (await cluster.look()).units.find(({ name }) => name.startsWith('stays_v3'))?.node ?? assert.fail();
     const old = (await cluster.look()).nodes.find(({ name }) => name === dead);
     const { sentence } = await operator.nodes.forecastPowerOff(id, dead, context.signal);
     assert.equal(sentence, 'After this 4 of 5 Swarm members are up; 1 more may fail.');

@@ -80,11 +80,23 @@ describe('The nodes of a Swarm cluster', () => {
   const findStarting = (release: number) =>
     findOnNodes('docker', 'ps', '-ql', '-f', 'health=starting', '-f', `label=${LABEL.version}=${release}`);
 
+  it('A deploy goes on when a new process has no port, as after an election', async () => {
+    const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 3' }));
+    deployed.catch(() => undefined);
+    const [name, container] = await eventually(async () => [...(await findStarting(2))][0] ?? assert.fail(), 60_000);
+
+    await cluster.onNode(name, 'docker', 'network', 'disconnect', 'bridge', container);
+
+    assert.equal(await cluster.onNode(name, 'docker', 'wait', container), '137');
+    assert.equal((await deployed).release, 2);
+    await assertWhole();
+  });
+
   it('A deploy goes on when a node with one of its new processes loses power and returns', async () => {
     const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 15' }));
     deployed.catch(() => undefined);
     const victim = await eventually(async () => {
-      const starting = await findStarting(2);
+      const starting = await findStarting(3);
       const deploying = await findOnNodes('sh', '-c', LIST_JOBS);
       assert.equal(deploying.size, 1);
       return (
@@ -94,18 +106,6 @@ describe('The nodes of a Swarm cluster', () => {
 
     await setPower([victim], 'power_off');
     await setPower([victim], 'power_on');
-
-    assert.equal((await deployed).release, 2);
-    await assertWhole();
-  });
-
-  it('A deploy goes on when a new process has no port, as after an election', async () => {
-    const deployed = deploy(cluster, 'stays', siteOf('here', { first: 'sleep 3' }));
-    deployed.catch(() => undefined);
-    await eventually(async () => {
-      const [[name, container] = assert.fail('No process starts.')] = await findStarting(3);
-      await cluster.onNode(name, 'docker', 'network', 'disconnect', 'bridge', container);
-    }, 60_000);
 
     assert.equal((await deployed).release, 3);
     await assertWhole();

@@ -10,6 +10,8 @@ import { portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
 const LAST_LINES = 30;
+/** More processes than these lack their port only by a lasting fault. */
+const MOST_REPLACED = 10;
 
 export const tasksOf = (app: AppRecord): Promise<Task[]> => {
   const service = serviceTargets(app).map(({ name }) => name);
@@ -23,27 +25,29 @@ const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
 const hasFailed = ({ state, error }: Task): boolean =>
   ['failed', 'complete', 'rejected'].includes(state) && !/No such image|no space left on device/i.test(error);
 
+const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
+  view.known.members.find(({ id }) => id === nodeId)?.address;
+
 /**
  * Gives the tasks whose node has not been away since they were made. Call it with each list. A node that returns from a loss of
  * power reports its tasks as failed with exit code 255, and Swarm replaces them.
  */
-function watchNodes({ view, peers }: Agent): (tasks: readonly Task[]) => Task[] {
+function watchNodes(agent: Agent): (tasks: readonly Task[]) => Task[] {
   const madeAfter = new Map<string, number>();
   let listedAt = now();
   return (tasks) => {
     for (const { id } of tasks) if (!madeAfter.has(id)) madeAfter.set(id, listedAt);
     listedAt = now();
-    return tasks.filter(({ id, nodeId }) => {
-      const node = view.known.members.find((member) => member.id === nodeId);
-      return node === undefined || !peers.wasAwaySince(node.address, madeAfter.get(id) ?? listedAt);
-    });
+    return tasks.filter(
+      (task) => !agent.peers.wasAwaySince(addressOf(agent, task) ?? '', madeAfter.get(task.id) ?? listedAt),
+    );
   };
 }
 
 /** A process that was made during an election may lack its port. Its node then ends it, and Swarm starts another. */
-async function wasReplaced({ view }: Agent, { nodeId, containerId }: Task): Promise<boolean> {
-  const node = view.known.members.find(({ id }) => id === nodeId);
-  return node !== undefined && (await readProgress(node.address, ''))?.replaced?.includes(containerId) === true;
+async function wasReplaced(agent: Agent, task: Task): Promise<boolean> {
+  const address = addressOf(agent, task);
+  return address !== undefined && (await readProgress(address, ''))?.replaced?.includes(task.containerId) === true;
 }
 
 /** How many of the wanted processes run, and whether nothing else does. */
@@ -109,19 +113,22 @@ export async function rollOut(
   const undisturbed = watchNodes(agent);
   await apply();
   const starting = new Durations();
-  let [shown, changedAt, busyAt] = [-1, now(), now()];
+  let [shown, changedAt, busyAt, replaced] = [-1, now(), now(), 0];
   while (targets.length > 0) {
     const tasks = await patiently(() => tasksOf(app), signal);
     const fresh = tasks.filter((task) => !excused.has(task.id) && targets.some((target) => belongsTo(task, target)));
-    const judged = undisturbed(fresh);
-    const failed = judged.find(hasFailed);
+    const failed = undisturbed(fresh).find(hasFailed);
     if (failed !== undefined) {
-      if (!(await wasReplaced(agent, failed))) throw await unhealthy(explainEnd(failed), failed);
+      if (++replaced > MOST_REPLACED || !(await wasReplaced(agent, failed)))
+        throw await unhealthy(explainEnd(failed), failed);
       excused.add(failed.id);
       continue;
     }
 
-    const ids = judged.filter(({ state, isWanted }) => isWanted && state === 'starting').map(({ id }) => id);
+    // The task of a dead node is listed as starting until the leader has noticed.
+    const ids = fresh
+      .filter((task) => task.isWanted && task.state === 'starting' && agent.peers.answers(addressOf(agent, task) ?? ''))
+      .map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {

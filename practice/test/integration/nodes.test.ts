@@ -6,11 +6,12 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort, Nodes, startNodes } from './nodes';
+import { Nodes, startNodes } from './nodes';
 import { skipWithoutPackage } from './programs';
 import { removeFolder } from '../../../test/integration/removeFolder';
 import { at, listAt, temporaryFolder, until, type Practice } from './support';
 import { SUITE_LIMIT } from '../../../test/suiteLimit';
+import { freePort } from '../../../test/freePort';
 
 const skip = skipWithoutPackage('ssh');
 

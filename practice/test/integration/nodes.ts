@@ -1,7 +1,6 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { at, createActive, listAt, MAX_WAIT_MS, startPractice, until, type Practice, type RunResult } from './support';
 
@@ -119,12 +118,4 @@ export class Nodes {
 export async function startNodes(folder: string): Promise<{ practice: Practice; nodes: Nodes }> {
   const practice = await startPractice('--speed', 'max', '--state', path.join(folder, 'state'));
   return { practice, nodes: new Nodes(practice, folder) };
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }

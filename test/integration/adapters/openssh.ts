@@ -1,9 +1,9 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import { freePort } from '../../freePort';
 
 export const SSHD = '/usr/sbin/sshd';
 
@@ -69,15 +69,6 @@ function makeHostKey(folder: string, type: string): string {
   const file = path.join(folder, `host_${type}`);
   spawnSync('ssh-keygen', ['-q', '-t', type, '-N', '', '-f', file]);
   return readFileSync(`${file}.pub`, 'utf8').split(' ', 2).join(' ');
-}
-
-async function freePort(): Promise<number> {
-  const server = net.createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  await once(server, 'close');
-  return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
 interface Listening {

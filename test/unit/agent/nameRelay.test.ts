@@ -5,6 +5,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { describe, it } from 'node:test';
 import { namesDockerResolver, relayNames } from '../../../src/agent/node/nameRelay';
 import { DAEMON_JSON, nodeFiles } from '../../../src/agent/node/nodeFiles';
+import { freePort } from '../../freePort';
 
 const host = '127.0.0.1';
 
@@ -17,14 +18,6 @@ async function startResolver(signal: AbortSignal): Promise<number> {
     datagrams.send(data.toString().toUpperCase(), client.port, client.address),
   );
   await once(datagrams.bind(port, host), 'listening');
-  return port;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await once(server.listen(0, host), 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
   return port;
 }
 

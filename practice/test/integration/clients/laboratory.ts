@@ -1,10 +1,11 @@
 import type { ChildProcess } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { freePort, Nodes } from '../nodes';
+import { Nodes } from '../nodes';
 import { removeFolder } from '../../../../test/integration/removeFolder';
 import { startPractice, temporaryFolder, type Practice } from '../support';
 import { run, start, Talk } from '../programs';
+import { freePort } from '../../../../test/freePort';
 
 /** Three nodes of the shipped practice cloud, and somebody's own machine with a home folder and an ssh-agent. */
 export class Laboratory {

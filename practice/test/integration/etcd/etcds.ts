@@ -2,8 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import path from 'node:path';
-import { freePort, Nodes } from '../nodes';
+import { Nodes } from '../nodes';
 import { startPractice, until, type Practice, type RunResult } from '../support';
+import { freePort } from '../../../../test/freePort';
 
 /** An etcd with one member that clients on this machine reach. */
 export interface Etcd {
@@ -37,7 +38,10 @@ export async function startRealEtcd(folder: string): Promise<Etcd> {
     'error',
     '--unsafe-no-fsync', // A slow disk would take time from the keys that expire.
   ]);
-  await answers(client);
+  await answers(client).catch((error: unknown) => {
+    child.kill();
+    throw error;
+  });
   return { url: client, stop: () => ended(child) };
 }
 
@@ -49,6 +53,15 @@ export interface PracticeEtcd extends Etcd {
 /** One of the practice cloud, alone on its node; its client URL is the near end of a forwarding. */
 export async function startPracticeEtcd(folder: string): Promise<PracticeEtcd> {
   const practice: Practice = await startPractice('--speed', '1', '--profile', 'lab');
+  try {
+    return await startOn(practice, folder);
+  } catch (error) {
+    await practice.kill(); // It would keep the test process running.
+    throw error;
+  }
+}
+
+async function startOn(practice: Practice, folder: string): Promise<PracticeEtcd> {
   const nodes = new Nodes(practice, folder);
   const port = await freePort();
   await nodes.create(['alone'], { userData: userData(port) });

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { Container, PORTS } from '../protocol';
 import { open, readJson, type Ask } from '../system/http';
-import { now, SECOND, sleep } from '../system/timing';
+import { Durations, now, SECOND, sleep } from '../system/timing';
 
 /** A request for a report is held this long, unless the report changes. */
 export const HOLD_MS = 1.5 * SECOND;
@@ -71,6 +71,7 @@ interface Peer {
 export class Peers {
   readonly #peers = new Map<string, Peer>();
   readonly #onChange: () => void;
+  readonly #cutOff = new Durations();
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -102,6 +103,20 @@ export class Peers {
 
   lastReport(address: string): Report | undefined {
     return this.#peers.get(address)?.report;
+  }
+
+  /**
+   * Call it every second. A node that is cut off from most members does not learn that one of them has rebooted, and that other apps now
+   * have the ports of its processes. So it forgets these processes until the next report.
+   */
+  forgetIfCutOff(): void {
+    const isCutOff = this.living.length <= this.#peers.size / 2;
+    const silent = [...this.#peers.keys()].filter((address) => isCutOff && !this.answers(address));
+    // Not at once: after a stall of this agent, all seem silent.
+    for (const address of this.#cutOff.longerThan(SILENT_MS, silent)) {
+      const report = this.lastReport(address);
+      if (report !== undefined) report.containers = [];
+    }
   }
 
   async #listen(address: string): Promise<void> {

@@ -29,6 +29,7 @@ import { AddressMover } from '../address/addressMover';
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router }: Agent, certificates: OwnCertificates): Promise<void> {
   if (router.served === undefined && !peers.hasAskedAll) return;
+  peers.forgetIfCutOff();
   const { members, state } = view.known;
   const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
   const nodes = addressesOf(present).map((address) => ({

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { HAPROXY_CONFIG } from '../../../src/agent/routing/haproxyConfig';
 import { isAppUnit } from '../../../src/core/model/apps';
 import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
@@ -76,9 +77,9 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     await until(async (snapshot) => {
       assert.equal(snapshot.summary, '5 of 5 Swarm members are up; 2 may fail');
       assert.equal(placesOf(snapshot).length, 3);
+      assert.equal(nodesWithRouter(snapshot).length, 5);
       await Promise.all([assertPlaces(snapshot), assertLeader(snapshot)]);
     });
-    assert.equal(nodesWithRouter(now()).length, 5);
     assert.equal(now().cost.hourly, 0);
   });
 
@@ -159,6 +160,11 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
       assert.ok(namesOf(three).includes(leadersOf(snapshot)[0]?.name ?? ''));
       await Promise.all([assertPlaces(snapshot), assertLeader(snapshot)]);
     });
+    // The three may reboot unseen, and other apps may get their ports.
+    await eventually(async () => {
+      const config = await cluster.onNode(other.name, 'sudo', 'cat', HAPROXY_CONFIG);
+      for (const { privateAddress } of three) assert.ok(!config.includes(` ${privateAddress}:`), config);
+    }, 60_000);
     const { sides } = describeQuorum(now(), undefined, undefined);
     assert.deepEqual(
       sides.map(({ title }) => title),

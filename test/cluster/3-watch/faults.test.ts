@@ -6,6 +6,7 @@ import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import { healthOf } from '../../../src/core/model/unitHealth';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
+import { assertFormed } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
@@ -69,8 +70,9 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
   after(async () => {
     await cluster.operator.faults.end('local');
     await power(inState('off'), 'power_on');
-    // Swarm needs another minute to list all nodes as ready. So this is the last file on the shared cluster.
-    await until(({ state }) => assert.equal(state, 'healthy')).finally(() => destroyApps(cluster, 'watched'));
+    // Swarm may list a node as down long after a split, and the next file would meet that.
+    const isFormed = eventually(() => assertFormed(cluster, namesOf(now().nodes)), 300_000);
+    await isFormed.finally(() => destroyApps(cluster, 'watched'));
   });
 
   it('all on: a leader, five routers, and three processes where they run', async () => {
@@ -126,9 +128,9 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
         "2 of 5 Swarm members are up; 3 are needed, so processes can't be changed or moved",
       );
       assert.deepEqual(leadersOf(snapshot), []);
+      assert.deepEqual(namesOf(nodesWithRouter(snapshot)), namesOf(inState('ready')));
       await assertPlaces(snapshot);
     });
-    assert.deepEqual(namesOf(nodesWithRouter(now())), namesOf(inState('ready')));
     const afterLoss = shown.filter(({ nodes }) => nodes.filter(({ state }) => state === 'off').length === 3);
     assert.deepEqual([...new Set(afterLoss.map(({ state }) => state))], ['noQuorum']);
   });

@@ -10,6 +10,7 @@
  * - **A command in a terminal:** run `terminalCommand` with a pty. It exits with the command's code.
  */
 import * as v from 'valibot';
+import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
 import { Certificate, HTTPS_CALLS } from './httpsProtocol';
 import {
   appNameProblem,
@@ -19,12 +20,15 @@ import {
   domainProblem,
   imageNameProblem,
   LIMITS,
+  networkProblem,
   processTypeProblem,
 } from './rules';
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 
 /** Raise it with every released change of the agent. */
-export const VERSION = 1;
+export const VERSION = 2;
+/** The first agent that knows app settings, health checks, build values and trusted proxies. */
+export const SETTINGS_VERSION = 2;
 /** The oldest extension that the agent serves. `status` is served to all. */
 export const OLDEST_CLIENT = 1;
 /** The oldest agent that the extension works with. */
@@ -102,6 +106,8 @@ export const ERROR_CODES = [
   'agentDown',
   /** The message says which side to update. */
   'incompatible',
+  /** The request needs a newer agent on every node. Only requests that version 1 lacks end with this code. */
+  'oldAgents',
   'failed',
 ] as const;
 export type ErrorCode = (typeof ERROR_CODES)[number];
@@ -135,6 +141,45 @@ const ConfigChanges = v.pipe(
   }),
 );
 
+/** Only the settings that the owner has chosen. `AppSettings` in core describes them. */
+export const Settings = v.object({
+  memoryMb: v.exactOptional(
+    v.nullable(
+      v.pipe(
+        v.number(),
+        v.check(
+          (megabytes) => memoryProblem(megabytes) === undefined,
+          ({ input }) => memoryProblem(input) ?? '',
+        ),
+      ),
+    ),
+  ),
+  healthCheck: v.exactOptional(ruled(healthCheckProblem)),
+  buildValues: v.exactOptional(v.pipe(v.array(ruled(configKeyProblem)), v.maxLength(SETTING_LIMITS.buildValues))),
+  stickySessions: v.exactOptional(v.boolean()),
+  compression: v.exactOptional(v.boolean()),
+  primaryDomain: v.exactOptional(v.nullable(Domain)),
+});
+
+export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));
+
+/** Something that went wrong with one process. */
+export const Incident = v.object({
+  /** Of its container. */
+  id: v.string(),
+  app: v.string(),
+  type: v.string(),
+  number: v.number(),
+  version: v.number(),
+  /** An `IncidentKind`, or a kind that only a newer agent knows. */
+  kind: v.string(),
+  /** When it was last seen, in milliseconds since the epoch. */
+  at: v.number(),
+  /** Sentences for the user, which may quote the app's output. */
+  detail: v.string(),
+});
+export type Incident = v.InferOutput<typeof Incident>;
+
 /** A running container of an app, as its own node sees it. */
 export const Container = v.object({
   id: v.pipe(v.string(), v.hexadecimal()),
@@ -147,6 +192,8 @@ export const Container = v.object({
   state: v.picklist(['starting', 'up', 'stopping']),
   /** On the node's private address, while routers may use it. */
   port: v.optional(whole(1, 65_535)),
+  /** `missed`: it has failed its last health check. `failing`: it has failed so many that routers prefer any other process. */
+  health: v.optional(v.picklist(['missed', 'failing'])),
 });
 export type Container = v.InferOutput<typeof Container>;
 
@@ -164,6 +211,8 @@ export const Member = v.object({
   /** Swarm's word for whether it takes processes: `active`, `pause` or `drain`. `isHeld`: the leader has set it, not the owner. */
   availability: v.optional(v.string()),
   isHeld: v.optional(v.boolean()),
+  /** As its agent last stored it in Swarm. Absent for version 1. */
+  agentVersion: v.optional(v.number()),
   /** Its agent has answered this node in the last seconds. */
   answers: v.boolean(),
 });
@@ -195,6 +244,9 @@ export const NodeStatus = v.object({
   upkeep: v.optional(UpkeepStatus),
   /** Present if the cluster has a token to move its reserved IP. */
   mover: v.optional(MoverStatus),
+  /** The names of the Swarm configs that this agent can't read. While there is one, its clean-up removes nothing. */
+  unreadableRecords: v.optional(v.array(v.string())),
+  trustedProxies: v.optional(v.array(v.string())),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 
@@ -217,6 +269,8 @@ export const Process = v.object({
   state: v.picklist(['starting', 'up', 'stopping', 'down']),
   /** The private address of its node. */
   node: v.optional(v.string()),
+  /** It runs, but fails its health check. */
+  isFailing: v.optional(v.boolean()),
 });
 export type Process = v.InferOutput<typeof Process>;
 
@@ -234,6 +288,12 @@ export const App = v.object({
   configNames: v.array(v.string()),
   /** The job that is changing it. */
   busyWith: v.optional(v.string()),
+  /** Absent at an agent without settings. */
+  settings: v.optional(Settings),
+  /** The newest of each kind that the current release has had lately, newest first. */
+  incidents: v.optional(v.array(Incident)),
+  /** All processes of a type fail their health check or keep ending. */
+  isFailing: v.optional(v.boolean()),
 });
 export type App = v.InferOutput<typeof App>;
 
@@ -258,6 +318,8 @@ export const CALLS = {
   addDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
+  /** Routers believe the X-Forwarded-* headers of requests from these networks. Replaces the list. */
+  setTrustedProxies: { input: v.object({ networks: Networks }), result: Nothing },
   ...HTTPS_CALLS,
 
   gitAccess: { input: Nothing, result: GitAccess },
@@ -309,6 +371,8 @@ export const JOBS = {
   },
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: { input: v.object({ ...change, values: ConfigChanges }), result: Released },
+  /** Settings that are not named keep their value. No release is made. */
+  setSettings: { input: v.object({ ...change, settings: Settings }), result: Nothing },
   /** Makes a new release with the image and the config of an old one. */
   rollBack: { input: v.object({ ...change, version: whole(1, 1e9) }), result: Released },
   /** Types that are not named keep their number. */

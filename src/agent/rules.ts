@@ -1,4 +1,5 @@
 /** Limits, and the rules for names and values. The extension checks them before a call, the agent again. Each returns the problem. */
+import { isIP } from 'node:net';
 
 export const LIMITS = {
   /** App and type together name a Swarm service, which has 63 characters at most. */
@@ -78,6 +79,15 @@ export function domainProblem(domain: string): string | undefined {
     if (label.length > 63) return lengthProblem(shorten(label), label, 63);
   }
   return lengthProblem('The domain', domain, LIMITS.domain);
+}
+
+/** An address, or a network in CIDR notation. */
+export function networkProblem(network: string): string | undefined {
+  const [, address = '', bits = '1'] = /^([\da-f.:]{2,45})(?:\/(0|[1-9]\d{0,2}))?$/i.exec(network) ?? [];
+  const family = isIP(address);
+  if (family === 0 || Number(bits) > (family === 4 ? 32 : 128))
+    return `${shorten(network)} is not an address or a network. Enter one such as 203.0.113.0/24.`;
+  return bits === '0' ? `${network} would let every visitor forge an address. Enter the proxy's networks.` : undefined;
 }
 
 export function configKeyProblem(key: string): string | undefined {

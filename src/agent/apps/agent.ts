@@ -2,6 +2,7 @@ import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import type { Builder } from '../images/builder';
 import type { ImageStore } from '../images/imageStore';
+import type { Incidents } from '../incidents';
 import type { OwnContainers } from '../routing/ownContainers';
 import type { Router } from '../routing/router';
 import type { Changes } from '../system/timing';
@@ -15,6 +16,7 @@ export interface Agent {
   readonly view: ClusterView;
   readonly peers: Peers;
   readonly containers: OwnContainers;
+  readonly incidents: Incidents;
   readonly router: Router;
   readonly images: ImageStore;
   readonly builder: Builder;

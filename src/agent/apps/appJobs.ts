@@ -8,7 +8,7 @@ import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
 import type { Input, Result } from '../protocol';
 import { changeApp } from './change';
-import { changeConfig, describeBuild, warnOfTypes, withRelease } from './releases';
+import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -93,9 +93,5 @@ export const restart = (agent: Agent, job: Job, input: Input<'restart'>): Releas
   changeApp(agent, job, { ...input, what: 'restart' }, ({ old, data }) => {
     const types = input.type === undefined ? Object.keys(old.scale) : [input.type];
     checkTypes(old, types);
-    const mark = Math.max(0, ...Object.values(old.restarts)) + 1;
-    return {
-      app: { ...old, restarts: { ...old.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } },
-      data,
-    };
+    return { app: withRestart(old, types), data };
   });

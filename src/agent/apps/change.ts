@@ -8,6 +8,7 @@ import {
   readApp,
   readRelease,
   removeUnusedReleases,
+  settingsOf,
   storeRelease,
   updateApp,
   type AppRecord,
@@ -148,10 +149,12 @@ async function waitUntilRouted(agent: Agent, job: Job, app: AppRecord): Promise<
   const web = (await tasksOf(app).catch(() => undefined))?.filter(({ type }) => type === 'web');
   if (web === undefined) return;
   const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
+  const wanted = JSON.stringify(settingsOf(app));
   const late = await waitForRouters(
     agent.peers,
     app.name,
-    ({ ids }) => ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
+    ({ ids, settings = wanted }) =>
+      settings === wanted && ids.every((id) => current.includes(id)) && ids.length === Math.min(count, current.length),
   );
   if (late.length > 0)
     job.send({ event: 'warning', text: `These routers don't serve the change yet: ${late.join(', ')}.` });

@@ -80,6 +80,12 @@ export function withRelease(app: AppRecord, id: string, summary: string, { confi
   };
 }
 
+/** The record of `app` once the processes of `types` are replaced. */
+export function withRestart(app: AppRecord, types: readonly string[]): AppRecord {
+  const mark = Math.max(0, ...Object.values(app.restarts)) + 1;
+  return { ...app, restarts: { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } };
+}
+
 /** Undefined if nothing changes. The summary names no value. */
 export function changeConfig(
   old: ReleaseData['config'],

@@ -4,6 +4,8 @@ import type { Member } from '../protocol';
 
 /** On a node that the leader has paused or drained. */
 export const HELD_LABEL = 'deis.held';
+/** The version of the node's agent. */
+export const AGENT_LABEL = 'deis.agent';
 
 export const SwarmNode = v.object({
   ID: v.string(),
@@ -31,6 +33,7 @@ export async function readMembers(idleMs = 10_000): Promise<SwarmMember[]> {
       state: Status.State,
       availability: Spec.Availability,
       isHeld: HELD_LABEL in Spec.Labels,
+      agentVersion: Number(Spec.Labels[AGENT_LABEL]) || undefined,
     }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }

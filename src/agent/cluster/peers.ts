@@ -1,7 +1,7 @@
 /** What agents ask each other on the private network. None of it needs a quorum. `service/peerServer.ts` answers. */
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
-import { Container, PORTS } from '../protocol';
+import { Container, Incident, PORTS } from '../protocol';
 import { open, readJson, type Ask } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 
@@ -19,6 +19,8 @@ const Report = v.object({
   isFull: v.optional(v.boolean()),
   missingImages: v.number(),
   recoveredAt: v.optional(v.number()),
+  agentVersion: v.optional(v.number()),
+  incidents: v.optional(v.array(Incident)),
 });
 export type Report = v.InferOutput<typeof Report>;
 
@@ -37,6 +39,9 @@ const Progress = v.object({
       hosts: v.array(v.string()),
       ids: v.array(v.string()),
       hasHttps: v.optional(v.boolean()),
+      /** The app's settings, as JSON. */
+      settings: v.optional(v.string()),
+      trustedProxies: v.optional(v.array(v.string())),
     }),
   ),
 });

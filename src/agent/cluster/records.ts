@@ -4,9 +4,10 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import * as v from 'valibot';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings';
 import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
-import { AppName, CALLS, Domain } from '../protocol';
+import { AppName, CALLS, Domain, Networks, Settings } from '../protocol';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
 import { MoverSettings, Purpose } from '../upkeepProtocol';
 
@@ -36,10 +37,13 @@ const AppRecord = v.looseObject({
   /** Of the types that earlier releases had and this one lacks. */
   formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
+  settings: v.optional(v.looseObject(Settings.entries)),
   /** The lock. `id` is also that of the release being made, `tag` its new image. */
   change: v.optional(v.looseObject({ id: v.string(), node: v.string(), job: v.string(), tag: v.optional(v.string()) })),
 });
 export type AppRecord = v.InferOutput<typeof AppRecord>;
+
+export const settingsOf = (app: Pick<AppRecord, 'settings'>): AppSettings => ({ ...DEFAULT_SETTINGS, ...app.settings });
 
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
 export type DomainRecord = v.InferOutput<typeof DomainRecord>;
@@ -50,6 +54,7 @@ const ClusterRecord = v.looseObject({
   secret: v.string(),
   domain: v.optional(Domain),
   recoveredAt: v.optional(v.number()),
+  trustedProxies: v.optional(Networks),
 });
 
 /** The private host key is a secret. `revision` grows with each change. */
@@ -189,6 +194,9 @@ export const createClusterRecord = (): Promise<boolean> =>
 
 export const storeClusterDomain = (domain: string): Promise<unknown> =>
   update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, domain }));
+
+export const storeTrustedProxies = (trustedProxies: string[]): Promise<unknown> =>
+  update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, trustedProxies }));
 
 /** The clock that gave `at` may be behind that of the last recovery. */
 export const storeRecovery = (at: number): Promise<unknown> =>

@@ -1,4 +1,5 @@
-import type { State } from '../cluster/records';
+import type { AppSettings } from '../../core/model/appSettings';
+import { settingsOf, type State } from '../cluster/records';
 import type { Container } from '../protocol';
 
 export interface Server {
@@ -12,6 +13,7 @@ export interface Route {
   readonly app: string;
   readonly hosts: readonly string[];
   readonly servers: readonly Server[];
+  readonly settings: AppSettings;
 }
 
 export interface ServedCertificate {
@@ -33,6 +35,7 @@ export interface Tls {
 export interface Routing {
   readonly domain: string | undefined;
   readonly routes: readonly Route[];
+  readonly trustedProxies?: readonly string[] | undefined;
   /** Absent: HTTPS is off. */
   readonly tls?: Tls | undefined;
 }
@@ -50,7 +53,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
   const usable = nodes.flatMap(({ address, containers }) =>
     containers.flatMap(({ port, ...rest }) => (port === undefined ? [] : { ...rest, address, port })),
   );
-  const routes = state.apps.map(({ name, scale, releases }) => {
+  const routes = state.apps.map(({ name, scale, releases, settings }) => {
     const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
     const running = own.filter((container) => container.state === 'up');
     // A node whose Swarm has stopped, as on a full disk, keeps the processes of an old release.
@@ -60,13 +63,14 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
     const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
     return {
       app: name,
+      settings: settingsOf({ settings }),
       hosts: [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat(),
       servers: (up.length > 0 ? up : own)
         .map(({ id, address, port }) => ({ id, address, port }))
         .sort((a, b) => (a.id < b.id ? -1 : 1)),
     };
   });
-  return { domain: state.cluster?.domain, routes };
+  return { domain: state.cluster?.domain, trustedProxies: state.cluster?.trustedProxies, routes };
 }
 
 export const allHosts = (state: State): string[] => planRoutes(state, []).routes.flatMap(({ hosts }) => hosts);

@@ -9,7 +9,7 @@ import { drained, signalOf } from '../system/http';
 import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
 import { inviteOldManager } from '../cluster/rejoin';
 import { findReach } from '../https/reach';
-import { Domain } from '../protocol';
+import { Domain, VERSION } from '../protocol';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -24,6 +24,8 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     isFull: await agent.images.isFull(),
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
+    agentVersion: VERSION,
+    incidents: agent.incidents.list,
   };
 }
 
@@ -41,6 +43,8 @@ async function readProgress({ containers, images, router }: Agent, app: string):
       hosts: [...(route?.hosts ?? [])],
       ids: route?.servers.map(({ id }) => id) ?? [],
       hasHttps: served.tls !== undefined,
+      settings: route && JSON.stringify(route.settings),
+      trustedProxies: [...(served.trustedProxies ?? [])],
     },
   };
 }

@@ -4,6 +4,7 @@ import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from
 import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appJobs';
 import { sendLogs } from '../apps/logs';
 import { runCommand } from '../apps/oneOff';
+import { setSettings, setTrustedProxies } from '../apps/settings';
 import {
   changeMembers,
   initSwarm,
@@ -38,6 +39,7 @@ const HANDLERS: Handlers = {
   addDomain: (agent, _, input) => addDomain(agent, input),
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
+  setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
   readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
   enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
   disableHttps: ({ peers }) => disableHttps(peers),
@@ -61,6 +63,7 @@ const HANDLERS: Handlers = {
   deployArchive,
   deployImage,
   setConfig,
+  setSettings,
   rollBack,
   scale,
   restart,

@@ -24,6 +24,8 @@ import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
 import { SessionGuard } from '../cluster/sessionGuard';
+import { publishVersion } from '../cluster/versions';
+import { Incidents } from '../incidents';
 import { AddressMover } from '../address/addressMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
@@ -53,12 +55,13 @@ export async function serve(address: string, user: string): Promise<void> {
   );
   const images = new ImageStore(view, peers);
   const certificates = new OwnCertificates(view, () => routeHints.announce());
+  const incidents = new Incidents();
   const containers = new OwnContainers(() => news.announce());
   const sha256 = createHash('sha256')
     .update(await readFile(AGENT_PATH))
     .digest('hex');
   const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
-  const agent: Agent = { address, sha256, view, peers, containers, router, images, builder, changes, news };
+  const agent: Agent = { address, sha256, view, peers, containers, incidents, router, images, builder, changes, news };
 
   if (await needsNameRelay())
     await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
@@ -89,6 +92,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   const guard = new SessionGuard(view, () => images.isFull());
   repeat('session', 5 * SECOND, () => guard.run());
+  repeat('version', 5 * SECOND, () => publishVersion(agent));
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);

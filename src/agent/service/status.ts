@@ -49,6 +49,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     disk,
     upkeep,
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
+    trustedProxies: known.state.cluster?.trustedProxies ?? [],
   };
 }
 
@@ -59,7 +60,7 @@ export function describeApps(known: State, nodes: readonly NodeContainers[]): Ap
   const all = nodes.flatMap(({ address, containers }) =>
     containers.map((container) => ({ ...container, node: address })),
   );
-  return apps.map(({ name, scale, releases, configNames, change }) => {
+  return apps.map(({ name, scale, releases, configNames, change, settings = {} }) => {
     const processes: Process[] = all
       .filter(({ app }) => app === name)
       .map(({ type, number, version, state, node }) => ({ type, number, version, state, node }));
@@ -86,6 +87,7 @@ export function describeApps(known: State, nodes: readonly NodeContainers[]): Ap
       })),
       configNames,
       busyWith: change?.job,
+      settings,
     };
   });
 }

@@ -44,6 +44,7 @@ const FACTS: Readonly<Record<Reason, ErrorFacts>> = {
   notMember: { code: 'swarmUnavailable', remedy: 'refresh' },
   agentDown: { code: 'swarmUnavailable', remedy: 'repairCluster' },
   incompatible: { code: 'commandFailed', remedy: 'repairCluster' },
+  oldAgents: { code: 'commandFailed', remedy: 'updateNodes' },
   diskFull: { code: 'diskTooSmall' },
   buildFailed: { code: 'buildFailed' },
   pullFailed: { code: 'downloadFailed' },

@@ -1,0 +1,38 @@
+import { joinNames } from '../../core/model/joinNames';
+import { readState, settingsOf, storeTrustedProxies } from '../cluster/records';
+import { requireAgents } from '../cluster/versions';
+import { AgentError } from '../errors';
+import type { Job } from '../job';
+import { SETTINGS_VERSION, type Input } from '../protocol';
+import { planRoutes } from '../routing/routes';
+import { waitForRouters } from '../routing/waitForRouters';
+import type { Agent } from './agent';
+import { changeApp } from './change';
+import { withRestart } from './releases';
+
+async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
+  const hosts = planRoutes(await readState(), []).routes.find((route) => route.app === app)?.hosts ?? [];
+  if (!hosts.includes(domain))
+    throw new AgentError('notFound', `${app} answers at ${joinNames(hosts)}, not at ${domain}. Run Add Domain first.`);
+}
+
+/** A new memory limit or health check replaces the processes. If they fail with it, the old settings stay. */
+export async function setSettings(agent: Agent, job: Job, input: Input<'setSettings'>): Promise<void> {
+  requireAgents(agent, SETTINGS_VERSION, 'App Settings');
+  const { settings: changes } = input;
+  await changeApp(agent, job, { ...input, what: 'settings' }, async ({ old, data }) => {
+    if (typeof changes.primaryDomain === 'string') await checkPrimaryDomain(old.name, changes.primaryDomain);
+    const app = { ...old, settings: { ...old.settings, ...changes } };
+    const differs = (name: keyof typeof changes): boolean => settingsOf(app)[name] !== settingsOf(old)[name];
+    const replaced = Object.keys(old.scale).filter(
+      (type) => differs('memoryMb') || (type === 'web' && differs('healthCheck')),
+    );
+    return { app: withRestart(app, replaced), data };
+  });
+}
+
+export async function setTrustedProxies(agent: Agent, { networks }: Input<'setTrustedProxies'>): Promise<void> {
+  requireAgents(agent, SETTINGS_VERSION, 'Trusting a proxy');
+  await storeTrustedProxies(networks);
+  await waitForRouters(agent.peers, '', ({ trustedProxies = [] }) => trustedProxies.join() === networks.join());
+}

@@ -1,0 +1,48 @@
+/** What the owner has chosen for an app. Settings belong to the app, not to a release, so a rollback keeps them. */
+export interface AppSettings {
+  /** The memory limit of each process. Null: only the limit that all apps of a node share. */
+  readonly memoryMb: number | null;
+  /** `image` runs the image's HEALTHCHECK if it has one, `off` ignores it, and a path such as `/up` is requested instead. */
+  readonly healthCheck: string;
+  /** The names of the configuration values that a build may read, beside those that are public by design. */
+  readonly buildValues: readonly string[];
+  readonly stickySessions: boolean;
+  /** Whether routers compress text. */
+  readonly compression: boolean;
+  /** The domain to which the app's other domains redirect. */
+  readonly primaryDomain: string | null;
+}
+
+export const DEFAULT_SETTINGS: AppSettings = {
+  memoryMb: null,
+  healthCheck: 'image',
+  buildValues: [],
+  stickySessions: false,
+  compression: false,
+  primaryDomain: null,
+};
+
+export const SETTING_LIMITS = {
+  memoryMb: { least: 16, most: 2 ** 20 },
+  healthPath: 500,
+  buildValues: 100,
+  trustedProxies: 200,
+} as const;
+
+export function memoryProblem(megabytes: number): string | undefined {
+  const { least, most } = SETTING_LIMITS.memoryMb;
+  return Number.isInteger(megabytes) && megabytes >= least && megabytes <= most
+    ? undefined
+    : `The memory limit must be a whole number of megabytes from ${least} to ${most}.`;
+}
+
+export function healthCheckProblem(check: string): string | undefined {
+  if (check === 'image' || check === 'off') return undefined;
+  if (!check.startsWith('/')) return 'A health path begins with a slash, such as /up.';
+  if (check.length > SETTING_LIMITS.healthPath)
+    return `The health path has ${check.length} characters, at most ${SETTING_LIMITS.healthPath} allowed.`;
+  const wrong = /[^\w./~%?=&:@+,-]/u.exec(check)?.[0];
+  return wrong === undefined
+    ? undefined
+    : `${JSON.stringify(wrong)} is not allowed in a health path. Percent-encode it.`;
+}

@@ -1,0 +1,14 @@
+/** The ways in which a process of an app misbehaves, each with the words that the tree and the log use. */
+export const INCIDENT_WORDS = {
+  outOfMemory: 'out of memory',
+  processor: 'overloads the processor',
+  processIds: 'too many processes or threads',
+  disk: 'filled the disk',
+  unhealthy: 'failed its health check',
+  crashed: 'crashed',
+} as const;
+export type IncidentKind = keyof typeof INCIDENT_WORDS;
+
+/** A newer agent may report a kind that is unknown here. */
+export const describeIncident = (kind: string): string =>
+  Object.hasOwn(INCIDENT_WORDS, kind) ? INCIDENT_WORDS[kind as IncidentKind] : kind;

@@ -21,13 +21,13 @@ const IMAGES = {
   'public/library/debian:13': { layers: ['minimal', 'packages', 'trust'], Cmd: ['bash'] },
   'public/library/debian:13-slim': { layers: ['minimal'], Cmd: ['bash'] },
   'public/library/busybox:latest': { layers: ['busybox'], Cmd: ['sh'] },
-  'public/library/node:20': { layers: ['busybox', 'node'], Cmd: ['node'] },
-  'public/library/python:3.13': { layers: ['busybox', 'python'], Cmd: ['python3'] },
+  'public/library/node:20': { layers: ['busybox', 'dash', 'node'], Cmd: ['node'] },
+  'public/library/python:3.13': { layers: ['busybox', 'dash', 'python'], Cmd: ['python3'] },
   // What the Dockerfiles of Deploy App start from.
   'public/library/busybox:stable': { layers: ['busybox'], Cmd: ['sh'] },
   'public/library/alpine:3': { layers: ['busybox'], Cmd: ['sh'] },
-  'public/library/node:20-slim': { layers: ['busybox', 'node', 'npm'], Cmd: ['node'] },
-  'public/library/python:3.13-slim': { layers: ['busybox', 'python', 'pip'], Cmd: ['python3'] },
+  'public/library/node:20-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
+  'public/library/python:3.13-slim': { layers: ['busybox', 'dash', 'python', 'pip'], Cmd: ['python3'] },
   'public/library/golang:1-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
   'public/library/httpd:latest': { layers: ['busybox'], Cmd: HTTPD, ExposedPorts: { '80/tcp': {} } },
   'private/team/site:1': {

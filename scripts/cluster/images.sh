@@ -28,6 +28,10 @@ take() {
   libraries=$(chroot root ldd $programs | grep -oP '\s\K/\S+(?= \(0x)' | sed 's#^/lib#/usr/lib#' | sort -u)
   mkdir "$layer"; chroot root tar -C / -ch --exclude="${WITHOUT-__pycache__}" "$@" $libraries | tar -C "$layer" -x
 }
+# The /bin/sh of Debian's images. Unlike that of BusyBox, it stays between a command and its signals.
+take dash /usr/bin/dash
+ln -s dash files/dash/usr/bin/sh
+pack dash files/dash
 take node /usr/bin/node /usr/share/nodejs
 typescript=files/node/usr/lib/typescript
 mkdir -p $typescript/{bin,lib}; cp "$4/bin/tsc" $typescript/bin; cp "$4"/lib/{*tsc.js,lib.*d.ts} $typescript/lib

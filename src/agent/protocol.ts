@@ -175,7 +175,7 @@ export const Incident = v.object({
   kind: v.string(),
   /** When it was last seen, in milliseconds since the epoch. */
   at: v.number(),
-  /** Sentences for the user, which may quote the app's output. */
+  /** Sentences for the user. Other nodes read them without a login, so they never quote the app's output. */
   detail: v.string(),
 });
 export type Incident = v.InferOutput<typeof Incident>;
@@ -269,8 +269,6 @@ export const Process = v.object({
   state: v.picklist(['starting', 'up', 'stopping', 'down']),
   /** The private address of its node. */
   node: v.optional(v.string()),
-  /** It runs, but fails its health check. */
-  isFailing: v.optional(v.boolean()),
 });
 export type Process = v.InferOutput<typeof Process>;
 

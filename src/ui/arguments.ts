@@ -38,6 +38,14 @@ export class Arguments {
     return value;
   }
 
+  strings(name: string): string[] {
+    const value = this.values[name];
+    if (!Array.isArray(value) || !value.every((each) => typeof each === 'string')) {
+      throw invalidInput(`"${name}" must be a list of strings${this.#describeActual(value)}.`);
+    }
+    return value;
+  }
+
   absolutePath(name: string): string {
     const value = this.string(name);
     if (!path.isAbsolute(value))

@@ -14,6 +14,8 @@ export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
 export const canHaveHttps = (cluster: ClusterSnapshot): boolean =>
   cluster.software.hasHttps === true && isPublic(cluster);
 
+export const hasAppSettings = ({ software }: ClusterSnapshot): boolean => software.hasAppSettings === true;
+
 export const takesAddressToken = ({ software, reservedIp }: ClusterSnapshot): boolean =>
   software.hasAddressMover === true && reservedIp !== undefined;
 
@@ -45,6 +47,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   public: ({ cluster }) => isPublic(cluster),
   updates: ({ cluster }) => cluster.software.hasUpdates === true,
   addressMover: ({ cluster }) => takesAddressToken(cluster),
+  appSettings: ({ cluster }) => hasAppSettings(cluster),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),

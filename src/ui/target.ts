@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import type { AppSettings } from '../core/model/appSettings';
 import { ClusterError, invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/joinNames';
 import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
@@ -15,6 +16,7 @@ export interface AppTarget {
   readonly domain?: string;
   readonly release?: number;
   readonly configName?: string;
+  readonly setting?: keyof AppSettings;
 }
 
 /** The cluster, node, unit or app that a command applies to. Set by a tree row, a button or a calling command. */

@@ -3,6 +3,7 @@ import { joinNames } from '../../core/model/joinNames';
 import { readDocker, tellDocker } from '../docker/api';
 import { AgentError } from '../errors';
 import { VERSION } from '../protocol';
+import { oldAgentsMessage } from '../rules';
 import type { ClusterView } from './clusterView';
 import { AGENT_LABEL, SwarmNode } from './members';
 import type { Peers } from './peers';
@@ -22,8 +23,7 @@ export const findOlderAgents = ({ view, peers }: Cluster, version: number): stri
 /** `feature` is the subject of a sentence. @throws AgentError oldAgents */
 export function requireAgents(cluster: Cluster, version: number, feature: string): void {
   const older = findOlderAgents(cluster, version);
-  if (older.length > 0)
-    throw new AgentError('oldAgents', `${feature} needs a newer agent on ${joinNames(older)}. Run Update Nodes.`);
+  if (older.length > 0) throw new AgentError('oldAgents', oldAgentsMessage(feature, joinNames(older)));
 }
 
 /** Stores this agent's version in Swarm, so that it is known while the node is down. */

@@ -1,5 +1,7 @@
 import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
 import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
+import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/appSettings';
+import { required } from '../manage/required';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
 import type { OperatorParts } from '../cluster/operatorParts';
 import { joinNames } from '../model/joinNames';
@@ -47,6 +49,7 @@ export interface AppOperations extends Disposable {
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
   scale(clusterId: string, app: string, processes: App['structure'], context: OperationContext): Promise<void>;
   setConfig(id: string, app: string, values: ConfigChanges, context: OperationContext): Promise<string | undefined>;
+  setSettings(id: string, app: string, changes: Partial<AppSettings>, context: OperationContext): Promise<void>;
   addDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   removeDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   rollBack(clusterId: string, app: string, version: number, context: OperationContext): Promise<void>;
@@ -57,6 +60,9 @@ export interface AppOperations extends Disposable {
     context: OperationContext,
     terminal?: CommandTerminal,
   ): Promise<CommandOutput>;
+  findProxyProblem(clusterId: string, networks: readonly string[]): string | undefined;
+  readTrustedProxies(clusterId: string, signal: AbortSignal): Promise<readonly string[]>;
+  setTrustedProxies(clusterId: string, networks: readonly string[], context: OperationContext): Promise<void>;
   readonly addresses: AppAddresses;
   readonly https: HttpsOperations;
 }
@@ -73,6 +79,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
   const subscription = deps.observer.onDidChange(() => watch.noticeChange());
 
   const appsOn = (id: string): PlatformApps => parts.platformOf(id).apps;
+  const settingsOn = (id: string) => required(parts.platformOf(id), 'appSettings');
+  const findProxyProblem: AppOperations['findProxyProblem'] = (id, networks) =>
+    proxyCountProblem(networks) ?? networks.map((network) => settingsOn(id).networkProblem(network)).find(Boolean);
 
   async function read<T>(
     id: string,
@@ -182,6 +191,18 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     async setConfig(id, app, values, context) {
       if (Object.keys(values).length === 0) refuse('There are no values to set.');
       return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values));
+    },
+
+    async setSettings(id, app, changes, context) {
+      refuse(settingsProblem(changes));
+      await change(id, app, `Change the settings of ${app}`, context, settingsOn(id).set(app, changes));
+    },
+
+    findProxyProblem,
+    readTrustedProxies: (id, signal) => read(id, signal, (_, run) => settingsOn(id).readTrustedProxies(run)),
+    async setTrustedProxies(id, networks, context) {
+      refuse(findProxyProblem(id, networks));
+      await change(id, '', 'Set the trusted proxies', context, settingsOn(id).setTrustedProxies(networks));
     },
 
     async addDomain(id, app, given, context) {

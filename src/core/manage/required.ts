@@ -2,6 +2,7 @@ import { invalidInput } from '../model/errors';
 import type { Platform } from '../ports/platform';
 
 const LACKS = {
+  appSettings: 'has no settings for apps and their routers. Run Set App Configuration to set environment variables',
   https: "can't order certificates. Add your own to its routers",
   installation: 'has no swap unit, and is not installed, started or stopped by itself. Run Repair Cluster instead',
   settings: "can't be configured",

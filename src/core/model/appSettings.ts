@@ -46,3 +46,19 @@ export function healthCheckProblem(check: string): string | undefined {
     ? undefined
     : `${JSON.stringify(wrong)} is not allowed in a health path. Percent-encode it.`;
 }
+
+const countProblem = ({ length }: readonly string[], what: string, most: number): string | undefined =>
+  length > most ? `The list has ${length} ${what}, at most ${most} allowed.` : undefined;
+
+/** The platform checks names and domains by its own rules. */
+export const settingsProblem = ({
+  memoryMb,
+  healthCheck = 'image',
+  buildValues = [],
+}: Partial<AppSettings>): string | undefined =>
+  (typeof memoryMb === 'number' ? memoryProblem(memoryMb) : undefined) ??
+  healthCheckProblem(healthCheck) ??
+  countProblem(buildValues, 'build values', SETTING_LIMITS.buildValues);
+
+export const proxyCountProblem = (networks: readonly string[]): string | undefined =>
+  countProblem(networks, 'networks', SETTING_LIMITS.trustedProxies);

@@ -1,3 +1,5 @@
+import type { AppSettings } from './appSettings';
+import type { AppIncident } from './incidents';
 import type { Certificate } from './certificates';
 import type { ClusterSnapshot } from './snapshot';
 
@@ -7,6 +9,10 @@ export interface App {
   readonly owner: string;
   /** The number of processes by type: `{ web: 2 }`. */
   readonly structure: Readonly<Record<string, number>>;
+  /** The newest of each kind in the last hour, newest first. */
+  readonly incidents?: readonly AppIncident[];
+  /** All processes of a type fail their health check or keep ending. */
+  readonly isFailing?: true;
 }
 
 export interface AppProcess {
@@ -41,6 +47,8 @@ export interface AppDetails {
   readonly certificates?: readonly Certificate[];
   /** Names only: the values may be secrets. */
   readonly configNames: readonly string[];
+  /** Absent on a platform without app settings. */
+  readonly settings?: AppSettings;
 }
 
 /** The apps of a cluster, as last read. */

@@ -9,6 +9,15 @@ export const INCIDENT_WORDS = {
 } as const;
 export type IncidentKind = keyof typeof INCIDENT_WORDS;
 
+export interface AppIncident {
+  readonly kind: string;
+  /** `web.2`. */
+  readonly process: string;
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly detail: string;
+}
+
 /** A newer agent may report a kind that is unknown here. */
 export const describeIncident = (kind: string): string =>
   Object.hasOwn(INCIDENT_WORDS, kind) ? INCIDENT_WORDS[kind as IncidentKind] : kind;

@@ -177,6 +177,7 @@ export interface Software extends UnitNames {
   readonly hasUpdates?: true;
   /** Present if its nodes can move a reserved IP. */
   readonly hasAddressMover?: true;
+  readonly hasAppSettings?: true;
   /** The ports of its routers. */
   readonly publicPorts: readonly number[];
 }

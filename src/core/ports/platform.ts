@@ -1,4 +1,5 @@
 import type { PlatformSetup } from './platformSetup';
+import type { AppSettingsSupport } from './appSettings';
 import type { Deployer } from './deployer';
 import type { Https } from './https';
 import type { GitServer } from './gitServer';
@@ -45,6 +46,8 @@ export interface Platform extends PlatformTraits {
   // Apps
   /** List, create, scale, configure, roll back, destroy; logs and commands; the rules for names and values. */
   readonly apps: PlatformApps;
+  /** Memory limits, health checks and the routers' options. */
+  readonly appSettings?: AppSettingsSupport;
   /** Builds and releases. */
   readonly deployer: Deployer;
   /** `git push` with the users' own keys. */

@@ -183,6 +183,7 @@ export function describeSoftware(platform: Platform): Software {
     ...unitNames,
     publicPorts: ports.public,
     ...(platform.updates !== undefined && { hasUpdates: true }),
+    ...(platform.appSettings !== undefined && { hasAppSettings: true }),
     ...(platform.addressMover !== undefined && { hasAddressMover: true }),
     ...(platform.https && { hasHttps: true }),
     lacks: ABILITIES.filter((ability) => !(ability in platform)),

@@ -1,4 +1,5 @@
 import type { Command } from '../calls/services';
+import { appSettings } from './appSettings';
 import { createApp } from './create';
 import { deployApp, deployAppTo } from './deploy';
 import { destroyApp } from './destroy';
@@ -10,6 +11,7 @@ import { runInApp } from './runInApp';
 import { scaleApp } from './scale';
 import { setConfig } from './setConfig';
 import { showLogs } from './showLogs';
+import { trustProxy } from './trustProxy';
 
 export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.deploy': deployApp,
@@ -18,6 +20,8 @@ export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.open': openApp,
   'deis.app.scale': scaleApp,
   'deis.app.setConfig': setConfig,
+  'deis.app.settings': appSettings,
+  'deis.app.trustProxy': trustProxy,
   'deis.app.addDomain': addDomain,
   'deis.app.removeDomain': removeDomain,
   'deis.https.enable': enableHttps,

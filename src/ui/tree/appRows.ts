@@ -5,6 +5,8 @@ import type { Operator } from '../../core/operator';
 import { appTarget, Target } from '../target';
 import { age, count, lastSeen, READING } from '../words';
 import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
+import { describeIncidents, healthsOfIncidents, incidentRows } from './incidentRows';
+import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from './domainsRow';
 import { groupIcon, UNIT_ICONS } from './icons';
 import { Row } from './row';
@@ -25,7 +27,7 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
     id: `${cluster.id}/apps`,
     label: 'Apps',
     description: describeApps(cluster, known, apps.length),
-    icon: groupIcon('package', worstHealth(healths)),
+    icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents)])),
     context: 'apps',
     target: new Target(cluster.id),
     tooltip: tooltip(
@@ -82,8 +84,10 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
     label: app.id,
-    description: healths.length === 0 ? 'no processes' : summarizeUnits(healths),
-    icon: groupIcon('package', worstHealth(healths)),
+    description: [...describeIncidents(app), healths.length === 0 ? 'no processes' : summarizeUnits(healths)].join(
+      ' · ',
+    ),
+    icon: groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
     context: cluster.software.lacks.includes('git') ? 'app' : 'app.git',
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
@@ -99,10 +103,12 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     children: () => {
       const details = operator.apps.detailsOf(cluster.id, app.id);
       return [
+        ...incidentRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         releasesRow(cluster, app.id, details),
         domainsRow(cluster, app.id, details),
         configRow(cluster, app.id, details),
+        ...appSettingsRows(cluster, app.id, details?.settings),
       ];
     },
   });

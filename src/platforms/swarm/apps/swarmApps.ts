@@ -3,6 +3,7 @@ import { terminalCommand, type App as AgentApp, type Input } from '../../../agen
 import * as rules from '../../../agent/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
+import { DEFAULT_SETTINGS } from '../../../core/model/appSettings';
 import type { App, AppDetails } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/nodes/nodes';
@@ -25,7 +26,7 @@ export const swarmApps: PlatformApps = {
   },
   refusals: ['unitFailed'],
 
-  list: async (run) => (await readApps(run)).map(({ name, scale }) => appOf(name, scale)),
+  list: async (run) => (await readApps(run)).map(appOf),
   readDetails: async (run, app) => detailsOf(await readApp(run, app)),
   readProcessTypes: async (run, app) => Object.keys((await readApp(run, app)).scale),
   readConfig: async (run, app) => (await withQuorum(run, () => callCluster(run, 'config', { app }))).values,
@@ -42,7 +43,7 @@ export const swarmApps: PlatformApps = {
             mayBeMade ||= !failedWith(error, 'noQuorum', 'notMember');
             throw error;
           });
-          return appOf(app, {});
+          return appOf({ name: app, scale: {} });
         }),
       );
   },
@@ -55,13 +56,13 @@ export const swarmApps: PlatformApps = {
     };
   },
 
-  scale: (app, counts) => (run) => change(run, 'scale', { app, counts }),
+  scale: (app, counts) => (run) => changeApp(run, 'scale', { app, counts }),
 
   setConfig(app, values) {
     for (const [key, value] of Object.entries(values)) {
       refuse(rules.configKeyProblem(key) ?? (value === null ? undefined : rules.configValueProblem(value, key)));
     }
-    return (run) => change(run, 'setConfig', { app, values }).then(() => undefined);
+    return (run) => changeApp(run, 'setConfig', { app, values }).then(() => undefined);
   },
 
   addDomain: (app, domain) => async (run) => {
@@ -85,7 +86,7 @@ export const swarmApps: PlatformApps = {
       // An earlier attempt has done it, and its answer was lost.
       if (newest?.version !== before && newest?.summary === `Roll back to v${version}`) return;
       if (version === before) refuse(`v${version} is the current release of ${app}. Choose an earlier one.`);
-      await change(run, 'rollBack', { app, version });
+      await changeApp(run, 'rollBack', { app, version });
     };
   },
 
@@ -93,18 +94,37 @@ export const swarmApps: PlatformApps = {
 };
 
 /** Swarm has no users. */
-const appOf = (id: string, structure: App['structure']): App => ({ id, owner: '', structure });
+const appOf = ({
+  name,
+  scale,
+  incidents = [],
+  isFailing,
+}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing'>): App => ({
+  id: name,
+  owner: '',
+  structure: scale,
+  ...(incidents.length > 0 && {
+    incidents: incidents.map(({ kind, type, number, at, detail }) => ({
+      kind,
+      process: `${type}.${number}`,
+      at,
+      detail,
+    })),
+  }),
+  ...(isFailing === true && { isFailing }),
+});
 
-const detailsOf = ({ processes, releases, domains, certificates, configNames }: AgentApp): AppDetails => ({
+const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({
   processes: processes.map(({ type, number, version, state }) => ({ type, number, release: `v${version}`, state })),
   releases: releases.map(({ version, summary, createdAt }) => ({ version, summary, createdAt })),
   withImage: releases.filter(({ canRollBack }) => canRollBack).map(({ version }) => version),
   domains: domains.toSorted(),
   ...(certificates && { certificates }),
   configNames,
+  settings: { ...DEFAULT_SETTINGS, ...settings },
 });
 
-async function change<Name extends 'scale' | 'setConfig' | 'rollBack'>(
+export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfig' | 'rollBack'>(
   run: Run,
   name: Name,
   input: Input<Name>,

@@ -1,4 +1,5 @@
 import { UNITS } from '../../../agent/protocol';
+import { joinNames } from '../../../core/model/joinNames';
 import { voteOf, type NodeSnapshot, type NodeUpkeep, type ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
@@ -8,6 +9,7 @@ const STATES = {
   starting: { active: 'activating', sub: 'start' },
   up: { active: 'active', sub: 'running' },
   stopping: { active: 'deactivating', sub: 'stop' },
+  failing: { active: 'failed', sub: 'health-check' },
   down: { active: 'failed', sub: 'failed' },
 } as const;
 
@@ -29,7 +31,9 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       : [{ node, report, isCurrent: node.state === 'ready' && !report.isOld && !isRemembered }];
   });
   const processes = reported.flatMap((each) =>
-    each.report.processes.map(({ unit, state }) => toRow(each, unit, state)),
+    each.report.processes.map(({ unit, state, isFailing }) =>
+      toRow(each, unit, isFailing === true ? 'failing' : state),
+    ),
   );
   const running = new Set(processes.filter(({ isStale }) => !isStale).map(({ name }) => name));
   const awaited = new Set(wanted.map(({ unit }) => unit).filter((unit) => !running.has(unit)));
@@ -74,6 +78,8 @@ function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[])
   if (having('isDiskFull') !== '') return `the disk is full on ${having('isDiskFull')}`;
   const down = listDown(current);
   if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform do not answer`;
+  const unreadable = [...new Set(current.flatMap(({ report }) => report.unreadableRecords ?? []))];
+  if (unreadable.length > 0) return `unreadable record${unreadable.length > 1 ? 's' : ''}: ${joinNames(unreadable)}`;
   // Its vote may be known before its report.
   const late = nodes.find((node) => node.state === 'ready' && voteOf(node) === 'member' && node.lacksQuorum !== true);
   if (late !== undefined) return `${late.name} has not found the leader yet`;

@@ -15,8 +15,11 @@ const report = v.object({
   downSince: v.optional(v.number()),
   /** True if that is longer than a boot takes. */
   isLongDown: v.boolean(),
-  processes: v.array(v.object({ unit: v.string(), state: Container.entries.state })),
+  processes: v.array(
+    v.object({ unit: v.string(), state: Container.entries.state, isFailing: v.optional(v.boolean()) }),
+  ),
   missingImages: v.number(),
+  unreadableRecords: v.optional(v.array(v.string())),
   upkeep: v.optional(nodeUpkeep),
 });
 export type Report = v.InferOutput<typeof report>;

@@ -59,9 +59,11 @@ function toReport(status: NodeStatus | undefined, before: Report | undefined, no
       status?.containers.map((container) => ({
         unit: processUnit(container.app, container),
         state: container.state,
+        isFailing: container.health === 'failing' && container.state !== 'stopping',
       })) ??
       before?.processes ??
       [],
     missingImages: status?.missingImages ?? 0,
+    unreadableRecords: status?.unreadableRecords,
   };
 }

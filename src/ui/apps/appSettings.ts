@@ -1,0 +1,65 @@
+import { cleanDomain } from '../../core/model/appRules';
+import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/model/appSettings';
+import { invalidInput } from '../../core/model/errors';
+import type { Arguments } from '../arguments';
+import type { Command } from '../calls/services';
+import { describeAppSettings } from '../describeAppSettings';
+import { choose, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { appTarget } from '../target';
+import { findApp, offerDeploy, type FoundApp } from './findApp';
+import { SETTING_QUESTIONS, type SettingsOfApp } from './settingQuestions';
+
+/** A user changes one setting at a time. A program changes any number, and gets all settings back. */
+export const appSettings: Command = async (services, call) => {
+  const found = await findApp(services, call, 'change the settings of', ...Object.keys(DEFAULT_SETTINGS));
+  if (found === undefined) return undefined;
+  if (call.by === 'program') {
+    const changes = readChanges(call.args);
+    if (Object.keys(changes).length > 0) await change(found, changes);
+    return (await read(found)).settings;
+  }
+  const { cluster, app } = found;
+  const current = await read(found);
+  const title = `Settings of ${app} on ${cluster.name}`;
+  const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
+  if (name === undefined) return undefined;
+  const value = await SETTING_QUESTIONS[name](current);
+  if (value === undefined || String(value) === String(current.settings[name])) return undefined;
+  await change(found, { [name]: value });
+  if (name === 'buildValues')
+    void offerDeploy(`The build values of ${app} take effect with a new deploy.`, appTarget(cluster, { name: app }));
+  else tell(call, `Changed the settings of ${app}.`);
+  return undefined;
+};
+
+const change = ({ core, cluster, app }: FoundApp, changes: Partial<AppSettings>): Promise<void> =>
+  withProgress(`Changing the settings of ${app}`, (context) =>
+    core.apps.setSettings(cluster.id, app, changes, context),
+  );
+
+async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp> {
+  const { settings, domains, configNames } = await withProgress(`Reading ${app}`, ({ signal }) =>
+    core.apps.readDetails(cluster.id, app, signal),
+  );
+  if (settings === undefined)
+    throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
+  const hosts = [...domains, ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];
+  return { app, settings, hosts, configNames };
+}
+
+function readChanges(args: Arguments): Partial<AppSettings> {
+  const { least: min, most: max } = SETTING_LIMITS.memoryMb;
+  const readers: { [Name in keyof AppSettings]: (name: string) => AppSettings[Name] } = {
+    memoryMb: (name) => args.integer(name, { min, max, fallback: min }),
+    healthCheck: (name) => args.string(name),
+    buildValues: (name) => args.strings(name),
+    stickySessions: (name) => args.boolean(name, false),
+    compression: (name) => args.boolean(name, false),
+    primaryDomain: (name) => cleanDomain(args.string(name)),
+  };
+  const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
+  return Object.fromEntries(
+    names.map((name) => [name, args.value(name) === null ? DEFAULT_SETTINGS[name] : readers[name](name)]),
+  );
+}

@@ -1,0 +1,90 @@
+import * as vscode from 'vscode';
+import { healthCheckProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
+import { choose } from '../dialogs';
+
+export interface SettingsOfApp {
+  readonly app: string;
+  readonly settings: AppSettings;
+  /** All domains at which the app answers. */
+  readonly hosts: readonly string[];
+  readonly configNames: readonly string[];
+}
+
+type Choice<T> = vscode.QuickPickItem & { readonly value: T };
+
+async function chooseValue<T>(title: string, current: T, choices: readonly Choice<T>[]): Promise<T | undefined> {
+  const items = choices.map((choice) => (choice.value === current ? { ...choice, description: 'current' } : choice));
+  return (await choose(items, { title }))?.value;
+}
+
+const ON_OR_OFF = [
+  { label: 'On', value: true },
+  { label: 'Off', value: false },
+];
+
+/** Each asks for the new value of one setting. Undefined: the user cancelled. */
+export const SETTING_QUESTIONS: {
+  readonly [Name in keyof AppSettings]: (current: SettingsOfApp) => Promise<AppSettings[Name] | undefined>;
+} = {
+  async memoryMb({ app, settings }) {
+    const megabytes = (text: string): number => Number(text.replace(/MB?\s*$/i, ''));
+    const answer = await vscode.window.showInputBox({
+      title: `Memory Limit of ${app}`,
+      prompt:
+        'Megabytes for each process. Leave it empty to share the memory of a node with the other apps. A change replaces the processes.',
+      value: String(settings.memoryMb ?? ''),
+      ignoreFocusOut: true,
+      validateInput: (text) => (text.trim() === '' ? undefined : memoryProblem(megabytes(text))),
+    });
+    if (answer === undefined) return undefined;
+    return answer.trim() === '' ? null : megabytes(answer);
+  },
+
+  async healthCheck({ app, settings: { healthCheck } }) {
+    const title = `Health Check of ${app}`;
+    const path = healthCheck.startsWith('/') ? healthCheck : '/';
+    const chosen = await chooseValue(title, healthCheck, [
+      { label: 'Request a path…', detail: 'A process that hangs is replaced within 30 seconds.', value: path },
+      { label: 'From the image', detail: "Runs the image's HEALTHCHECK, if it has one.", value: 'image' },
+      { label: 'Off', detail: 'A process only has to listen on its port.', value: 'off' },
+    ]);
+    if (chosen !== path) return chosen;
+    const answer = await vscode.window.showInputBox({
+      title,
+      prompt: 'A path that answers with a status from 200 to 399, such as /up. A change replaces the web processes.',
+      value: path,
+      ignoreFocusOut: true,
+      validateInput: (text) => healthCheckProblem(text.trim()),
+    });
+    return answer?.trim();
+  },
+
+  async buildValues({ app, settings: { buildValues }, configNames }) {
+    const names = [...new Set([...configNames, ...buildValues])].sort();
+    if (names.length === 0) {
+      void vscode.window.showInformationMessage(
+        `${app} has no values to choose from. Run Set App Configuration first.`,
+      );
+      return undefined;
+    }
+    const chosen = await vscode.window.showQuickPick(
+      names.map((label) => ({ label, picked: buildValues.includes(label) })),
+      {
+        title: `Build Values of ${app}`,
+        placeHolder: 'An ARG stays in the image. A mounted secret does not.',
+        canPickMany: true,
+        ignoreFocusOut: true,
+      },
+    );
+    return chosen?.map(({ label }) => label);
+  },
+
+  stickySessions: ({ app, settings }) => chooseValue(`Sticky Sessions of ${app}`, settings.stickySessions, ON_OR_OFF),
+  compression: ({ app, settings }) => chooseValue(`Compression for ${app}`, settings.compression, ON_OR_OFF),
+
+  primaryDomain: ({ app, settings, hosts }) =>
+    chooseValue(`To which domain should the other domains of ${app} redirect?`, settings.primaryDomain, [
+      ...hosts.map((host) => ({ label: host, value: host })),
+      { label: 'No redirect', value: null },
+    ]),
+};

@@ -62,7 +62,13 @@ export async function initSwarm(address: string): Promise<void> {
   await removeFromDocker('/networks/ingress');
 }
 
-export async function invite(address: string): Promise<Result<'invite'>> {
+/** Raft adds one member at a time, so the answer waits until the node at `after` has its vote. */
+export async function invite(address: string, after?: string): Promise<Result<'invite'>> {
+  if (after !== undefined) {
+    await waitUntil(`${after} did not get its vote`, async () =>
+      (await readMembers()).some((member) => member.address === after && member.isReachable),
+    );
+  }
   const swarm = await readDocker(v.object({ ID: v.string(), JoinTokens: v.object({ Manager: v.string() }) }), '/swarm');
   return { swarmId: swarm.ID, token: swarm.JoinTokens.Manager, address };
 }

@@ -4,6 +4,9 @@ import * as v from 'valibot';
 /** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
 export const UPDATE_UNIT = 'deis-update.service';
 
+/** The last word of an install on a node that is drained and will reboot. Only then do a running Docker and router get new settings. */
+export const BEFORE_REBOOT = 'before-reboot';
+
 /** A turn ends by itself if it is not renewed for `leaseMs`. */
 export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 } as const;
 
@@ -19,6 +22,8 @@ export const UpdateFailure = v.object({ since: v.number(), reason: v.string() })
 
 export const UpkeepStatus = v.object({
   isRebootDue: v.boolean(),
+  /** The last install has held back settings. See `BEFORE_REBOOT`. */
+  areSettingsDue: v.optional(v.boolean()),
   /** Present if the last update failed. `since` is the first failure in a row, in milliseconds since the epoch. */
   updateFailure: v.optional(UpdateFailure),
   /** The node takes no new images or processes. */

@@ -47,17 +47,17 @@ describe('The tree of a Swarm cluster on this computer', () => {
     assert.equal(child(child(root, 'Platform'), 'haproxy').facts.description, '2 of 3 running, 1 failed');
   });
 
-  it('says which nodes need a reboot or a new agent, with the command for each', () => {
-    const upkeep = { isRebootDue: true, isAgentOld: true } as const;
+  it('says which nodes need a reboot, a new agent or new settings, and offers Update Nodes', () => {
+    const upkeep = { isRebootDue: true, isAgentOld: true, areSettingsDue: true } as const;
     const changed = nodes.map((node) => (node.name === 'home-3' ? { ...node, upkeep } : node));
     const shown = child(clusterRow({ ...cluster, nodes: changed }), 'Nodes');
-    assert.equal(shown.facts.description, '3 of 3 ready · reboot due on 1 · old agent on 1');
-    assert.equal(linesOf(shown)[2], 'home-3: reboot due · old agent');
+    assert.equal(shown.facts.description, '3 of 3 ready · reboot due on 1 · old agent on 1 · settings due on 1');
+    assert.equal(linesOf(shown)[2], 'home-3: reboot due · old agent · settings due');
     assert.deepEqual(
       child(shown, 'home-3')
         .children()
         .flatMap(({ facts }) => facts.command?.command ?? []),
-      ['deis.cluster.updateNodes', 'deis.cluster.repair'],
+      Array(3).fill('deis.cluster.updateNodes'),
     );
   });
 

@@ -7,18 +7,19 @@ import { AgentError, errorEvent, messageOf } from '../errors';
 import { say } from '../git/askAgent';
 import { applyFirewall } from '../node/firewall';
 import { install } from '../node/install';
-import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, type JobEvent } from '../protocol';
+import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, VERSION, type JobEvent } from '../protocol';
 import { parseInput } from './requests';
 import { serve } from './serve';
 import { open } from '../system/http';
 import { log } from '../system/timing';
 import { uninstall } from '../node/uninstall';
 import { installUpdates } from '../upkeep/installUpdates';
+import { BEFORE_REBOOT } from '../upkeepProtocol';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
-const print = (event: JobEvent): Promise<unknown> =>
-  new Promise((resolve) => process.stdout.write(`${JSON.stringify(event)}\n`, resolve));
+const print = (value: JobEvent | number): Promise<unknown> =>
+  new Promise((resolve) => process.stdout.write(`${JSON.stringify(value)}\n`, resolve));
 
 /** Connects stdin and stdout to the agent's service. */
 async function relayJob(): Promise<void> {
@@ -46,8 +47,12 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'install':
         // sudo keeps a stricter mask of the login, which must be able to read the agent.
         process.umask(0o022);
-        await install(program, ...parseInput(NodeWords, words));
+        await install(program, ...parseInput(NodeWords, words), words[2] === BEFORE_REBOOT);
         await print({ event: 'done', result: {} });
+        return 0;
+      // Older extensions rely on this command to leave a newer agent in place.
+      case 'version':
+        await print(VERSION);
         return 0;
       case 'uninstall':
         await uninstall();
@@ -70,7 +75,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
+          'Commands: install ADDRESS USER [before-reboot], version, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {

@@ -8,6 +8,11 @@ import { SECOND } from '../system/timing';
 import { UpdateFailure, type UpkeepStatus } from '../upkeepProtocol';
 import { findMissingPackages } from './apt';
 
+/** Lists the files that the last install has held back. */
+export const SETTINGS_DUE = `${STATE_FOLDER}/settings-due`;
+/** Lists the units whose new settings are written, but not in use before the next boot. */
+export const REBOOT_DUE = `${RUN_FOLDER}/reboot-due`;
+
 /** The second is for a full disk. */
 const FAILURE_FILES = [STATE_FOLDER, RUN_FOLDER].map((folder) => `${folder}/update-failure.json`);
 
@@ -41,13 +46,14 @@ async function isRebootDue(): Promise<boolean> {
   // The agent stands for all that use the C library or OpenSSL.
   const signs = [hasNewKernel(), runsOldCode('self'), readFile('/run/docker.pid', 'utf8').then(runsOldCode)];
   const found = await Promise.all(signs.map((sign) => sign.catch(() => false)));
-  return found.includes(true) || existsSync('/run/reboot-required');
+  return found.includes(true) || existsSync('/run/reboot-required') || existsSync(REBOOT_DUE);
 }
 
 export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepStatus> {
   const { turn } = view.known.state;
   return {
     isRebootDue: await isRebootDue(),
+    areSettingsDue: existsSync(SETTINGS_DUE),
     updateFailure: await readUpdateFailure(),
     isDiskFull: await images.isFull(),
     missingPackages: await findMissingPackages().catch(() => []),

@@ -10,6 +10,8 @@ import { noticeLostQuorum } from './noticeLostQuorum';
 
 /** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
 const TIMEOUT_MS = 10 * 60_000;
+/** A container boots in a second or two. */
+const WHILE_CONTAINERS_BOOT = { firstWaitMs: 150, maxWaitMs: 150, frequentForMs: 30_000 };
 
 /**
  * The first login verifies the host key from the user data. Over this connection the node generates a new host key,
@@ -33,6 +35,7 @@ export const hostKeyStep: Step = {
         const logIn = noticeLostQuorum(run, () => tryLogin(run, name));
         await waitUntil(logIn, {
           ...WHILE_BOOTING,
+          ...(run.provider.computer !== undefined && WHILE_CONTAINERS_BOOT),
           clock: run.provider.clock,
           signal: run.signal,
           timeoutMs: TIMEOUT_MS,

@@ -7,7 +7,7 @@ import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
 import type { OperationContext } from '../model/requests';
-import { voteOf, type ClusterSnapshot } from '../model/snapshot';
+import { voteOf, type ClusterSnapshot, type NodeUpkeep } from '../model/snapshot';
 import { nodeNamed } from '../nodes/nodes';
 import { waitFor } from '../plan/poll';
 import { runPlan } from '../plan/runPlan';
@@ -39,6 +39,9 @@ interface Outcome {
   readonly skipped: string[];
 }
 
+const isDue = ({ isRebootDue, isAgentOld, areSettingsDue }: NodeUpkeep = {}): boolean =>
+  isRebootDue ?? isAgentOld ?? areSettingsDue ?? false;
+
 export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
   const { jobs, deps } = parts;
   return {
@@ -47,7 +50,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
       const { nodes } = parts.snapshotOf(clusterId);
       const leader = nodes.find((node) => voteOf(node) === 'leader')?.name;
       const mayBeDone = (name: string): boolean =>
-        nodeName === undefined && !nodes.some((node) => node.name === name && node.upkeep?.isRebootDue === true);
+        nodeName === undefined && !nodes.some((node) => node.name === name && isDue(node.upkeep));
       const outcome: Outcome = { updated: [], skipped: [] };
       try {
         await jobs.run({

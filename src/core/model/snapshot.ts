@@ -44,6 +44,8 @@ export interface NodeUpkeep {
   readonly updateFailure?: { readonly since: number; readonly reason: string };
   /** The platform's program on the node is not the one that comes with the extension. */
   readonly isAgentOld?: true;
+  /** New settings wait for Update Nodes, because applying them would interrupt apps. */
+  readonly areSettingsDue?: true;
   readonly isDiskFull?: true;
   /** Why it takes no processes. `owner`: it was drained by hand. */
   readonly drainedFor?: 'updates' | 'reboot' | 'leave' | 'owner';

@@ -1,4 +1,3 @@
-import type * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot, NodeUpkeep } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from './icons';
@@ -8,7 +7,8 @@ interface Notice {
   /** For the node's row. */
   readonly word: string;
   readonly sentence: string;
-  readonly command?: 'update' | 'repair';
+  /** A click runs Update Nodes. */
+  readonly needsUpdate?: true;
 }
 
 const DRAINS: Record<NonNullable<NodeUpkeep['drainedFor']>, string> = {
@@ -19,7 +19,7 @@ const DRAINS: Record<NonNullable<NodeUpkeep['drainedFor']>, string> = {
 };
 
 function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
-  const { drainedFor, isDiskFull, updateFailure, isRebootDue, isAgentOld } = upkeep;
+  const { drainedFor, isDiskFull, updateFailure, isRebootDue, isAgentOld, areSettingsDue } = upkeep;
   const notices: (Notice | undefined)[] = [
     drainedFor && { word: 'drained', sentence: DRAINS[drainedFor] },
     isDiskFull && {
@@ -29,13 +29,19 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
     updateFailure && {
       word: 'updates failing',
       sentence: `Updates have failed since ${new Date(updateFailure.since).toLocaleDateString()}. ${updateFailure.reason}. Run Update Nodes to try again.`,
-      command: 'update',
+      needsUpdate: true,
     },
-    isRebootDue && { word: 'reboot due', sentence: 'An update needs a reboot. Run Update Nodes.', command: 'update' },
+    isRebootDue && { word: 'reboot due', sentence: 'An update needs a reboot. Run Update Nodes.', needsUpdate: true },
     isAgentOld && {
       word: 'old agent',
-      sentence: "The agent is older than the extension's. Run Repair Cluster to update it.",
-      command: 'repair',
+      sentence: "The agent is older than the extension's. Run Update Nodes.",
+      needsUpdate: true,
+    },
+    areSettingsDue && {
+      word: 'settings due',
+      sentence:
+        'New settings for Docker or the router need a restart. Run Update Nodes, which moves the apps away first.',
+      needsUpdate: true,
     },
   ];
   return notices.filter((notice) => notice !== undefined);
@@ -51,16 +57,12 @@ export function summarizeUpkeep({ nodes }: ClusterSnapshot): string[] {
 }
 
 export function upkeepRows(cluster: ClusterSnapshot, node: NodeSnapshot, parentId: string): Row[] {
-  const onCluster = { arguments: [new Target(cluster.id)] };
-  const commands: Record<NonNullable<Notice['command']>, vscode.Command> = {
-    update: { command: 'deis.cluster.updateNodes', title: 'Update Nodes', ...onCluster },
-    repair: { command: 'deis.cluster.repair', title: 'Repair Cluster', ...onCluster },
-  };
+  const update = { command: 'deis.cluster.updateNodes', title: 'Update Nodes', arguments: [new Target(cluster.id)] };
   return noticesOf(node).map(
-    ({ word, sentence, command }) =>
+    ({ word, sentence, needsUpdate }) =>
       new Row({
         ...{ id: `${parentId}/${word}`, label: sentence, tooltip: sentence, icon: PROBLEM_ICON, context: 'problem' },
-        command: command && commands[command],
+        command: needsUpdate && update,
       }),
   );
 }

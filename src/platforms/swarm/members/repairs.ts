@@ -3,7 +3,8 @@ import { onEachNode } from '../../../core/nodes/nodes';
 import type { Part, Repairs } from '../../../core/ports/repairs';
 import type { Run } from '../../../core/ports/step';
 import { failedWith, readStatus } from '../client';
-import { agentStep, isOutdated } from '../setup/agentStep';
+import { agentStep } from '../setup/agentStep';
+import { isOutdated } from '../setup/chooseAgent';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
 import { dropletsPart } from './addressMover';
 

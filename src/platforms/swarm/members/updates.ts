@@ -7,7 +7,7 @@ import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeUpdates } from '../../../core/ports/nodeUpdates';
 import type { Run } from '../../../core/ports/step';
 import { readStatus } from '../client';
-import { installAgent, isOutdated } from '../setup/agentStep';
+import { installAgent } from '../setup/agentStep';
 import { readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
 
@@ -29,11 +29,8 @@ export const swarmUpdates: NodeUpdates = {
   whileDrained: (run, name, work) => inTurn(run, name, 'reboot', (drain) => drain().then(() => work(drain))),
 
   async install(run, name) {
-    const status = await readNodeStatus(run, name);
-    if ((await isOutdated(status)) || status.upkeep?.missingPackages.length !== 0) {
-      run.report('Updating the agent');
-      await installAgent(run, name);
-    }
+    run.report('Updating the agent');
+    await installAgent(run, name, { willReboot: true });
     run.report('Installing updates');
     // A cancel ends only the wait. The unit goes on, and keeps the turn until it has ended.
     const command = ['sudo', 'systemctl', 'start', UPDATE_UNIT];

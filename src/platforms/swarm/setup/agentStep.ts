@@ -1,42 +1,36 @@
-import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
-import path from 'node:path';
 import * as v from 'valibot';
-import { installCommand, type NodeStatus, UPLOAD_COMMAND, VERSION } from '../../../agent/protocol';
+import { installCommand, UPLOAD_COMMAND } from '../../../agent/protocol';
+import { BEFORE_REBOOT } from '../../../agent/upkeepProtocol';
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand } from '../../../core/nodes/command';
 import { nodeNamed, nodesLacking, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import { failedWith, readStatus, runProgram } from '../client';
+import { chooseAgent, isOutdated } from './chooseAgent';
 
 const UPLOAD_MS = 2 * 60_000;
-/** Docker may have to restart. */
+/** Packages may be missing, and Docker may have to start. */
 const INSTALL_MS = 5 * 60_000;
 
-/** The agent is shipped beside the engine's bundle. */
-const readAgent = (): Promise<string> => readFile(path.join(__dirname, 'agent.cjs'), 'utf8');
+/** Puts the agent that belongs on the node beside the installed one. */
+export async function uploadAgent(run: Run, name: string): Promise<void> {
+  const options = { stdin: await chooseAgent(run, name), signal: run.signal, timeoutMs: UPLOAD_MS };
+  await withNode(run, name, (node) => runCommand(node, UPLOAD_COMMAND, options));
+}
 
-let ownSha256: string | undefined;
-
-/** Whether a node runs another agent than this extension's. That of a newer extension stays. */
-export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
-  agent.version <= VERSION &&
-  agent.sha256 !==
-    (ownSha256 ??= createHash('sha256')
-      .update(await readAgent())
-      .digest('hex'));
-
-/** Installs or updates the agent, and starts the parts of the node that are stopped. Ends when they all answer. */
-export async function installAgent(run: Run, name: string): Promise<void> {
-  const { signal } = run;
+/**
+ * Installs or updates the agent, and starts the parts of the node that are stopped. Ends when they all answer. A running Docker or router
+ * gets new settings only if the node `willReboot`.
+ */
+export async function installAgent(run: Run, name: string, { willReboot = false } = {}): Promise<void> {
   const { privateAddress = '', login } = nodeNamed(run, name);
   // The install of a window that was closed may still run.
   const command = ['flock', '/run/lock/deis-install', ...installCommand(privateAddress, login?.user)];
-  await withNode(run, name, async (node) => {
-    await runCommand(node, UPLOAD_COMMAND, { stdin: await readAgent(), signal, timeoutMs: UPLOAD_MS });
-    await runProgram(node, command, v.unknown(), { signal, timeoutMs: INSTALL_MS });
-  }).catch((error: unknown) => {
+  if (willReboot) command.push(BEFORE_REBOOT);
+  await uploadAgent(run, name);
+  const options = { signal: run.signal, timeoutMs: INSTALL_MS };
+  await withNode(run, name, (node) => runProgram(node, command, v.unknown(), options)).catch((error: unknown) => {
     if (!failedWith(error, 'failed', 'invalidInput', 'diskFull')) throw error;
     throw new ClusterError(`The agent could not be installed on ${name}: ${error.message} ${tryAgain(run)}`, {
       code: error.code,
@@ -49,9 +43,8 @@ export async function installAgent(run: Run, name: string): Promise<void> {
 const findNodesToInstall = (run: Run): Promise<string[]> =>
   nodesLacking(run, async (node) => {
     const status = await readStatus(node, run.signal);
-    const isNewer = status.agent.version > VERSION;
     const isWhole = Object.values(status.parts).every(Boolean) && (status.upkeep?.missingPackages ?? []).length === 0;
-    return isNewer || (isWhole && !(await isOutdated(status)));
+    return isWhole && !(await isOutdated(status));
   });
 
 /** The agent configures and starts Docker, the router and the registry. */

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { NodeStatus } from '../../../agent/protocol';
 import { Purpose, UpdateFailure } from '../../../agent/upkeepProtocol';
 import type { NodeUpkeep } from '../../../core/model/snapshot';
-import { isOutdated } from '../setup/agentStep';
+import { isOutdated } from '../setup/chooseAgent';
 
 const flag = v.exactOptional(v.literal(true));
 
@@ -10,6 +10,7 @@ export const nodeUpkeep = v.object({
   isRebootDue: flag,
   updateFailure: v.exactOptional(UpdateFailure),
   isAgentOld: flag,
+  areSettingsDue: flag,
   isDiskFull: flag,
   drainedFor: v.exactOptional(v.picklist([...Purpose.options, 'owner'])),
 });
@@ -22,12 +23,13 @@ function findDrain({ upkeep, address, members, nodeId }: NodeStatus): NodeUpkeep
 
 /** Undefined if the node needs nothing. */
 export async function readUpkeep(status: NodeStatus): Promise<NodeUpkeep | undefined> {
-  const { isRebootDue, updateFailure, isDiskFull } = status.upkeep ?? {};
+  const { isRebootDue, updateFailure, areSettingsDue, isDiskFull } = status.upkeep ?? {};
   const drainedFor = findDrain(status);
   const upkeep: NodeUpkeep = {
     ...(isRebootDue === true && { isRebootDue }),
     ...(updateFailure !== undefined && { updateFailure }),
     ...((await isOutdated(status).catch(() => false)) && { isAgentOld: true }),
+    ...(areSettingsDue === true && { areSettingsDue }),
     ...(isDiskFull === true && { isDiskFull }),
     ...(drainedFor !== undefined && { drainedFor }),
   };

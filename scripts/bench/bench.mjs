@@ -2,7 +2,7 @@
 /**
  * `npm run bench [-- --json] [-- NAME…]`: the product's measures against their limits; exit code 1 when one is missed or is
  * not a positive number.
- * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, note?}.
+ * Each measure is a file in test/bench that exports `measure()`: it resolves with rows {name, value, unit, limit, isMinimum?, note?}.
  * One that exports `isOnRequest` runs only when it is named.
  */
 import '../shared/dependencies.mjs';
@@ -33,7 +33,7 @@ if (values.json === true) {
   const cells = rows.map((row) => [
     row.name,
     `${show(row.value)} ${row.unit}`,
-    row.limit === undefined ? '' : `≤ ${show(row.limit)} ${row.unit}`,
+    row.limit === undefined ? '' : `${row.isMinimum ? '≥' : '≤'} ${show(row.limit)} ${row.unit}`,
     verdictOf(row),
     row.note ?? '',
   ]);

@@ -1,14 +1,18 @@
 /** Swarm on real nodes, each figure beside the same work by plain `docker` commands. docs/swarm.md has the method. */
+import { spawnSync } from 'node:child_process';
 import { whyNoMachines } from '../../scripts/base/needs.mjs';
 import { buildExtension } from '../../scripts/build/build.mjs';
 import { runInRig } from '../../scripts/cluster/runInRig.mjs';
 
-/** It needs root, and the whole computer for a quarter of an hour. */
+/** It needs root, and the whole computer for a quarter of an hour. BENCH_RUNS=1 and BENCH_SKIP=refresh,memory shorten it. */
 export const isOnRequest = true;
 
 export async function measure() {
   const reason = whyNoMachines();
   if (reason !== undefined) throw new Error(`Can't measure a cluster: ${reason}.`);
+  const skipped = process.env.BENCH_SKIP?.match(/\w+/g) ?? [];
+  if (!skipped.includes('rate') && spawnSync('wrk', ['--version']).error !== undefined)
+    throw new Error("The router's rate is measured with wrk. Install it, or set BENCH_SKIP=rate.");
   await buildExtension();
-  return await runInRig('test/bench/cluster/main.ts');
+  return await runInRig('test/bench/cluster/main.ts', process.env.BENCH_RUNS ?? 3, ...skipped);
 }

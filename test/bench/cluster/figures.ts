@@ -9,6 +9,7 @@ import { run } from '../../base/program';
 import { eventually } from '../../cluster/rig/eventually';
 import { stage } from '../../cluster/rig/stage';
 import { inNode, type BenchNode, type Contender } from './contender';
+import { measureRates } from './rate';
 import { visit, visitDuring } from './visitors';
 
 /** What a start has allocated is given back by then. */
@@ -19,12 +20,13 @@ const LONG_MS = 300_000;
 
 const DOCKERFILE = 'FROM node:20\nCOPY server.js /\nEXPOSE 8000\nCMD ["node", "/server.js"]\n';
 /** It ends its requests before it exits. */
-const serverOf = (version: number): string => `const page = '${version} ' + require('os').hostname();
+const serverOf = (version: number): string => `const page = ('${version} ' + require('os').hostname()).padEnd(1024);
 const server = require('http').createServer((_, reply) => reply.end(page)).listen(8000);
 process.on('SIGTERM', () => server.close(() => process.exit()));
 `;
 
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
+export const median = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 
 async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
@@ -41,21 +43,23 @@ async function measureMemory({ nodes }: Contender): Promise<number> {
   );
 }
 
-async function measureDeploys(cluster: Contender) {
-  const folder = mkdtempSync(path.join(stage.folder, 'app-'));
+const folder = mkdtempSync(path.join(stage.folder, 'app-'));
+
+async function deployVersion(cluster: Contender, version: number): Promise<void> {
   writeFileSync(path.join(folder, 'Dockerfile'), DOCKERFILE);
-  const deploy = async (version: number): Promise<void> => {
-    writeFileSync(path.join(folder, 'server.js'), serverOf(version));
-    await cluster.deploy(folder);
-    for (const node of cluster.nodes)
-      await eventually(async () => assert.equal((await visit(node))?.split(' ')[0], String(version)));
-  };
-  await deploy(0);
+  writeFileSync(path.join(folder, 'server.js'), serverOf(version));
+  await cluster.deploy(folder);
+  for (const node of cluster.nodes)
+    await eventually(async () => assert.equal((await visit(node))?.split(' ')[0], String(version)));
+}
+
+async function measureDeploys(cluster: Contender) {
   const times: number[] = [];
   const visits = await visitDuring(cluster.nodes, async () => {
-    for (let version = 1; version <= DEPLOYS; version++) times.push(await secondsOf(() => deploy(version)));
+    for (let version = 1; version <= DEPLOYS; version++)
+      times.push(await secondsOf(() => deployVersion(cluster, version)));
   });
-  return { seconds: median(times), visits };
+  return { seconds: median(times), times, visits };
 }
 
 async function findNodes(nodes: readonly BenchNode[], ...question: string[]): Promise<BenchNode[]> {
@@ -106,28 +110,36 @@ async function measureRefresh(cluster: Contender, from: number, apps: number) {
   return { seconds: median(times), calls: median(counts) };
 }
 
-export async function takeFigures(name: string, create: () => Promise<Contender>) {
-  const noted = async <T>(what: string, figure: Promise<T>): Promise<T> => {
-    process.stderr.write(`  ${name}, ${what}: ${JSON.stringify(await figure)}\n`);
-    return await figure;
+/** What can be skipped. Create and deploy are always measured. */
+export const PARTS = ['rate', 'memory', 'config', 'loss', 'refresh'] as const;
+type Part = (typeof PARTS)[number];
+
+export type Figures = Awaited<ReturnType<typeof takeFigures>>;
+
+export async function takeFigures(name: string, createCluster: () => Promise<Contender>, parts: readonly Part[]) {
+  const noted = <T>(what: string, figure: T): T => {
+    process.stderr.write(`  ${name}, ${what}: ${JSON.stringify(figure)}\n`);
+    return figure;
   };
+  const take = async <T>(part: Part, measure: () => Promise<T>): Promise<T | undefined> =>
+    parts.includes(part) ? noted(part, await measure()) : undefined;
   const start = performance.now();
-  const cluster = await create();
+  const cluster = await createCluster();
   try {
+    const create = noted('create', (performance.now() - start) / 1000);
+    const memory = await take('memory', () => measureMemory(cluster));
+    await deployVersion(cluster, 0);
     return {
-      create: await noted('create', Promise.resolve((performance.now() - start) / 1000)),
-      memory: await noted('memory', measureMemory(cluster)),
-      deploy: await noted('deploy', measureDeploys(cluster)),
-      config: await noted(
-        'config',
-        visitDuring(cluster.nodes, () => cluster.setValue('GREETING', 'hello')),
-      ),
-      loss: await noted(
-        'loss',
-        measureLoss(cluster).finally(() => restore(cluster)),
-      ),
-      few: await noted('10 apps', measureRefresh(cluster, 0, 10)),
-      many: await noted('100 apps', measureRefresh(cluster, 10, 100)),
+      create,
+      memory,
+      rates: await take('rate', () => measureRates(cluster.nodes)),
+      deploy: noted('deploy', await measureDeploys(cluster)),
+      config: await take('config', () => visitDuring(cluster.nodes, () => cluster.setValue('GREETING', 'hello'))),
+      loss: await take('loss', () => measureLoss(cluster)),
+      refresh: await take('refresh', async () => {
+        await restore(cluster);
+        return { few: await measureRefresh(cluster, 0, 10), many: await measureRefresh(cluster, 10, 100) };
+      }),
     };
   } finally {
     await cluster.destroy();

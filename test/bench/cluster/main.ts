@@ -1,56 +1,86 @@
-/** Runs in the rig, and prints the rows of the bench as JSON. */
+/** Runs in the rig, and prints the rows of the bench as JSON. Arguments: the number of runs, then the parts to skip. */
+import * as v from 'valibot';
 import { image } from '../../cluster/rig/nodes';
-import { takeFigures } from './figures';
+import { median, PARTS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
-import type { Visits } from './visitors';
+
+const count = v.parse(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(9)), Number(process.argv[2]));
+const skipped = v.parse(v.array(v.picklist(PARTS)), process.argv.slice(3));
 
 await image.build();
-const plain = await takeFigures('plain commands', createWithPlainCommands);
-const ours = await takeFigures('product', createWithProduct);
+const runs: { plain: Figures; ours: Figures }[] = [];
+for (let run = 1; run <= count; run++) {
+  // The slow parts are measured in the last run only.
+  const parts = PARTS.filter((part) => !skipped.includes(part) && (part === 'rate' || run === count));
+  const plainParts = parts.filter((part) => part !== 'rate');
+  runs.push({
+    plain: await takeFigures(`run ${run}, plain commands`, createWithPlainCommands, plainParts),
+    ours: await takeFigures(`run ${run}, product`, createWithProduct, parts),
+  });
+}
+
+interface Pair<T> {
+  readonly ours: T;
+  readonly plain: T;
+}
+
+/** One figure of both contenders, from each run that has it. */
+const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
+  runs.flatMap((run) => {
+    const [ours, plain] = [pick(run.ours), pick(run.plain)];
+    return ours === undefined || plain === undefined ? [] : { ours, plain };
+  });
 
 const s = (seconds: number): string => `${seconds.toFixed(seconds < 1 ? 3 : 1)} s`;
 
-const ratio = (name: string, own: number, other: number, limit: number) => ({
-  ...{ name, value: own / other, unit: '× plain', limit },
-  note: `${s(own)}; plain: ${s(other)}`,
-});
+function ratio(name: string, pairs: Pair<number>[], goal: { limit: number; isMinimum?: true }, show = s) {
+  const range = (values: number[], as: typeof s): string => `${as(Math.min(...values))} to ${as(Math.max(...values))}`;
+  const side = (which: keyof Pair<number>): string => {
+    const values = pairs.map((pair) => pair[which]);
+    return `${show(median(values))} (${range(values, show)})`;
+  };
+  const ratios = pairs.map(({ ours, plain }) => ours / plain);
+  const note = `${range(ratios, (value) => value.toFixed(2))}; ${side('ours')}; plain: ${side('plain')}`;
+  return pairs.length === 0 ? [] : [{ name, value: median(ratios), unit: '× plain', ...goal, note }];
+}
 
-const failures = (during: string, own: Visits, other: Visits) => ({
-  ...{ name: `failed GETs during ${during}`, value: own.failed, unit: '', limit: 0, outOf: own.sent },
-  note: `of ${own.sent}; plain: ${other.failed} of ${other.sent}`,
-});
+function failures(during: string, pick: (figures: Figures) => Figures['config']) {
+  const pairs = pairsOf(pick);
+  const sum = (side: 'ours' | 'plain', what: 'sent' | 'failed'): number =>
+    pairs.reduce((total, pair) => total + pair[side][what], 0);
+  const [value, outOf] = [sum('ours', 'failed'), sum('ours', 'sent')];
+  const note = `of ${outOf}; plain: ${sum('plain', 'failed')} of ${sum('plain', 'sent')}`;
+  return pairs.length === 0 ? [] : [{ name: `failed GETs during ${during}`, value, unit: '', limit: 0, outOf, note }];
+}
 
+const creates = pairsOf(({ create }) => create);
+const deploys = pairsOf(({ deploy }) => deploy.seconds);
+const rates = runs.flatMap(({ ours }) => ours.rates ?? []);
 const rows = [
-  ratio('create on this computer', ours.create, plain.create, 1.3),
-  ratio('deploy after one changed file', ours.deploy.seconds, plain.deploy.seconds, 1.5),
-  failures('deploys', ours.deploy.visits, plain.deploy.visits),
-  failures('a config change', ours.config, plain.config),
-  failures('the loss of two nodes', ours.loss.visits, plain.loss.visits),
-  {
-    name: 'full number of processes after it',
-    value: ours.loss.seconds,
-    unit: 's',
-    limit: 45,
-    note: `plain: ${s(plain.loss.seconds)}`,
-  },
-  {
-    name: 'anonymous memory of an idle node',
-    value: ours.memory,
-    unit: 'MB',
-    limit: 150,
-    note: `plain: ${plain.memory.toFixed(0)} MB`,
-  },
-  {
-    ...{ name: 'refresh, 100 apps / 10 apps: time', value: ours.many.seconds / ours.few.seconds, unit: '×', limit: 3 },
-    note: `${s(ours.many.seconds)} / ${s(ours.few.seconds)}; plain: ${s(plain.many.seconds)} / ${s(plain.few.seconds)}`,
-  },
-  {
-    name: 'refresh, 100 apps: calls',
-    value: ours.many.calls,
-    unit: '',
-    limit: ours.few.calls,
-    note: 'the limit is the number with 10 apps',
-  },
+  ...ratio('create on this computer', creates, { limit: 1.15 }),
+  ...ratio('deploy after one changed file', deploys, { limit: 0.6 }),
+  ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, (rate) => rate.toFixed(0)),
+  ...failures('deploys', ({ deploy }) => deploy.visits),
+  ...failures('a config change', ({ config }) => config),
+  ...failures('the loss of two nodes', ({ loss }) => loss?.visits),
+  ...pairsOf(({ loss }) => loss?.seconds).map(({ ours, plain }) => ({
+    ...{ name: 'full number of processes after it', value: ours, unit: 's', limit: 45 },
+    note: `plain: ${s(plain)}`,
+  })),
+  ...pairsOf(({ memory }) => memory).map(({ ours, plain }) => ({
+    ...{ name: 'anonymous memory of an idle node', value: ours, unit: 'MB', limit: 150 },
+    note: `plain: ${plain.toFixed(0)} MB`,
+  })),
+  ...pairsOf(({ refresh }) => refresh).flatMap(({ ours: { few, many }, plain }) => [
+    {
+      ...{ name: 'refresh, 100 apps / 10 apps: time', value: many.seconds / few.seconds, unit: '×', limit: 3 },
+      note: `${s(many.seconds)} / ${s(few.seconds)}; plain: ${s(plain.many.seconds)} / ${s(plain.few.seconds)}`,
+    },
+    {
+      ...{ name: 'refresh, 100 apps: calls', value: many.calls, unit: '', limit: few.calls },
+      note: 'the limit is the number with 10 apps',
+    },
+  ]),
 ];
 process.stdout.write(JSON.stringify(rows));

@@ -5,12 +5,15 @@ import { nameOf } from '../../../src/providers/local/labels';
 import { stage } from '../../cluster/rig/stage';
 import { context, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { APP, type Contender } from './contender';
+import { withSteps } from './steps';
 
 export async function createWithProduct(): Promise<Contender> {
   const operator = await openOperator('bench');
-  const { id, nodes } = await operator.clusters.create(swarmSpec('bench'), context);
-  const deploy = async (app: string, folder: string): Promise<void> => {
-    await operator.deploys.deploy(id, app, { kind: 'docker', folder }, { ...context, write: () => undefined });
+  const { id, nodes } = await withSteps('create', (report) =>
+    operator.clusters.create(swarmSpec('bench'), { ...context, report }),
+  );
+  const deploy = async (app: string, folder: string, report: (step: string) => void): Promise<void> => {
+    await operator.deploys.deploy(id, app, { kind: 'docker', folder }, { ...context, report, write: () => undefined });
   };
   const idle = mkdtempSync(path.join(stage.folder, 'idle-'));
   writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');
@@ -20,11 +23,11 @@ export async function createWithProduct(): Promise<Contender> {
       container: `${nameOf(clusterTag(id))}-${name}`,
       address: privateAddress,
     })),
-    deploy: (folder) => deploy(APP, folder),
+    deploy: (folder) => withSteps('deploy', (report) => deploy(APP, folder, report)),
     setValue: async (name, value) => void (await operator.apps.setConfig(id, APP, { [name]: value }, context)),
     destroyApp: () => operator.apps.destroy(id, APP, context),
     async addIdleApp(name) {
-      await deploy(name, idle);
+      await deploy(name, idle, () => undefined);
       await operator.apps.scale(id, name, { worker: 0 }, context);
     },
     async refresh() {

@@ -312,6 +312,8 @@ export const CALLS = {
   createApp: { input: OfApp, result: Nothing },
   destroyApp: { input: OfApp, result: Nothing },
   config: { input: OfApp, result: v.object({ values: v.record(v.string(), v.string()) }) },
+  /** Requests the app's first page through a router. Without `status` there was no answer. */
+  visitApp: { input: OfApp, result: v.object({ status: v.optional(v.number()) }) },
   /** These three end when the living routers have the change. */
   addDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
@@ -355,7 +357,12 @@ const Released = v.object({ version: v.number() });
 export const JOBS = {
   /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
   deployArchive: {
-    input: v.object({ ...deploy, logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))) }),
+    input: v.object({
+      ...deploy,
+      logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
+      /** From the folder's .env files, with their references to other values. */
+      publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
+    }),
     result: Released,
   },
   deployImage: {

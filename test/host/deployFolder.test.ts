@@ -48,7 +48,10 @@ describe('From the Explorer', () => {
       canPush: () => Promise.resolve(undefined),
       deploy(id: string, app: string, source: Extract<DeploySource, { kind: 'docker' }>) {
         if (failure !== undefined) return Promise.reject(failure);
-        done.push(`${source.dockerfile ?? 'Dockerfile'} as ${app} on ${id}`);
+        done.push(
+          `${source.dockerfile ?? 'Dockerfile'} as ${app} on ${id}`,
+          ...(source.context === undefined ? [] : [source.context]),
+        );
         clusters[id] = [...new Set([...(clusters[id] ?? []), app])];
         return Promise.resolve({ app, address: '', isAnswering: true });
       },
@@ -124,6 +127,14 @@ describe('From the Explorer', () => {
     assert.deepEqual(done, ['Dockerfile as store on one', 'Dockerfile as store on one']);
     assert.match(readFileSync(file('Dockerfile'), 'utf8'), /^# unsaved/);
     assert.deepEqual(readdirSync(folder), ['Dockerfile']);
+  });
+
+  it('the folder above is offered when a COPY needs it, and remembered', async () => {
+    write('Dockerfile', 'FROM busybox\nCOPY shop /shop\nEXPOSE 80\n');
+    await click(deployApp, '.', ['Send a-'], ['store']);
+    assert.deepEqual(await click(deployApp, 'Dockerfile'), []);
+    const once = ['Dockerfile as store on one', path.dirname(folder)];
+    assert.deepEqual(done, [...once, ...once]);
   });
 
   it('each Dockerfile of a folder has its own app, and Deploy App Elsewhere changes it', async () => {

@@ -5,12 +5,14 @@ import { ClusterError, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
 import { createArchive, type ArchiveEntry } from './archive';
+import { findDatabases } from './databases';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { checkLimits } from './folderLimits';
 
 const MAX_BYTES = 1024 * 1024;
 
 const DOCKERFILE = 'Dockerfile';
+const PROCFILE = 'Procfile';
 
 interface TextFile {
   /** As the folder spells it. */
@@ -61,6 +63,9 @@ const DOCKERIGNORE = '.dockerignore';
 /** The listing goes on beyond the limit of files to find the folder that has the most, but not without end. */
 const MAX_ENTRIES = 200_000;
 
+const isSent = (rules: Verdict, name: string): boolean =>
+  !name.split('/').reduce((verdict, part) => verdict.of(part), rules).isIgnored;
+
 function createReader(dockerfile = DOCKERFILE): FolderReader {
   const nameOf = (name: string): string => (name === DOCKERFILE ? dockerfile : name);
   return {
@@ -70,7 +75,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     list: (folder, name) => listNames(path.join(folder, name)),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);
-      return names.filter((name) => !name.split('/').reduce((verdict, part) => verdict.of(part), rules).isIgnored);
+      return names.filter((name) => isSent(rules, name));
     },
     withDockerfile: createReader,
   };
@@ -113,6 +118,12 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
   const entries: ArchiveEntry[] = [];
   if (dockerfile !== undefined) entries.push({ ...entryOf(dockerfile), name: DOCKERFILE });
   if (ignoreFile !== undefined) entries.push({ ...entryOf(ignoreFile), name: sentName });
+  // The node reads the Procfile at the top. In a monorepo, each Procfile belongs to the Dockerfile beside it.
+  if (wanted.includes('/')) {
+    const procfile = await readTextFile(folder, `${path.posix.dirname(wanted)}/${PROCFILE}`);
+    if (procfile !== undefined || (await listDockerfiles(folder)).length > 0) skipped.add(PROCFILE);
+    if (procfile !== undefined && isSent(rules, procfile.name)) entries.push({ ...entryOf(procfile), name: PROCFILE });
+  }
 
   function entryOf({ name, content }: TextFile): ArchiveEntry {
     return { name, type: 'file', file: path.join(folder, name), content };
@@ -156,6 +167,7 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
       ...(rules.of(dockerfile?.name ?? DOCKERFILE).isIgnored ? [DOCKERFILE] : []),
       ...(rules.of(ignoreName).isIgnored ? [sentName] : []),
     ],
+    findDatabases: () => findDatabases(entries),
     open: (text) => createArchive(text === undefined ? entries : withDockerfile(text)),
   };
 }

@@ -1,13 +1,14 @@
+import { mayReachBuild } from '../../core/apps/buildValues';
 import { joinNames } from '../../core/model/joinNames';
 import type { Agent } from './agent';
-import { readRelease, type AppRecord } from '../cluster/records';
+import { readRelease, settingsOf, type AppRecord } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { stagedName, type Source } from '../images/builder';
 import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
 import type { Input, Result } from '../protocol';
-import { changeApp } from './change';
+import { changeApp, type Change } from './change';
 import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
 
 type Released = Promise<Result<'deployArchive'>>;
@@ -17,14 +18,15 @@ function deploy(
   agent: Agent,
   job: Job,
   input: Input<'deployArchive'>,
-  make: (id: string) => Promise<Source>,
+  make: (change: Change) => Promise<Source>,
 ): Released {
-  return changeApp(agent, job, { ...input, what: 'deploy' }, async ({ id, old, data: { config }, edit }) => {
+  return changeApp(agent, job, { ...input, what: 'deploy' }, async (change) => {
+    const { id, old, edit } = change;
     const warn = (text: string): void => job.send({ event: 'warning', text });
     try {
       await agent.builder.makeRoom();
       checkRoom(agent, 0);
-      const source = await make(id);
+      const source = await make(change);
       const image = await inspectImage(stagedName(id));
       const { build, warnings } = describeBuild(image, source, input.port);
       const { tag } = build;
@@ -36,7 +38,7 @@ function deploy(
       await agent.images.add(stagedName(id), tag, claim, job.signal);
       await waitForCopies(agent, job, old.name, tag);
 
-      const data = { config, build };
+      const data = { config: change.data.config, build };
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data);
       warnOfTypes(old.scale, app.scale).forEach(warn);
       return { app, data };
@@ -48,15 +50,29 @@ function deploy(
 }
 
 export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>): Released =>
-  deploy(agent, job, input, (id) => agent.builder.build(job, id, input));
+  deploy(agent, job, input, ({ id, old, data: { config } }) =>
+    agent.builder.build(job, id, input, {
+      config,
+      listed: settingsOf(old).buildValues,
+      fromFiles: input.publicValues ?? {},
+    }),
+  );
 
 export const deployImage = (agent: Agent, job: Job, input: Input<'deployImage'>): Released =>
-  deploy(agent, job, { ...input, source: input.source ?? input.image }, (id) => agent.builder.pull(job, id, input));
+  deploy(agent, job, { ...input, source: input.source ?? input.image }, ({ id }) => agent.builder.pull(job, id, input));
 
 export const setConfig = (agent: Agent, job: Job, input: Input<'setConfig'>): Released =>
   changeApp(agent, job, { ...input, what: 'config' }, ({ id, old, data: { config, build } }) => {
     const changed = changeConfig(config, input.values);
     if (changed === undefined) return undefined;
+    const stale = Object.keys(input.values).filter(
+      (name) => mayReachBuild(name, settingsOf(old).buildValues) && config[name] !== changed.config[name],
+    );
+    if (build !== undefined && stale.length > 0)
+      job.send({
+        event: 'warning',
+        text: `The image was built before this change of ${joinNames(stale)}, so a new deploy is needed.`,
+      });
     const data = { config: changed.config, build };
     return { app: withRelease(old, id, changed.summary, data), data };
   });

@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
+import { folderReader } from '../../adapters/folder/folderReader';
+import type { FolderReader } from '../../core/ports/deployTools';
 import { AgentError } from '../errors';
 import { readUnpacked } from '../images/archive';
 import { LIMITS } from '../rules';
@@ -65,6 +67,16 @@ export async function checkOut(
     if (entry.isSymbolicLink() && READ_FILES.test(entry.name)) await readUnpacked(folder, entry.name);
   return submodules;
 }
+
+/** Reads a commit's folder, but follows no link to a file of the node. */
+export const commitReader: FolderReader = {
+  ...folderReader,
+  async readText(folder, name) {
+    const stats = await lstat(`${folder}/${name}`).catch(() => undefined);
+    if (stats?.isSymbolicLink() === true) await readUnpacked(folder, name);
+    return await folderReader.readText(folder, name);
+  },
+};
 
 /** An app without these files could start and still be broken. `names` are those that .dockerignore lets through. */
 export async function refuseMissingFiles(

@@ -1,12 +1,10 @@
 /** git's pre-receive hook. It makes a folder of the commit and deploys that as the editor does. A failure rejects the push. */
 import { text } from 'node:stream/consumers';
-import { folderReader } from '../../adapters/folder/folderReader';
-import type { PackedFolder } from '../../core/ports/deployTools';
 import { AgentError } from '../errors';
-import { packFolder } from '../images/packFolder';
+import { packFolder, type PreparedFolder } from '../images/packFolder';
 import { readDisk } from '../system/files';
 import { askAgent, say } from './askAgent';
-import { checkOut, refuseMissingFiles } from './checkOut';
+import { checkOut, commitReader, refuseMissingFiles } from './checkOut';
 import { APP_VARIABLE } from './session';
 import { KEY_VARIABLE } from './sshd';
 
@@ -40,13 +38,13 @@ export async function packCommit(
   repository: string,
   commit: string,
   { freeBytes, warn }: { readonly freeBytes: number; readonly warn: (text: string) => void },
-): Promise<{ packed: PackedFolder; port: number | undefined }> {
+): Promise<PreparedFolder> {
   const folder = `${repository}/files`;
   const submodules = await checkOut(repository, commit, folder, freeBytes);
-  const dockerfile = await folderReader.readText(folder, 'Dockerfile');
+  const dockerfile = await commitReader.readText(folder, 'Dockerfile');
   if (dockerfile === undefined)
     throw new AgentError('invalidInput', 'The commit has no Dockerfile at its top. Commit one, then push again.');
-  const prepared = await packFolder(folderReader, { folder, dockerfile }, new AbortController().signal, warn);
+  const prepared = await packFolder(commitReader, { folder, dockerfile }, new AbortController().signal, warn);
   await refuseMissingFiles(folder, prepared.packed.names, submodules);
   return prepared;
 }
@@ -54,9 +52,13 @@ export async function packCommit(
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
   const commit = chooseCommit(await text(process.stdin), 'GIT_SHALLOW_FILE' in process.env, warn);
-  const { packed, port } = await packCommit(process.cwd(), commit, { ...(await readDisk('.')), warn });
+  const { packed, port, publicValues, stickyLibrary } = await packCommit(process.cwd(), commit, {
+    ...(await readDisk('.')),
+    warn,
+  });
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
-  const ending = await askAgent({ ...request, deploy: { source: commit.slice(0, 7), port } }, packed.open());
+  const deploy = { source: commit.slice(0, 7), port, publicValues };
+  const ending = await askAgent({ ...request, deploy, stickyLibrary }, packed.open());
   for (const [index, line] of ending.entries()) say(index === 0 ? `-----> ${line}` : line);
   return 0;
 }

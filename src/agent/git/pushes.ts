@@ -1,8 +1,10 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
+import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/apps/deployNotes';
 import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appJobs';
-import { readState, type State } from '../cluster/records';
+import { waitForVisit } from '../apps/visit';
+import { readState, settingsOf, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import { addressOf } from '../https/schedule';
@@ -10,13 +12,14 @@ import type { Job } from '../job';
 import { AppName, JOBS } from '../protocol';
 import { defaultHost } from '../routing/routes';
 
-const { source, port } = JOBS.deployArchive.input.entries;
+const { source, port, publicValues } = JOBS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port })),
+  deploy: v.optional(v.object({ source, port, publicValues })),
+  stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });
 export type PushRequest = v.InferOutput<typeof PushRequest>;
 
@@ -33,14 +36,16 @@ async function readCurrentState({ view, peers }: Agent, job: Job): Promise<State
   return await patiently(() => readState(5_000), job.signal).finally(() => clearTimeout(notice));
 }
 
-export function describeRelease(state: State, app: string, version: number): string[] {
+/** `status` is that of the app's first page. */
+export function describeRelease(state: State, app: string, version: number, status?: number): string[] {
   const scale = state.apps.find(({ name }) => name === app)?.scale ?? {};
   const released = `Released v${version} of ${app}`;
   if (scale['web'] === undefined) return [`${released}. It has no web process, and so no address.`];
   const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
   const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
+  const answer = isGoodAnswer(status) ? '.' : `, but it ${describeBadAnswer(status)}. Run Show App Logs.`;
   return [
-    scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : `${released}.`,
+    scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : released + answer,
     ...hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`)),
   ];
 }
@@ -48,16 +53,24 @@ export function describeRelease(state: State, app: string, version: number): str
 export async function handlePush(
   agent: Agent,
   job: Job,
-  { app, fingerprint, deploy }: PushRequest,
+  { app, fingerprint, deploy, stickyLibrary }: PushRequest,
 ): Promise<v.InferOutput<typeof PushResult>> {
   const state = await readCurrentState(agent, job);
   // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
   if (state.git?.keys.some((key) => key.fingerprint === fingerprint) !== true)
     throw new AgentError('notFound', 'Your key was removed from the cluster. Run Add Git Key to push again.');
-  if (!state.apps.some(({ name }) => name === app))
+  const old = state.apps.find(({ name }) => name === app);
+  if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
   if (deploy === undefined) return { lines: [] };
   const { version } = await deployArchive(agent, job, { app, ...deploy });
   // The app is released: nothing may reject the push now.
-  return { lines: describeRelease(await readState().catch(() => agent.view.known.state), app, version) };
+  const current = await readState().catch(() => agent.view.known.state);
+  const processes = current.apps.find(({ name }) => name === app)?.scale['web'] ?? 0;
+  const rotation =
+    'web' in old.scale ? undefined : rotationOf(processes, settingsOf(old).stickySessions, stickyLibrary);
+  if (rotation !== undefined) job.send({ event: 'output', text: describeRotation(rotation) });
+  if (processes === 0) return { lines: describeRelease(current, app, version) };
+  job.send({ event: 'step', step: 'route', text: 'Waiting for the first answer' });
+  return { lines: describeRelease(current, app, version, await waitForVisit(agent, app)) };
 }

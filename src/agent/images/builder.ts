@@ -11,7 +11,8 @@ import { readDisk, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
-import { lastExposedPort, withoutSyntaxDownload } from './dockerfile';
+import { planBuildInputs, type AppValues, type BuildInputs } from './buildInputs';
+import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 
 /** The control group that limits the steps of a build. */
 export const BUILD_SLICE = 'deisbuild.slice';
@@ -61,7 +62,7 @@ export class Builder {
       await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
   }
 
-  async build(job: Job, id: string, { logins = [] }: Input<'deployArchive'>): Promise<Source> {
+  async build(job: Job, id: string, { logins = [] }: Input<'deployArchive'>, values: AppValues): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
     const context = `${folder}/context`;
     try {
@@ -71,12 +72,15 @@ export class Builder {
       const dockerfile = await readUnpacked(context, 'Dockerfile');
       if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
       const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
-      await writeFile(`${folder}/Dockerfile`, withoutSyntaxDownload(dockerfile));
+      const inputs = planBuildInputs(withoutSyntaxDownload(dockerfile), values);
+      for (const text of inputs.notes) job.send({ event: 'output', text });
+      for (const text of inputs.warnings) job.send({ event: 'warning', text });
+      await writeFile(`${folder}/Dockerfile`, inputs.dockerfile);
       // BuildKit looks for it beside the Dockerfile, and prefers it to .dockerignore.
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(job, 'build', 'Building the image', (signal) =>
-        withLoginFile(logins, () => runBuild(job, folder, id, signal)),
+        withLoginFile(logins, () => runBuild(job, folder, id, inputs, signal)),
       );
       return { procfile, exposedPort: lastExposedPort(dockerfile) };
     } finally {
@@ -126,14 +130,18 @@ export class Builder {
   }
 }
 
-async function runBuild(job: Job, folder: string, id: string, signal: AbortSignal): Promise<void> {
+async function runBuild(job: Job, folder: string, id: string, inputs: BuildInputs, signal: AbortSignal): Promise<void> {
   const { last, onLine } = outputTo(job);
   const command = [
     ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
     ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_SLICE}`],
+    ...inputs.flags,
     ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
   ];
-  if ((await runProgram(command, { signal, onLine })) === 0) return;
+  const options = { signal, env: inputs.env, onLine: (line: string) => onLine(inputs.redact(line)) };
+  if ((await runProgram(command, options)) === 0) return;
+  const advice = adviseOnSyntax(inputs.dockerfile);
+  if (advice !== undefined) job.send({ event: 'warning', text: advice });
   const isKilled = last.some((line) => /exit code: 137|heap out of memory|cannot allocate memory/i.test(line));
   const message = isKilled
     ? 'The build ran out of memory. Use larger nodes, or build the image elsewhere and deploy that.'

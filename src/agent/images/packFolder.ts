@@ -1,21 +1,53 @@
 import { lineFailure } from '../../core/apps/buildFailure';
 import { findProblem, parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
 import { readPorts } from '../../core/apps/exposedPorts';
+import { readPublicValues } from '../../core/apps/publicValues';
+import { findStickyLibrary } from '../../core/apps/stickyLibraries';
+import { joinNames } from '../../core/model/joinNames';
 import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
+import { LIMITS } from '../rules';
+
+export interface PreparedFolder {
+  readonly packed: PackedFolder;
+  readonly port: number | undefined;
+  readonly instructions: readonly Instruction[];
+  readonly publicValues: Readonly<Record<string, string>>;
+  readonly stickyLibrary: string | undefined;
+}
+
+interface Folder {
+  readonly folder: string;
+  /** Its text. */
+  readonly dockerfile: string;
+  /** Where the Dockerfile is, such as `apps/web/`. Absent: at the top. */
+  readonly place?: string | undefined;
+}
 
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
 export async function packFolder(
   folders: FolderReader,
-  { folder, dockerfile }: { readonly folder: string; readonly dockerfile: string },
+  { folder, dockerfile, place = '' }: Folder,
   signal: AbortSignal,
   warn: (text: string) => void,
-): Promise<{ packed: PackedFolder; port: number | undefined; instructions: readonly Instruction[] }> {
+): Promise<PreparedFolder> {
   const instructions = parseDockerfile(dockerfile);
   const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   const packed = await folders.pack(folder, signal);
-  if (!packed.names.includes('Procfile') && (await folders.readText(folder, 'Procfile')) !== undefined)
-    warn('the Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
+  if (!packed.names.includes('Procfile') && (await folders.readText(folder, `${place}Procfile`)) !== undefined)
+    warn('The Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
+  const databases = await packed.findDatabases();
+  if (databases.length > 0)
+    warn(
+      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. Keep data that changes in a database server.`,
+    );
+  let publicValues = await readPublicValues(folders, folder, [...new Set(['', place])], warn);
+  if (Buffer.byteLength(JSON.stringify(publicValues)) > LIMITS.configBytes) {
+    warn(`The public values of the .env files have more than ${LIMITS.configBytes} bytes, so none reaches the build.`);
+    publicValues = {};
+  }
+  const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
+  const stickyLibrary = await findStickyLibrary(folders, folder, ownNames);
   // The image does not tell its own EXPOSE from that of its base.
-  return { packed, instructions, port: readPorts(dockerfile, true).port };
+  return { packed, instructions, publicValues, stickyLibrary, port: readPorts(dockerfile, true).port };
 }

@@ -5,6 +5,7 @@ import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from 
 import { sendLogs } from '../apps/logs';
 import { runCommand } from '../apps/oneOff';
 import { setSettings, setTrustedProxies } from '../apps/settings';
+import { visitApp } from '../apps/visit';
 import {
   changeMembers,
   initSwarm,
@@ -36,6 +37,7 @@ const HANDLERS: Handlers = {
   createApp: (agent, _, { app }) => createApp(agent, app),
   destroyApp: (agent, job, { app }) => destroyApp(agent, app, job.signal),
   config: async (_agent, _job, { app }) => ({ values: (await readRelease((await readApp(app)).releases[0])).config }),
+  visitApp: async (agent, _, { app }) => ({ status: await visitApp(agent, app) }),
   addDomain: (agent, _, input) => addDomain(agent, input),
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),

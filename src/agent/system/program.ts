@@ -6,6 +6,8 @@ import { lines } from './lines';
 export interface RunOptions {
   readonly stdin?: Iterable<string> | AsyncIterable<Buffer>;
   readonly signal?: AbortSignal;
+  /** Added to the agent's own environment. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Gets stdout and stderr. */
   readonly onLine?: (text: string) => void | Promise<void>;
 }
@@ -18,7 +20,7 @@ export async function runProgram(
   const { stdin = [], signal, onLine } = options;
   signal?.throwIfAborted();
   // In a group of its own, since docker runs buildx as a child.
-  const child = spawn(program, words, { detached: true });
+  const child = spawn(program, words, { detached: true, env: { ...process.env, ...options.env } });
   let failure: Error | undefined;
   const stop = (): void => {
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)

@@ -8,14 +8,18 @@ import type { DeployContext, DeploySource, Released } from '../ports/deployer';
 import type { GitState } from '../ports/deployTools';
 import { localAddressOf, publicAddressOf } from './appAddresses';
 import { draftDockerfiles, type NewFiles } from '../templates/draftDockerfiles';
+import { findContext, fromContext, type NeededContext } from './buildContext';
+import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 
 export interface Deployed extends Released {
   readonly app: string;
   readonly address: string;
-  /** False: no router got an answer from the app within two minutes, or until the user ended the wait. */
+  /** False: the app's first page answers with 5xx, or did not answer within two minutes or until the user ended the wait. */
   readonly isAnswering: boolean;
+  /** The status of that page, if it is 5xx. */
+  readonly errorStatus?: number;
 }
 
 /** Deploys a folder or an image as an app. */
@@ -29,6 +33,8 @@ export interface DeployOperations {
   draftDockerfiles(folder: string): Promise<NewFiles[]>;
   /** Undefined if the folder has no Dockerfile. */
   readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined>;
+  /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
+  findContext(folder: string, name?: string, known?: string): Promise<NeededContext | undefined>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
@@ -54,8 +60,9 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');
       return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
+    findContext: (folder, name, known) => findContext(tools.folders.withDockerfile(name), folder, known),
     readGit: (folder, signal) => tools.git.read(folder, signal),
-    async deploy(clusterId, app, source, context) {
+    async deploy(clusterId, app, given, context) {
       const key = `${clusterId}/${app}`;
       if (running.has(key)) {
         throw new ClusterError(`${app} is already being deployed. Wait until that deploy has ended, or cancel it.`, {
@@ -68,6 +75,7 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const run = await jobs.open(clusterId, signal);
           const { apps, deployer } = run.platform;
           refuse(apps.rules.appNameProblem(app));
+          const source = await fromContext(tools.folders, given);
           const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
           const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
           const deployed = await findAnswer(run, app, await deployer.deploy(run, deploy), context);
@@ -91,11 +99,14 @@ async function findAnswer(
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
   if (isServed) context.report('Waiting for the first answer', 0.9);
-  const isAnswering = isServed && (await waitForAnswer(run, host));
+  const { deployer } = run.platform;
+  const status = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : undefined;
+  const isAnswering = isGoodAnswer(status);
   return {
     app,
     address: localAddressOf(run, app) ?? (await publicAddressOf(run, app, host)),
     isAnswering,
+    ...(!isAnswering && status !== undefined && { errorStatus: status }),
     ...released,
   };
 }

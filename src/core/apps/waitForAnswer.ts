@@ -4,32 +4,45 @@ import { HTTP_PORT } from '../model/portNumbers';
 import { isKnownToRouter, TO_HTTPS } from '../model/routers';
 import { onAnyNode } from '../nodes/nodes';
 import { waitFor } from '../plan/poll';
+import { Stopwatch } from '../plan/stopwatch';
 import type { Run } from '../ports/step';
+import { isGoodAnswer, STEADY_ERROR_MS } from './deployNotes';
 
 /** The routers may learn of new processes only some seconds after their start. */
 const ANSWER_MS = 2 * 60_000;
 const REQUEST_MS = 5_000;
 
-/** Whether a router gets an answer from the app. False after a cancel, but Destroy Cluster rejects. */
-export async function waitForAnswer(run: Run, host: string): Promise<boolean> {
-  const askFor = async (path: string): Promise<number | undefined> => {
-    const status = await ask(run, host, path);
-    // Routers also know the app as APP.localhost, which never has a certificate.
-    return status === TO_HTTPS ? await ask(run, host.replace(/\..*/, `.${LOCAL_DOMAIN}`), path) : status;
-  };
-  const doesAnswer = async (): Promise<boolean> => {
-    const status = await askFor('/');
-    // A router itself answers with 502 to 504 while no process of the app does.
-    return status !== undefined && status < 502 && (status !== 404 || (await isKnownToRouter(askFor)));
+/** See `Deployer.visit`. A platform that has it ends a release only when its routers know the new processes. */
+type Visit = () => Promise<{ readonly status?: number | undefined } | undefined>;
+
+/** The last status of the app's first page. Undefined: no answer. A cancel ends the wait, but Destroy Cluster rejects. */
+export async function waitForAnswer(run: Run, host: string, visit?: Visit): Promise<number | undefined> {
+  let status: number | undefined;
+  const failing = new Stopwatch(run.provider.clock);
+  const isSettled = async (): Promise<boolean> => {
+    ({ status } = (await visit?.()) ?? { status: await askRouters(run, host) });
+    // A router itself answers with 502 to 504 until it knows a process of the app.
+    if (visit === undefined && status !== undefined && status >= 502 && status <= 504) status = undefined;
+    if (status === undefined) failing.reset();
+    return isGoodAnswer(status) || (status !== undefined && failing.elapsedMs >= STEADY_ERROR_MS);
   };
   try {
-    await waitFor(run, doesAnswer, { timeoutMs: ANSWER_MS, message: `${host} does not answer.`, remedy: 'refresh' });
-    return true;
+    await waitFor(run, isSettled, { timeoutMs: ANSWER_MS, message: `${host} does not answer.`, remedy: 'refresh' });
   } catch (error) {
     const isGivenUp = run.signal.aborted && !isCancelledByDestroy(run.signal.reason);
-    if (isGivenUp || ClusterError.is(error, 'timedOut')) return false;
-    throw error;
+    if (!isGivenUp && !ClusterError.is(error, 'timedOut')) throw error;
   }
+  return status;
+}
+
+async function askRouters(run: Run, host: string): Promise<number | undefined> {
+  const askFor = async (path: string): Promise<number | undefined> => {
+    const status = await ask(run, host, path);
+    // Routers also know the app as APP.localhost, which they never redirect.
+    return status === TO_HTTPS ? await ask(run, host.replace(/\..*/, `.${LOCAL_DOMAIN}`), path) : status;
+  };
+  const status = await askFor('/');
+  return status !== 404 || (await isKnownToRouter(askFor)) ? status : undefined;
 }
 
 /** The status from the first router that answers: one may run on each node or on a few only. */

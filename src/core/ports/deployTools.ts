@@ -8,6 +8,8 @@ export interface PackedFolder {
   readonly names: readonly string[];
   /** `Dockerfile` and `.dockerignore`, if they are sent although `.dockerignore` names them. */
   readonly ignored: readonly string[];
+  /** The names of the SQLite files in the archive. */
+  findDatabases(): Promise<string[]>;
   /** A tar archive that begins with the Dockerfile, or with this text in its place. The files are read while it is sent. */
   open(dockerfile?: string): Readable;
 }
@@ -26,7 +28,7 @@ export interface FolderReader {
   list(folder: string, name: string): Promise<string[]>;
   /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
   selectSent(folder: string, names: readonly string[]): Promise<string[]>;
-  /** A reader that takes this file, such as `Dockerfile.prod`, for the Dockerfile. */
+  /** A reader that takes this file, such as `Dockerfile.prod` or `apps/web/Dockerfile`, for the Dockerfile. */
   withDockerfile(name: string | undefined): FolderReader;
 }
 

@@ -1,3 +1,5 @@
+import type { ValueUse } from '../apps/buildValues';
+import type { Rotation } from '../apps/deployNotes';
 import type { OperationContext } from '../model/requests';
 import type { DeployTools } from './deployTools';
 import type { Run } from './step';
@@ -13,14 +15,22 @@ export interface DeployContext extends OperationContext {
   readonly write: (text: string) => void;
   /** Asks the user when a registry refuses an image. Undefined: cancelled. */
   readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
+  /** Lets the user add to the app's build values, `listed`, when the Dockerfile takes others from the configuration. */
+  readonly offerBuildValues?: (uses: readonly ValueUse[], listed: readonly string[]) => Promise<void>;
 }
 
 /**
  * `docker`: built on a node from its Dockerfile. `git`: pushed to the platform, which builds it. `image`: from a registry. `port` takes the place of
- * each EXPOSE, and `dockerfile` names another file of the folder.
+ * each EXPOSE, and `dockerfile` names another file of the folder. `context` is a folder above it that is sent in its place.
  */
 export type DeploySource =
-  | { readonly kind: 'docker'; readonly folder: string; readonly port?: number; readonly dockerfile?: string }
+  | {
+      readonly kind: 'docker';
+      readonly folder: string;
+      readonly port?: number;
+      readonly dockerfile?: string;
+      readonly context?: string;
+    }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
   | { readonly kind: 'image'; readonly image: string; readonly port?: number; readonly login?: RegistryLogin };
 
@@ -40,12 +50,16 @@ export interface Released {
   readonly hasOnlyWorkers?: boolean;
   /** What the user should know of the release. Absent: nothing. */
   readonly warnings?: readonly string[];
+  /** Present after the first deploy of an app whose requests rotate. */
+  readonly rotation?: Rotation;
 }
 
 /** Makes a release of a folder or an image. */
 export interface Deployer {
   /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */
   deploy(run: Run, deploy: Deploy): Promise<Released>;
+  /** Requests the app's first page as a visitor. No `status`: no answer. Absent or undefined: the platform can't do that. */
+  visit?(run: Run, app: string): Promise<{ readonly status?: number | undefined } | undefined>;
   /** Whether a source of the kind `git` can be built now. Absent: never. */
   canPush?(run: Run): Promise<boolean>;
 }

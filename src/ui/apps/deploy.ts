@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { describeBadAnswer, describeRotation } from '../../core/apps/deployNotes';
 import type { Deployed } from '../../core/apps/deployOperations';
 import { isSimulated } from '../../core/model/cluster';
 import { ClusterError, isCancelled } from '../../core/model/errors';
@@ -12,8 +13,8 @@ import { findDockerfile, withBuildProblems } from './buildProblems';
 import { readDeployArguments, samplePath } from './deployArguments';
 import { findCluster } from './deployCluster';
 import { deployOutput } from './deployOutput';
-import { settlePort } from './deployPort';
-import { askForLogin } from './deployQuestions';
+import { askForLogin, askForSource } from './deployQuestions';
+import { offeringBuildValues, offerStickySessions } from './deploySettings';
 import { lastDeploys, rememberDeploy } from './lastDeploys';
 import { saveEditors } from './localFiles';
 import { planDeploy, type DeployPlan } from './planDeploy';
@@ -48,12 +49,16 @@ async function deployForUser(services: Services, { cluster, app, source }: Deplo
   };
   try {
     await remember(wasReleased);
-    const deployed = await deploy(services, cluster, app, source, { askForLogin });
+    const offerBuildValues = offeringBuildValues(services, where);
+    const deployed = await deploy(services, cluster, app, source, { askForLogin, offerBuildValues });
     await remember(true);
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
       (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
     void reportResult(services, deployed, source, target);
+    const library = deployed.rotation?.library;
+    if (library !== undefined)
+      offerStickySessions(services, where, library).catch((error: unknown) => reportError(error, services.log, target));
   } catch (error) {
     if (!ClusterError.is(error, 'buildFailed')) throw error;
     // The user is sent to another cluster.
@@ -67,7 +72,7 @@ async function deploy(
   cluster: ClusterSnapshot,
   app: string,
   source: DeploySource,
-  questions: Pick<DeployContext, 'askForLogin'> = {},
+  questions: Pick<DeployContext, 'askForLogin' | 'offerBuildValues'> = {},
 ): Promise<Deployed> {
   const core = await services.operator.get();
   const output = deployOutput(services);
@@ -79,7 +84,11 @@ async function deploy(
         core.deploys.deploy(cluster.id, app, source, steps),
       );
       const address = await findAddress(cluster.id, deployed);
-      output.end(`${deployed.app} is deployed: ${address}`);
+      if (deployed.rotation !== undefined) output.write(`${describeRotation(deployed.rotation)}\n`);
+      const isFine = deployed.isAnswering || deployed.isScaledToZero === true || deployed.hasOnlyWorkers === true;
+      output.end(
+        `${app} is ${isFine ? 'deployed' : `released, but ${describeBadAnswer(deployed.errorStatus)}`}: ${address}`,
+      );
       return { ...deployed, address };
     } catch (error) {
       output.end(isCancelled(error) ? 'Cancelled.' : error instanceof Error ? error.message : 'The deploy failed.');
@@ -104,7 +113,7 @@ async function reportResult(
   source: DeploySource,
   target: Target,
 ): Promise<void> {
-  const { app, address, release, isAnswering, isScaledToZero = false } = deployed;
+  const { app, address, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   if (deployed.warnings !== undefined) void vscode.window.showWarningMessage(`${what}: ${deployed.warnings.join(' ')}`);
   if (deployed.hasOnlyWorkers === true) {
@@ -121,18 +130,22 @@ async function reportResult(
   }
   if (isAnswering) {
     const open = 'Open in Browser';
-    if ((await vscode.window.showInformationMessage(`${what} is running at ${address}`, open)) === open) {
+    const note = rotation === undefined ? '' : ` · ${describeRotation({ processes: rotation.processes })}`;
+    if ((await vscode.window.showInformationMessage(`${what} is running at ${address}${note}`, open)) === open) {
       await vscode.commands.executeCommand('deis.app.open', target);
     }
     return;
   }
   const [logs, change] = ['Show Logs', 'Change Port…'];
-  const isAsked = source.kind === 'docker' && (await hasOpenPort(services, target, source));
+  // A router answers with these when it reaches no process.
+  const mayBePort = errorStatus === undefined || [502, 503].includes(errorStatus);
+  const isAsked = mayBePort && source.kind === 'docker' && (await hasOpenPort(services, target, source));
   const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
-  const message = `${what} is released, but does not answer yet at ${address}. Check its logs, and ${check}.`;
+  const advice = isAsked || errorStatus === undefined ? `Check its logs, and ${check}` : 'Check its logs';
+  const message = `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. ${advice}.`;
   const chosen = await vscode.window.showWarningMessage(message, logs, ...(isAsked ? [change] : []));
   if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
-  if (chosen === change) await deployAgain(services, source, target, { asksAgain: true });
+  if (chosen === change) await deployAgain(services, source, target, { port: true });
 }
 
 /** Whether the Dockerfile leaves the port to the user. */
@@ -171,22 +184,21 @@ async function reportFailedBuild(
   if (chosen === again) await deployAgain(services, source, target);
 }
 
-/** With the same answers. The port follows the Dockerfile, which may have been corrected. */
+/** With the same answers. The port and the folder that is sent follow the Dockerfile, which may have been corrected. */
 async function deployAgain(
   services: Services,
   before: DeploySource,
   target: Target,
-  options?: { readonly asksAgain: boolean },
+  again?: { readonly port: boolean },
 ): Promise<void> {
   let source = before;
   try {
     if (before.kind !== 'image') await saveEditors(before.folder);
     if (before.kind === 'docker') {
       const { apps } = await services.operator.get();
-      const { folder, dockerfile } = before;
-      const port = await settlePort(services, apps.rulesOf(target.clusterId), folder, { ...options, dockerfile });
-      if (port === undefined) return;
-      source = { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...port };
+      const settled = await askForSource(services, apps.rulesOf(target.clusterId), before, again);
+      if (settled === undefined) return;
+      source = settled;
     }
     const cluster = services.operator.find(target.clusterId);
     if (cluster === undefined) throw new ClusterError('The cluster no longer exists.', { code: 'notFound' });

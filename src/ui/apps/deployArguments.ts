@@ -18,12 +18,13 @@ export const samplePath = ({ context }: Services): string => context.asAbsoluteP
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login');
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
+  if (args.has('context') && kind !== 'folder') throw invalidInput('"context" is for a "folder".');
   if (kind === 'image') {
     const image = args.string('image');
     const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
@@ -36,14 +37,17 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   }
   const folder = args.absolutePath('folder');
   const way = args.has('way') ? args.oneOf('way', ['docker', 'git'], 'docker') : undefined;
+  const context = args.has('context') ? { context: args.absolutePath('context') } : {};
   const withChanges = args.boolean('changes', true);
   return {
     app,
     async source() {
       const { deploys } = await services.operator.get();
       const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';
-      if (isDocker) return { kind: 'docker', folder, ...port };
-      if ('port' in port) throw invalidInput('"port" is for a Dockerfile that is built on a node, not for git push.');
+      if (isDocker) return { kind: 'docker', folder, ...context, ...port };
+      const [extra] = Object.keys({ ...port, ...context });
+      if (extra !== undefined)
+        throw invalidInput(`"${extra}" is for a Dockerfile that is built on a node, not for git push.`);
       requireTrust();
       return { kind: 'git', folder, withChanges };
     },

@@ -10,19 +10,28 @@ import { withProgress } from '../progress';
 import { count, list } from '../words';
 import { askForAppName } from './askForAppName';
 import { requireTrust, samplePath } from './deployArguments';
+import { settleContext } from './deployContext';
 import { settlePort } from './deployPort';
 import type { Way } from './ways';
 
 const MAX_NAMED = 5;
 
-/** Asks what the way leaves open. Undefined: cancelled. */
-export async function askForSource(services: Services, rules: AppRules, way: Way): Promise<DeploySource | undefined> {
+/** Asks what the way leaves open. `again` names the remembered answers that do not count. Undefined: cancelled. */
+export async function askForSource(
+  services: Services,
+  rules: AppRules,
+  way: Way,
+  again: { readonly port?: boolean; readonly context?: boolean } = {},
+): Promise<DeploySource | undefined> {
   switch (way.kind) {
     case 'bare':
     case 'docker': {
       const { folder, dockerfile } = way;
-      const port = folder === samplePath(services) ? {} : await settlePort(services, rules, folder, { dockerfile });
-      return port && { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...port };
+      if (folder === samplePath(services)) return { kind: 'docker', folder };
+      const context = await settleContext(services, folder, dockerfile, again.context === true);
+      const port =
+        context && (await settlePort(services, rules, folder, { dockerfile, asksAgain: again.port === true }));
+      return port && { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...context, ...port };
     }
     case 'git':
       return await askForChanges(await services.operator.get(), way.folder);

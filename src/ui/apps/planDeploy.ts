@@ -49,7 +49,7 @@ export async function planDeploy(
     existing ?? (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder)));
   if (cluster === undefined) return undefined;
   const rules = core.apps.rulesOf(cluster.id);
-  const source = await askForSource(services, rules, way);
+  const source = await askForSource(services, rules, way, { context: asksWhere });
   if (source === undefined) return undefined;
   if (ofRow !== undefined) return { cluster, app: ofRow, source };
   const isSame = last?.clusterId === cluster.id;

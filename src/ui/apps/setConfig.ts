@@ -21,27 +21,28 @@ export const setConfig: Command = async (services, call) => {
   if (call.by === 'user' && call.resource !== undefined) {
     const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));
     if (confirmed !== undefined) await change(call, confirmed.found, confirmed.values);
-    return;
+    return undefined;
   }
   const given = call.by === 'program' ? readValues(call.args) : undefined;
   const found = await findApp(services, call, 'configure', 'values');
-  if (found === undefined) return;
+  if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
   const values = given ?? (await askForValues(found, name));
-  if (values !== undefined) await change(call, found, values);
+  return values && (await change(call, found, values));
 };
 
-async function change(call: Call, found: FoundApp, values: Values): Promise<void> {
+async function change(call: Call, found: FoundApp, values: Values): Promise<{ warning: string } | undefined> {
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
   const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
   const problem = await withProgress(`Setting ${names} in ${found.app}`, (context) =>
     found.core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
-  if (call.by === 'program') return;
+  if (call.by === 'program') return problem === undefined ? undefined : { warning: problem };
   const changed = `Changed ${names} in ${found.app}.`;
   if (problem === undefined) void vscode.window.showInformationMessage(changed);
   else void vscode.window.showWarningMessage(`${changed} ${problem}`);
+  return undefined;
 }
 
 function readValues(args: Arguments): Values {

@@ -40,6 +40,20 @@ const APP = {
   '.env': 'MOTTO="cheap and cheerful"\nLEVEL=debug\n',
 };
 
+/** It answers with the status that its build finds in a secret. */
+const CHAT = {
+  Dockerfile: `FROM node:20-slim
+COPY chat/chat.js /
+ARG CHANNEL
+RUN --mount=type=secret,id=status cp /run/secrets/status /status.json || echo 200 > /status.json
+EXPOSE 80
+CMD ["node", "/chat.js"]
+`,
+  'chat.js': "require('http').createServer((_, reply) => reply.writeHead(require('/status.json')).end()).listen(80);",
+  'package.json': JSON.stringify({ dependencies: { 'socket.io': '4' } }),
+  '.env.chat': 'STATUS=500\nCHANNEL=beta\nVITE_API=/api\n',
+};
+
 if (process.env.DEIS_TEST_CLUSTER === undefined) throw new Error('Start this test with npm run test:cluster.');
 const home = fs.mkdtempSync(path.join(JSON.parse(process.env.DEIS_TEST_CLUSTER).folder, 'window-'));
 const docker = (...args) => execFileSync('docker', args, { encoding: 'utf8' }).split('\n').filter(Boolean).sort();
@@ -345,6 +359,39 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     assert.match(await report.locator('body').innerText(), /shop kept answering while deis-\d and deis-\d/);
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     await pictureInAllThemes('drill');
+  });
+
+  storyStep('an app of a monorepo is offered the folder above and sticky sessions, then its build values', async () => {
+    writeFolder('shop/chat', CHAT);
+    await ui.openContainer(page, 'Explorer');
+    await ui.runWithoutNotifications(page, 'File: Refresh Explorer');
+    await ui.chooseFromContextMenu(page, explorerRow('chat'), 'Deploy App…');
+    await ui.question(page, 'Line 2 of the Dockerfile needs files outside chat');
+    await picture('monorepo');
+    await ui.pick(page, 'Send shop');
+    await ui.question(page, 'As which app?');
+    await ui.pick(page, 'New app…');
+    await page.locator('.quick-input-title').getByText('New App').waitFor();
+    await ui.answer(page, 'chat');
+    await ui.notification(page, /chat v1 is running.*Requests rotate between 3 processes/);
+    const offer = await ui.notification(page, 'chat uses socket.io');
+    await picture('sticky');
+    await offer.getByRole('button', { name: 'Turn On Sticky Sessions' }).click();
+    await ui.notification(page, 'Sticky sessions are on for chat');
+
+    await explorerRow('chat').click();
+    await ui.chooseFromContextMenu(page, explorerRow('.env.chat'), 'Set App Configuration…');
+    await ui.answerDialog(page, 'Set and Release');
+    await ui.notification(page, 'VITE_API, so a new deploy is needed');
+    await ui.chooseFromContextMenu(page, explorerRow('chat'), 'Deploy App…');
+    await ui.question(page, 'Which values of chat may the build read?');
+    await page.locator('.quick-input-widget').getByText('An ARG stays in the image').waitFor();
+    await picture('build-values');
+    await page.locator('.quick-input-widget').getByRole('button', { name: 'OK' }).click();
+    await ui.notification(page, 'chat v3 is released, but answers with error 500');
+    await picture('error-500');
+    await ui.runCommand(page, 'View: Hide Panel');
+    await ui.openContainer(page, 'Deis');
   });
 
   storyStep('Show Quorum splits the real network', async () => {

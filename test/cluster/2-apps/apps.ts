@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -7,9 +7,12 @@ import type { DeployContext, DeploySource } from '../../../src/core/ports/deploy
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 
-export function folderOf(files: Readonly<Record<string, string>>): DeploySource {
+export function folderOf(files: Readonly<Record<string, string>>): Extract<DeploySource, { kind: 'docker' }> {
   const folder = mkdtempSync(path.join(stage.folder, 'app-'));
-  for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+    writeFileSync(path.join(folder, name), content);
+  }
   return { kind: 'docker', folder };
 }
 

@@ -69,10 +69,23 @@ it('git push to Docker Swarm', async (story) => {
   assert.equal((await operator.git.addRemote(id, plan, key, context)).command, 'git push deis main');
   const address = (await operator.apps.addresses.findLocal(id, 'pushed', signal)) ?? '';
 
-  await story.test("shows the build and ends with the app's address", async () => {
-    await commit('one');
+  await story.test("builds with the app's values, shows the build and ends with the app's address", async () => {
+    await operator.apps.setConfig(id, 'pushed', { VITE_A: 'config', TOKEN: 'a-secret' }, context);
+    await operator.apps.setSettings(id, 'pushed', { buildValues: ['TOKEN'] }, context);
+    const files = {
+      '.dockerignore': '.env*',
+      '.env.production': 'VITE_A=file\nVITE_B=file',
+      'db.sqlite3': '',
+      'requirements.txt': 'streamlit',
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
+    await commit(
+      'one',
+      'ARG DEIS_PUBLIC_VALUES\nRUN --mount=type=secret,id=TOKEN echo $VITE_A $VITE_B $(cat /run/secrets/*)',
+    );
     const output = await git('push', remoteAt(first), 'main');
-    assert.match(output, /COPY index\.html[^]*Released v1 of pushed[^]*exit 0$/);
+    assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
+    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*Requests rotate.*streamlit/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');
   });
@@ -112,7 +125,7 @@ it('git push to Docker Swarm', async (story) => {
     await containers.power(first.id, 'power_off');
     await commit('two');
     await git('clone', '--depth=1', `file://${folder}`, '../ci');
-    assert.match(await git('-C', '../ci', 'push', remoteAt(second), 'main'), /Released v2 of pushed[^]*exit 0$/);
+    assert.match(await git('-C', '../ci', 'push', remoteAt(second), 'main'), /Released v3 of pushed\.[^]*exit 0$/);
     assert.equal(await visit(address), '200 two');
     // The remote's own port passes each connection to the next living node.
     for (const { name } of nodes) assert.match(await git('ls-remote', 'deis'), /This key can only push/, name);

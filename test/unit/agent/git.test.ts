@@ -78,8 +78,11 @@ describe('A pushed commit', () => {
       git(...words);
     git('clone', '-q', '--bare', '.', `${folder}.git`);
     const warnings: string[] = [];
-    const { packed, port } = await packCommit(`${folder}.git`, ref, { freeBytes, warn: (text) => warnings.push(text) });
-    return { names: packed.names, port, warnings };
+    const { packed, port, publicValues } = await packCommit(`${folder}.git`, ref, {
+      freeBytes,
+      warn: (text) => warnings.push(text),
+    });
+    return { names: packed.names, port, publicValues, warnings };
   }
 
   it('is packed as its folder would be, whatever .gitattributes leaves out of archives', async () => {
@@ -111,6 +114,18 @@ describe('A pushed commit', () => {
       await assert.rejects(pack({ Dockerfile, [name]: `->${root}/outside` }), /is not a file inside the folder/);
   });
 
+  it('gives no values of an ignored .env file that is a link out of the commit', async () => {
+    writeFileSync(path.join(root, 'values'), 'VITE_A=1');
+    const files = {
+      Dockerfile,
+      '.dockerignore': '.env*',
+      '.env': `->${root}/values`,
+      '.env.local': '->b',
+      b: 'VITE_B=1',
+    };
+    assert.deepEqual((await pack(files)).publicValues, { VITE_B: '1' });
+  });
+
   it('is refused without a Dockerfile, without room, and as a tag', async () => {
     await assert.rejects(pack({ 'web/Dockerfile': Dockerfile }), /no Dockerfile at its top/);
     await assert.rejects(pack({ Dockerfile }, { freeBytes: 2 ** 20 }), { code: 'diskFull' });
@@ -133,7 +148,9 @@ describe('The end of a push', () => {
 
   it("has the app's addresses, or says why it does not answer", () => {
     const addresses = ['http://shop.test', 'http://shop.example.com'];
-    assert.deepEqual(describeRelease(stateWith({ web: 3 }), 'shop', 2), ['Released v2 of shop.', ...addresses]);
+    assert.deepEqual(describeRelease(stateWith({ web: 3 }), 'shop', 2, 404), ['Released v2 of shop.', ...addresses]);
+    assert.match(describeRelease(stateWith({ web: 3 }), 'shop', 2, 500).join(), /but it answers with error 500/);
+    assert.match(describeRelease(stateWith({ web: 3 }), 'shop', 2).join(), /but it does not answer/);
     assert.match(describeRelease(stateWith({ web: 0 }), 'shop', 2).join(), /scaled to 0/);
     assert.match(describeRelease(stateWith({ worker: 1 }), 'shop', 2).join(), /no address\.$/);
   });

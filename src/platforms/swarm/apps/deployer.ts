@@ -1,17 +1,19 @@
-import { packFolder } from '../../../agent/images/packFolder';
-import type { Step } from '../../../agent/protocol';
+import { packFolder, type PreparedFolder } from '../../../agent/images/packFolder';
+import type { App, Step } from '../../../agent/protocol';
 import { asksForLogin, imageNameProblem } from '../../../agent/rules';
 import { BuildFailure } from '../../../core/apps/buildFailure';
+import { rotationOf } from '../../../core/apps/deployNotes';
 import { neededImages, readStages } from '../../../core/apps/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import type { Deploy, Deployer, Released } from '../../../core/ports/deployer';
+import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/deployer';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
+import { callAgent, callCluster, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
+import { checkBuilder, offerUnlisted } from './buildValues';
 import { registryOf, withLogins, type Login } from './registryLogins';
 
 /** Where each step begins on the progress bar. */
@@ -28,9 +30,28 @@ const FRACTIONS: Readonly<Record<Step, number>> = {
 
 type Job = (node: NodeConnection, options: JobOptions) => Promise<{ readonly version: number }>;
 
+interface Request extends Deploy {
+  readonly warnings: Set<string>;
+  /** Absent for an image. */
+  readonly prepared?: PreparedFolder;
+}
+
+function warn({ warnings, context }: Request, text: string): void {
+  if (!warnings.has(text)) context.write(`Warning: ${text}\n`);
+  warnings.add(text);
+}
+
 /** An app that a failed deploy has created stays: its first release may need a configuration. */
 export const swarmDeployer: Deployer = {
-  async deploy(run, request) {
+  visit: (run, app) =>
+    callCluster(run, 'visitApp', { app }).catch((error: unknown) => {
+      // An old agent lacks the call.
+      if (failedWith(error, 'incompatible')) return undefined;
+      throw error;
+    }),
+
+  async deploy(run, given) {
+    const request = { ...given, warnings: new Set<string>() };
     const { app, source, context } = request;
     if (source.kind !== 'image') return await deployFolder(run, request, source);
     const image = source.image.trim();
@@ -50,19 +71,21 @@ export const swarmDeployer: Deployer = {
 
 async function deployFolder(
   run: Run,
-  request: Deploy,
-  { kind, folder, port: given }: { readonly kind: string; readonly folder: string; readonly port?: number },
+  request: Request,
+  source: Exclude<DeploySource, { kind: 'image' }>,
 ): Promise<Released> {
   const { app, context, folders } = request;
+  const { folder } = source;
   const dockerfile = await folders.readText(folder, 'Dockerfile');
-  if (dockerfile === undefined || kind !== 'docker') {
+  if (dockerfile === undefined || source.kind !== 'docker') {
     const reason = dockerfile === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
   }
   context.report('Reading the folder', 0.05);
-  const warn = (text: string): void => context.write(`Warning: ${text}\n`);
-  const { packed, instructions, port: named } = await packFolder(folders, { folder, dockerfile }, run.signal, warn);
-  const port = given ?? named;
+  const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
+  const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (text) => warn(request, text));
+  const { packed, instructions, publicValues } = prepared;
+  const input = { app, publicValues, port: source.port ?? prepared.port };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
@@ -75,28 +98,29 @@ async function deployFolder(
   const build =
     (logins: Login[]): Job =>
     (node, options) =>
-      runJob(node, 'deployArchive', { app, port, logins }, { ...options, archive: upload(node, packed, context) });
+      runJob(node, 'deployArchive', { ...input, logins }, { ...options, archive: upload(node, packed, context) });
   return await withLogins(run, { images, findRefused }, context, (logins, onPulled) =>
-    release(run, request, build(logins), onPulled),
+    release(run, { ...request, prepared }, build(logins), onPulled),
   );
 }
 
-async function release(run: Run, { app, context }: Deploy, job: Job, onImage?: () => void): Promise<Released> {
-  const warnings = new Set<string>();
+async function release(run: Run, request: Request, job: Job, onImage?: () => void): Promise<Released> {
+  const { app, context, warnings, prepared } = request;
   const onEvent = (event: Progress): void => {
     if (event.event === 'output') context.write(`${event.text}\n`);
-    if (event.event === 'warning') context.write(`Warning: ${event.text}\n`);
-    if (event.event === 'warning') warnings.add(event.text);
+    if (event.event === 'warning') warn(request, event.text);
     // The upload is reported from here, with its size.
     if (event.event !== 'step' || event.step === 'upload') return;
     if (event.step === 'copy') onImage?.();
     context.report(event.text, FRACTIONS[event.step]);
   };
-  const { version } = await withQuorum(run, () =>
-    onOneAgent(run, async (node) => {
+  const { version, old } = await withQuorum(run, () =>
+    onOneAgent(run, async (node, status) => {
       try {
-        await ensureApp(node, app, run.signal);
-        return await runChange(run, onEvent, (options) => job(node, options));
+        const old = await ensureApp(node, app, run.signal);
+        if (prepared !== undefined) checkBuilder(status, old, prepared, (text) => warn(request, text));
+        if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context);
+        return { old, ...(await runChange(run, onEvent, (options) => job(node, options))) };
       } catch (error) {
         throw explain(error, app, node);
       }
@@ -105,21 +129,26 @@ async function release(run: Run, { app, context }: Deploy, job: Job, onImage?: (
   // The app is released, so neither a cancel nor a failure here ends the deploy.
   const scale = (await readApp(untilDestroyed(run), app).catch(() => undefined))?.scale ?? { web: 1 };
   const hasOnlyWorkers = scale['web'] === undefined && Object.values(scale).some((count) => count > 0);
+  const rotation = rotationOf(scale['web'] ?? 0, old?.settings?.stickySessions === true, prepared?.stickyLibrary);
   return {
     release: version,
+    ...(rotation !== undefined && old?.scale['web'] === undefined && { rotation }),
     ...(hasOnlyWorkers ? { hasOnlyWorkers } : (scale['web'] ?? 0) === 0 ? { isScaledToZero: true } : {}),
     ...(warnings.size === 0 ? {} : { warnings: [...warnings] }),
   };
 }
 
-async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal): Promise<void> {
-  const exists = async (): Promise<boolean> =>
-    (await callAgent(node, 'apps', {}, signal)).apps.some(({ name }) => name === app);
-  if (await exists()) return;
+/** Resolves with the app if it existed. */
+async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal): Promise<App | undefined> {
+  const find = async (): Promise<App | undefined> =>
+    (await callAgent(node, 'apps', {}, signal)).apps.find(({ name }) => name === app);
+  const found = await find();
+  if (found !== undefined) return found;
   await callAgent(node, 'createApp', { app }, signal).catch(async (error: unknown) => {
     // Another deploy may have been faster.
-    if (!failedWith(error, 'taken') || !(await exists())) throw error;
+    if (!failedWith(error, 'taken') || (await find()) === undefined) throw error;
   });
+  return undefined;
 }
 
 function explain(error: unknown, app: string, node: NodeConnection): unknown {

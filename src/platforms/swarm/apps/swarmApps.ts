@@ -62,7 +62,11 @@ export const swarmApps: PlatformApps = {
     for (const [key, value] of Object.entries(values)) {
       refuse(rules.configKeyProblem(key) ?? (value === null ? undefined : rules.configValueProblem(value, key)));
     }
-    return (run) => changeApp(run, 'setConfig', { app, values }).then(() => undefined);
+    return async (run) => {
+      const warnings = new Set<string>();
+      await changeApp(run, 'setConfig', { app, values }, (text) => warnings.add(text));
+      return [...warnings].join(' ') || undefined;
+    };
   },
 
   addDomain: (app, domain) => async (run) => {
@@ -128,9 +132,11 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
   run: Run,
   name: Name,
   input: Input<Name>,
+  onWarning?: (text: string) => void,
 ): Promise<void> {
   const onEvent = (event: Progress): void => {
     if (event.event === 'step') run.report(event.text);
+    if (event.event === 'warning') onWarning?.(event.text);
     if (event.event === 'warning') run.log.warn(`${run.clusterId}: ${event.text}`);
   };
   await withQuorum(run, () =>

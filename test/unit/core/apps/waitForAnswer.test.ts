@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { isGoodAnswer } from '../../../../src/core/apps/deployNotes';
 import { waitForAnswer } from '../../../../src/core/apps/waitForAnswer';
 import type { HttpRequest } from '../../../../src/core/ports/nodeConnection';
 import { runOnNodes } from '../../../nodesRun';
@@ -16,13 +17,29 @@ async function isAnswering(statusOf: (path: string, host?: string) => number): P
     request: ({ path, headers }: HttpRequest) =>
       Promise.resolve({ status: statusOf(path, headers?.['host']), headers: {}, body: '' }),
   };
-  return await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com');
+  return isGoodAnswer(
+    await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com'),
+  );
 }
 
 describe('The first answer of a deployed app', () => {
   it('An app that the routers do not know, as without EXPOSE, is not reported as running', async () => {
     assert.equal(await isAnswering((path) => (path.startsWith('/health-check') ? 200 : 404)), false);
     assert.equal(await isAnswering(() => 503), false);
+  });
+
+  it('An app that answers with 500 is reported as running only if that ends', async () => {
+    let answers = 0;
+    assert.equal(await isAnswering(() => 500), false);
+    assert.equal(await isAnswering(() => (++answers > 3 ? 200 : 500)), true);
+  });
+
+  it('A steady error is reported within seconds', async () => {
+    const clock = new FakeClock();
+    const start = clock.now();
+    const { run } = runOnNodes(() => [], { clock });
+    assert.equal(await waitForAnswer(run, 'shop.example.com', () => Promise.resolve({ status: 503 })), 503);
+    assert.ok(clock.now() - start < 15_000);
   });
 
   it("A router's redirect to HTTPS is not the app's answer", async () => {

@@ -75,7 +75,14 @@ describe('A build on a node', () => {
 
   /** Builds while the registry has the address 10.0.0.1. Resolves with the released images. */
   async function build(report: (message: string) => void = () => undefined): Promise<string[]> {
-    const folder = { files: 1, bytes: 1, names: [], ignored: [], open: () => Readable.from(['x']) };
+    const folder = {
+      files: 1,
+      bytes: 1,
+      names: [],
+      ignored: [],
+      findDatabases: () => Promise.resolve([]),
+      open: () => Readable.from(['x']),
+    };
     const released: string[] = [];
     const { etcdKeys } = harness.world.cluster;
     etcdKeys.set(REGISTRY, '10.0.0.1');

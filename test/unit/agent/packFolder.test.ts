@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { after, describe, it } from 'node:test';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { packFolder } from '../../../src/agent/images/packFolder';
+import type { NodeStatus } from '../../../src/agent/protocol';
+import { findContext, fromContext } from '../../../src/core/apps/buildContext';
+import { checkBuilder } from '../../../src/platforms/swarm/apps/buildValues';
+
+type Files = Record<string, string | Buffer>;
+
+describe('A folder that is deployed', () => {
+  const root = mkdtempSync(path.join(os.tmpdir(), 'deis-pack-'));
+  after(() => rmSync(root, { recursive: true }));
+
+  function write(files: Files): string {
+    const folder = mkdtempSync(path.join(root, 'app-'));
+    for (const [name, content] of Object.entries({ '.git': '', ...files })) {
+      mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+      writeFileSync(path.join(folder, name), content);
+    }
+    return folder;
+  }
+
+  async function pack(files: Files, { dockerfile = 'FROM a', place = '' } = {}) {
+    const warnings: string[] = [];
+    const folder = write({ ...files, [`${place}Dockerfile`]: dockerfile });
+    const reader = folderReader.withDockerfile(`${place}Dockerfile`);
+    const { signal } = new AbortController();
+    return {
+      warnings,
+      ...(await packFolder(reader, { folder, dockerfile, place }, signal, (text) => warnings.push(text))),
+    };
+  }
+
+  it('gives the public values of its ignored .env files, and nothing else of them', async () => {
+    const { publicValues, packed, warnings } = await pack({
+      '.dockerignore': '.env*',
+      '.env': 'VITE_A=1\nexport VITE_B="\\$b"\nKEY="a\nVITE_INSIDE=secret"',
+      '.env.local': 'VITE_C="open',
+      '.env.production': Buffer.from('\uFEFFVITE_A=2\r\n', 'utf16le'),
+      '.env.development': 'VITE_A=3',
+    });
+    assert.deepEqual(publicValues, { VITE_A: '2', VITE_B: '\\$b' });
+    assert.deepEqual(packed.names, ['Dockerfile', '.dockerignore']);
+    assert.match(warnings.join(), /^No value of \.env\.local reaches the build\. Line 1 /);
+  });
+
+  it('is not built silently without its values by an old agent', async () => {
+    const warnings: string[] = [];
+    const check = async (arg: string, env: string): Promise<void> => {
+      const prepared = await pack({ '.env': env }, { dockerfile: `FROM a\nARG ${arg}` });
+      checkBuilder({ agent: { version: 1 } } as NodeStatus, undefined, prepared, (text) => warnings.push(text));
+    };
+    await assert.rejects(check('DEIS_PUBLIC_VALUES', 'VITE_A=1'), { remedy: 'updateNodes' });
+    await check('DEIS_PUBLIC_VALUES', 'A=1');
+    assert.equal(warnings.length, 0);
+    await check('VITE_A', 'VITE_A=1');
+    assert.match(warnings.join(), /VITE_A.*Update Nodes/);
+  });
+
+  it('warns of the SQLite files that are sent, whatever their names', async () => {
+    const data = 'SQLite format 3\0'.padEnd(4096);
+    const others = { 'Thumbs.db': ' '.repeat(512), 'old.db': data, '.dockerignore': 'old.db' };
+    assert.match(
+      (await pack({ 'a/store': data, 'db.sqlite3': '', ...others })).warnings.join(),
+      /: a\/store, db\.sqlite3\. /,
+    );
+  });
+
+  it('names the library that needs sticky sessions', async () => {
+    for (const [name, text, library] of [
+      ['server/package.json', '{"dependencies":{"socket.io":"4"}}', 'socket.io'],
+      ['package.json', '{"dependencies":{"socket.io-client":"4"}}', undefined],
+      ['node_modules/a/package.json', '{"dependencies":{"sockjs":"4"}}', undefined],
+      ['requirements/base.txt', '# streamlit\nFlask_SocketIO>=5', 'Flask_SocketIO'],
+      ['pyproject.toml', 'dependencies = ["streamlit[auth]"]', 'streamlit'],
+    ] as const)
+      assert.equal((await pack({ [name]: text })).stickyLibrary, library, name);
+  });
+
+  it('needs the folder above only if that has what the Dockerfile copies', async () => {
+    for (const [step, isNeeded] of [
+      ['COPY package.json yarn.lock ./', true],
+      ['COPY ["apps/web/package*.json", "./"]', true],
+      ['ADD ../../shared /shared', true],
+      ['RUN --mount=type=bind,source=yarn.lock,target=a true', true],
+      ['COPY . .\nWORKDIR /app/apps/web', true],
+      ['COPY package.json yarn.lock* ./', false],
+      ['COPY --from=a shared .', false],
+      ['COPY nowhere .', false],
+      ['COPY . .', false],
+    ] as const) {
+      const files = { 'package.json': '', 'yarn.lock': '', 'shared/a': '', 'apps/web/package.json': '' };
+      const top = write({ ...files, 'apps/web/Dockerfile': `FROM a\n${step}` });
+      const found = await findContext(folderReader, path.join(top, 'apps/web'));
+      assert.equal(found?.folder, isNeeded ? top : undefined, step);
+    }
+    const source = { kind: 'docker', folder: write({}), context: write({}) } as const;
+    await assert.rejects(fromContext(folderReader, source), /does not contain the Dockerfile/);
+  });
+
+  it("does not take the Procfile of a monorepo's other app", async () => {
+    const hasProcfile = async (files: Files) =>
+      (await pack(files, { place: 'web/' })).packed.names.includes('Procfile');
+    assert.equal(await hasProcfile({ Procfile: '' }), true);
+    assert.equal(await hasProcfile({ Procfile: '', Dockerfile: '' }), false);
+    assert.equal(await hasProcfile({ 'web/Procfile': '', Dockerfile: '' }), true);
+  });
+});

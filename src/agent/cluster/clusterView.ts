@@ -5,7 +5,7 @@ import { Member } from '../protocol';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { Changes, now, Queue, SECOND } from '../system/timing';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
-import { readState, State } from './records';
+import { readState, State, withLastReadable } from './records';
 
 const FILE = `${STATE_FOLDER}/known.json`;
 const READ_MS = 3 * SECOND;
@@ -84,7 +84,7 @@ export class ClusterView {
         const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
         this.#majorityAt = hasMajority(members) ? now() : -Infinity;
         this.#hasMissedRead = false;
-        await this.#keep({ nodeId, members, state });
+        await this.#keep({ nodeId, members, state: withLastReadable(state, this.#known.state) });
       } catch (error) {
         this.#hasMissedRead = true;
         if (!hasCode(error, 'noQuorum')) this.#majorityAt = -Infinity;

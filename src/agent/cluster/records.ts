@@ -38,6 +38,8 @@ const AppRecord = v.looseObject({
   formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
+  /** The Host header for the health path. It changes only when the web processes are replaced. */
+  checkHost: v.optional(v.string()),
   /** The lock. `id` is also that of the release being made, `tag` its new image. */
   change: v.optional(v.looseObject({ id: v.string(), node: v.string(), job: v.string(), tag: v.optional(v.string()) })),
 });
@@ -95,6 +97,8 @@ export const State = v.object({
   domains: v.array(DomainRecord),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
+  /** The names of the records that are damaged, or that only a newer agent understands. */
+  unreadable: v.optional(v.array(v.string())),
 });
 export type State = v.InferOutput<typeof State>;
 type AnyRecord =
@@ -117,6 +121,18 @@ const Build = v.object({
   releaseCommand: v.optional(v.string()),
   /** The image's own command must be process 1, as that of s6-overlay. */
   hasOwnInit: v.optional(v.boolean()),
+  /** The image's HEALTHCHECK, with durations in nanoseconds. Releases that version 1 of the agent made lack it. */
+  check: v.optional(
+    v.object({
+      command: v.array(v.string()),
+      interval: v.number(),
+      timeout: v.number(),
+      startPeriod: v.number(),
+      retries: v.number(),
+    }),
+  ),
+  /** The shell of a worker waits for all that its command has started. Releases that version 1 made lack it, and keep their processes. */
+  waitsForChildren: v.optional(v.boolean()),
 });
 export type Build = v.InferOutput<typeof Build>;
 
@@ -139,7 +155,23 @@ const releaseName = (id: string): string => `deis.release.${id}`;
 const domainName = (domain: string): string =>
   `deis.domain.${createHash('sha256').update(domain).digest('hex').slice(0, 40)}`;
 
-const recordOf = (config: v.InferOutput<typeof Config>): unknown => JSON.parse(config.Spec.Labels[RECORD] ?? 'null');
+function recordOf(config: v.InferOutput<typeof Config>): unknown {
+  try {
+    return JSON.parse(config.Spec.Labels[RECORD] ?? '');
+  } catch {
+    return undefined;
+  }
+}
+
+function parseRecord<T>(schema: v.GenericSchema<unknown, T>, config: v.InferOutput<typeof Config>): T {
+  const parsed = v.safeParse(schema, recordOf(config));
+  if (parsed.success) return parsed.output;
+  throw new AgentError(
+    'failed',
+    `The record ${config.Spec.Name} is damaged, or a newer agent wrote it. Update the extension, then run Update Nodes.`,
+  );
+}
+
 export const readConfig = (name: string) => readDocker(Config, `/configs/${name}`);
 
 /** False if the name is in use. */
@@ -161,11 +193,11 @@ export const createRecord = (name: string, record: AnyRecord): Promise<boolean> 
 export async function update<T>(name: string, schema: v.GenericSchema<unknown, T>, edit: (record: T) => T): Promise<T> {
   for (let tries = 1; ; tries++) {
     const config = await readConfig(name);
-    const old = v.parse(schema, recordOf(config));
+    const old = parseRecord(schema, config);
     const record = edit(old);
     if (record === old) return old;
     try {
-      const json = { ...config.Spec, Labels: { [RECORD]: JSON.stringify(record) } };
+      const json = { ...config.Spec, Labels: { ...config.Spec.Labels, [RECORD]: JSON.stringify(record) } };
       await tellDocker(`/configs/${config.ID}/update`, { query: { version: config.Version.Index }, json });
       return record;
     } catch (error) {
@@ -174,10 +206,12 @@ export async function update<T>(name: string, schema: v.GenericSchema<unknown, T
   }
 }
 
-export async function readState(idleMs = 10_000): Promise<State> {
-  const configs = await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
+export const readState = async (idleMs = 10_000): Promise<State> =>
+  parseState(await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs }));
+
+export function parseState(configs: v.InferOutput<typeof Config>[]): State {
   const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
-  return {
+  const state = {
     turn: records.find((record) => v.is(TurnRecord, record)),
     mover: records.find((record) => v.is(MoverRecord, record)),
     cluster: records.find((record) => v.is(ClusterRecord, record)),
@@ -186,6 +220,29 @@ export async function readState(idleMs = 10_000): Promise<State> {
     domains: records.filter((record) => v.is(DomainRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),
+  };
+  const read = new Set<unknown>(Object.values(state).flat().filter(Boolean));
+  return { ...state, unreadable: configs.flatMap(({ Spec }, index) => (read.has(records[index]) ? [] : Spec.Name)) };
+}
+
+/** An unreadable record may refer to any service, domain, release, image or certificate. Remove what seems unused only if this holds. */
+export const isUnderstood = ({ unreadable = [] }: State): boolean => unreadable.length === 0;
+
+/** Puts the last readable version in the place of each unreadable record, so that routers keep serving its app. */
+export function withLastReadable(state: State, last: State): State {
+  if (isUnderstood(state)) return state;
+  const isUnreadable = (name: string): boolean => state.unreadable?.includes(name) === true;
+  const { certificates = [] } = state;
+  const certified = new Set(certificates.map(({ domain }) => domain));
+  return {
+    ...state,
+    // These three are never removed.
+    cluster: state.cluster ?? last.cluster,
+    git: state.git ?? last.git,
+    https: state.https ?? last.https,
+    apps: [...state.apps, ...last.apps.filter(({ name }) => isUnreadable(appName(name)))],
+    domains: [...state.domains, ...last.domains.filter(({ domain }) => isUnreadable(domainName(domain)))],
+    certificates: [...certificates, ...(last.certificates ?? []).filter(({ domain }) => !certified.has(domain))],
   };
 }
 
@@ -246,7 +303,7 @@ export const createAppRecord = (name: string): Promise<boolean> =>
   createRecord(appName(name), { kind: 'app', name, releases: [], configNames: [], scale: {}, restarts: {} });
 
 export const readApp = async (app: string): Promise<AppRecord> =>
-  v.parse(AppRecord, recordOf(await readConfig(appName(app)).catch(explainMissing(app))));
+  parseRecord(AppRecord, await readConfig(appName(app)).catch(explainMissing(app)));
 
 export const updateApp = (app: string, edit: (record: AppRecord) => AppRecord): Promise<AppRecord> =>
   update(appName(app), AppRecord, edit).catch(explainMissing(app));
@@ -256,13 +313,13 @@ export const removeAppRecord = (app: string): Promise<void> => removeFromDocker(
 /** Returns the app that has the domain afterwards. */
 export async function claimDomain(domain: string, app: string): Promise<string> {
   if (await createRecord(domainName(domain), { kind: 'domain', domain, app })) return app;
-  return v.parse(DomainRecord, recordOf(await readConfig(domainName(domain)))).app;
+  return parseRecord(DomainRecord, await readConfig(domainName(domain))).app;
 }
 
 /** Leaves a domain that is another app's. */
 export async function releaseDomain(domain: string, app: string): Promise<void> {
   const config = await readConfig(domainName(domain)).catch(ignoreMissing);
-  if (config !== undefined && v.parse(DomainRecord, recordOf(config)).app === app)
+  if (config !== undefined && parseRecord(DomainRecord, config).app === app)
     await removeFromDocker(`/configs/${config.ID}`);
 }
 
@@ -281,7 +338,9 @@ export async function removeUnusedReleases(app?: string): Promise<void> {
   // In this order: a release is stored only after its id is in its app's record.
   const label = [app === undefined ? RELEASE : `${RELEASE}=${app}`];
   const stored = await readDocker(v.array(Config), '/configs', { filters: { label } });
-  const used = (await readState()).apps.flatMap(({ releases, change }) => [
+  const state = await readState();
+  if (!isUnderstood(state)) return;
+  const used = state.apps.flatMap(({ releases, change }) => [
     ...releases.filter(({ tag }, index) => index === 0 || tag !== undefined),
     ...(change === undefined ? [] : [change]),
   ]);

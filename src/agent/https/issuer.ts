@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { ClusterView } from '../cluster/clusterView';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { askPeer, type Peers } from '../cluster/peers';
-import { readState } from '../cluster/records';
+import { isUnderstood, readState } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { messageOf } from '../errors';
 import { allHosts } from '../routing/routes';
@@ -82,7 +82,8 @@ export class Issuer {
     const isForgotten = isForgettable(record, Date.now());
     if (this.#busy.has(domain) || (issued === undefined && !isForgotten)) return;
     // The view may be some seconds old.
-    if (allHosts(await readState()).includes(domain)) return;
+    const state = await readState();
+    if (!isUnderstood(state) || allHosts(state).includes(domain)) return;
     if (isForgotten) await removeCertificateRecord(domain);
     else await updateCertificate(domain, (old) => ({ ...old, issued: undefined }));
     await this.#writes.run(removeUnusedPems);

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
-import { Config, create, createRecord, readConfig, readState, update } from '../cluster/records';
+import { Config, create, createRecord, isUnderstood, readConfig, readState, update } from '../cluster/records';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
 
 const ACCOUNT_NAME = 'deis.https';
@@ -50,7 +50,9 @@ export async function readPem(id: string): Promise<string | undefined> {
 
 export async function removeUnusedPems(): Promise<void> {
   const stored = await readDocker(v.array(Config), '/configs', { filters: { label: [PEM_LABEL] } });
-  const { certificates = [] } = await readState();
+  const state = await readState();
+  if (!isUnderstood(state)) return;
+  const { certificates = [] } = state;
   const used = new Set(certificates.map(({ issued }) => issued && pemName(issued.id)));
   for (const { ID, Spec } of stored) if (!used.has(Spec.Name)) await removeFromDocker(`/configs/${ID}`);
 }

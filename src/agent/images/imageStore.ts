@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
-import { readState, type State } from '../cluster/records';
+import { isUnderstood, readState, type State } from '../cluster/records';
 import { tellDocker } from '../docker/api';
 import { listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';
@@ -72,9 +72,10 @@ export class ImageStore {
         this.stored = new Set(await listStoredTags());
         if (!this.#view.hasQuorum) return;
         // Only a fresh read may decide what is removed.
-        const { kept, current } = wantedTags(await readState());
+        const state = await readState();
+        const { kept, current } = wantedTags(state);
         const unpacked = await listTags(REPOSITORY);
-        await this.#removeOthers(kept, unpacked);
+        if (isUnderstood(state)) await this.#removeOthers(kept, unpacked);
         await this.#copyMissing(kept);
         for (const tag of current) if (!unpacked.includes(tag)) await this.#unpack(tag);
         this.#synced = { wanted, at: now() };

@@ -8,6 +8,7 @@ import {
   removeAppRecord,
   removeUnusedReleases,
   storeClusterDomain,
+  updateApp,
 } from '../cluster/records';
 import { AgentError, hasCode } from '../errors';
 import type { Input } from '../protocol';
@@ -19,6 +20,10 @@ import { removeServices } from './services';
 
 const domainTaken = (domain: string, owner: string): AgentError =>
   new AgentError('taken', `${domain} belongs to the app ${owner}. Remove it there first.`);
+
+function ignoreMissingApp(error: unknown): void {
+  if (!hasCode(error, 'notFound')) throw error;
+}
 
 export async function createApp({ peers }: Agent, app: string): Promise<void> {
   const state = await readState();
@@ -36,9 +41,7 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
     for (const { domain, app: owner } of (await readState()).domains)
       if (owner === app) await releaseDomain(domain, app);
     await removeAppRecord(app);
-  }).catch((error: unknown) => {
-    if (!hasCode(error, 'notFound')) throw error;
-  });
+  }).catch(ignoreMissingApp);
   await removeUnusedReleases(app);
   await waitForRouters(agent.peers, app, ({ hosts }) => hosts.length === 0);
 }
@@ -61,6 +64,11 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
 
 export async function removeDomain({ peers }: Agent, { app, domain }: Input<'removeDomain'>): Promise<void> {
   await releaseDomain(domain, app);
+  await updateApp(app, (record) =>
+    record.settings?.primaryDomain === domain
+      ? { ...record, settings: { ...record.settings, primaryDomain: null } }
+      : record,
+  ).catch(ignoreMissingApp);
   await waitForRouters(
     peers,
     app,

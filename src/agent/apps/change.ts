@@ -18,8 +18,9 @@ import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Job } from '../job';
 import { waitForRouters } from '../routing/waitForRouters';
-import { LIMITS } from '../rules';
 import { log, now, SECOND, sleep } from '../system/timing';
+import { forAllAgents, withCheckHost } from './healthOfRelease';
+import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
@@ -105,8 +106,9 @@ export async function changeApp(
     const wanted = await prepare({ id, old, data: await patiently(() => readRelease(old.releases[0])), edit });
     if (wanted === undefined) return old;
 
-    const { app, data } = wanted;
-    const startSeconds = request.startSeconds ?? Number(data.config['START_SECONDS'] ?? LIMITS.startSeconds.default);
+    const app = withCheckHost(agent.view.known.state, old, wanted.app);
+    const data = what === 'deploy' ? forAllAgents(agent, job, wanted.data) : wanted.data;
+    const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       await runReleaseCommand(job, data);

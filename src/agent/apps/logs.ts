@@ -7,7 +7,7 @@ import type { Job } from '../job';
 import { LogLine, type Input } from '../protocol';
 import { jsonLines } from '../system/lines';
 import { SECOND, sleep } from '../system/timing';
-import type { LogQuery } from './ownLogs';
+import { logTime, type LogQuery } from './ownLogs';
 
 async function* nodeLines(
   { view }: Agent,
@@ -52,7 +52,7 @@ export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: I
     return job.drained();
   };
 
-  const start = new Date().toISOString().replace('Z', '000000Z');
+  const start = logTime(Date.now());
   const warn = (address: string): void =>
     job.send({ event: 'warning', text: `The logs of the node ${address} are missing: it did not answer.` });
   // Following begins at `start`, so later lines would come twice.

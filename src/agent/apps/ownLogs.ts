@@ -1,11 +1,16 @@
 import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
+import { describeIncident } from '../../core/model/incidents';
 import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
-import { AppName, type LogLine } from '../protocol';
+import { readCheckOutput } from '../health/checkOutput';
+import type { Incidents } from '../incidents';
+import { AppName, type Incident, type LogLine } from '../protocol';
 import { SECOND, sleep } from '../system/timing';
 
 const Time = v.pipe(v.string(), v.regex(/^[\d-]{10}T[\d:]{8}\.\d{9}Z$/));
+
+export const logTime = (at: number): string => new Date(at).toISOString().replace('Z', '000000Z');
 
 /** With `after`, new lines are followed. Else each container gives its last `lines`. */
 export const LogQuery = v.object({
@@ -14,6 +19,8 @@ export const LogQuery = v.object({
   id: v.optional(v.string()),
   lines: v.optional(v.pipe(v.string(), v.digits())),
   after: v.optional(Time),
+  /** Gives the output of the container's last health check instead. */
+  only: v.optional(v.literal('check')),
 });
 export type LogQuery = v.InferOutput<typeof LogQuery>;
 
@@ -22,11 +29,16 @@ type Send = (line?: LogLine) => Promise<void>;
 
 async function sendContainer(
   container: ListedContainer,
-  { lines = 'all', after }: LogQuery,
+  { lines = 'all', after, only }: LogQuery,
   signal: AbortSignal,
   send: Send,
 ): Promise<void> {
   const { type, number, version } = describeProcess(container);
+  if (only === 'check') {
+    for (const text of await readCheckOutput(container.Id))
+      await send({ time: logTime(Date.now()), process: `${type}.${number}`, version, text });
+    return;
+  }
   const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
   const query = { stdout: true, stderr: true, timestamps: true, ...range };
   const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, signal });
@@ -37,8 +49,19 @@ async function sendContainer(
   }
 }
 
+async function sendIncident({ id, type, number, version, kind, at, detail }: Incident, send: Send): Promise<void> {
+  const output = kind === 'unhealthy' ? await readCheckOutput(id) : [];
+  for (const text of [...output, `${describeIncident(kind)}: ${detail}`])
+    await send({ time: logTime(at), process: `${type}.${number}`, version, text: `[deis] ${text}` });
+}
+
 /** Sends the logs of an app's containers on this node, ended ones among them. Swarm's own logs would wait for dead nodes. */
-export async function sendOwnLogs(query: LogQuery, signal: AbortSignal, send: Send): Promise<void> {
+export async function sendOwnLogs(
+  incidents: Incidents,
+  query: LogQuery,
+  signal: AbortSignal,
+  send: Send,
+): Promise<void> {
   setMaxListeners(0, signal);
   const seen = new Set<string>();
   for (;;) {
@@ -47,6 +70,14 @@ export async function sendOwnLogs(query: LogQuery, signal: AbortSignal, send: Se
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.
     const sent = Promise.allSettled(added.map((container) => sendContainer(container, query, signal, send)));
+    for (const incident of query.only === undefined ? incidents.list : []) {
+      const { app, id, kind, at } = incident;
+      // A failed deploy asks for one container, and names its exit code itself.
+      const isAsked = query.id === undefined ? app === query.app : id === query.id && kind !== 'crashed';
+      if (!isAsked || logTime(at) <= (query.after ?? '') || seen.has(`${id} ${kind}`)) continue;
+      seen.add(`${id} ${kind}`);
+      await sendIncident(incident, send);
+    }
     if (query.after === undefined) {
       await sent;
       return;

@@ -3,6 +3,7 @@ import { joinNames } from '../../core/model/joinNames';
 import type { AppRecord, Build, ReleaseData, ReleaseEntry } from '../cluster/records';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
+import { imageCheck } from '../health/checkSpec';
 import type { Source } from '../images/builder';
 import { tagOf } from '../images/registry';
 import { configValueProblem, DEFAULT_PORT, FIRST_WEB_PROCESSES, LIMITS } from '../rules';
@@ -37,7 +38,15 @@ export function describeBuild(
     warnings.push(
       `The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`,
     );
-  const build = { tag: tagOf(image.Id), port: port ?? DEFAULT_PORT, stopSignal: StopSignal, commands, releaseCommand };
+  const build = {
+    tag: tagOf(image.Id),
+    port: port ?? DEFAULT_PORT,
+    stopSignal: StopSignal,
+    commands,
+    releaseCommand,
+    check: imageCheck(image.Config),
+    waitsForChildren: true,
+  };
   return { build: { ...build, ...(Entrypoint[0] === '/init' && { hasOwnInit: true }) }, warnings };
 }
 

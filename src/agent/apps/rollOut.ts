@@ -4,9 +4,10 @@ import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import type { Job } from '../job';
+import type { LogLine } from '../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { readLastLines } from './logs';
-import { portOf, type ServiceTarget } from './serviceSpec';
+import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
 const LAST_LINES = 30;
@@ -96,7 +97,7 @@ export async function rollOut(
   const excused = new Set(
     (await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id),
   );
-  const unhealthy = async (reason: string, task?: Task): Promise<AgentError> => {
+  const unhealthy = async (reason: string, task?: Task, checkOutput: LogLine[] = []): Promise<AgentError> => {
     const lines =
       task === undefined || task.containerId === ''
         ? []
@@ -106,7 +107,7 @@ export async function rollOut(
     return new AgentError(
       'unhealthy',
       `${reason} ${outcome}`,
-      lines.map(({ text }) => text),
+      [...lines, ...checkOutput].map(({ text }) => text),
     );
   };
 
@@ -132,6 +133,14 @@ export async function rollOut(
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {
+      const query = { app: app.name, id: slow.containerId, only: 'check' } as const;
+      const output = checkOf(app, data) === undefined ? [] : await readLastLines(agent, query, LAST_LINES);
+      if (output.length > 0)
+        throw await unhealthy(
+          `A new web process did not pass its health check within ${startSeconds} s. Fix the app, or change the check in App Settings.`,
+          slow,
+          output,
+        );
       const port = portOf(data.config, data.build);
       const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port. If it needs longer, set START_SECONDS.`;
       throw await unhealthy(

@@ -1,11 +1,9 @@
-import type { Build, ReleaseData } from '../cluster/records';
-import { LABEL } from '../docker/containers';
+import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
+import { BUSYBOX, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
+import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
+import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../images/registry';
 import { LIMITS } from '../rules';
-
-/** Docker counts in nanoseconds. */
-const SECONDS = 1e9;
-const BUSYBOX = '/.deis/busybox';
 
 /** The node's static busybox checks health and stands in for a missing shell, so an image needs no tool of its own. */
 export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
@@ -18,6 +16,9 @@ export interface ServiceTarget {
   readonly count: number;
   readonly version: number;
   readonly generation: string;
+  readonly choices: Pick<AppRecord, 'settings' | 'checkHost'>;
+  /** Longer than usual in a crash loop. */
+  readonly restartSeconds?: number;
 }
 
 /** Takes the place of the image's entry point. */
@@ -30,36 +31,39 @@ export const shellCommand = (command: string): string[] => [
  * Debian's sh passes no signal on, and its end would kill the command. So init signals the whole group, and the trap makes the shell
  * wait for the command.
  */
-const procfileCommand = (command: string): string[] => shellCommand(`trap exit INT QUIT TERM; ${command}`);
-const SIGNAL_GROUP = 'TINI_KILL_PROCESS_GROUP=1';
+const procfileCommand = (command: string, onSignal: string): string[] =>
+  shellCommand(`trap ${onSignal} INT QUIT TERM; ${command}`);
+/** npm ends before the program that it has started. For web processes, `stopProcess` does the waiting. */
+const WAIT_FOR_CHILDREN = `'while kill -0 -1 2> /dev/null; do ${BUSYBOX} sleep 1; done; exit'`;
 
 export const portOf = (config: ReleaseData['config'], build: Build): number => Number(config['PORT'] ?? build.port);
 
 export const environment = (config: ReleaseData['config'], build: Build): string[] =>
   Object.entries({ ...config, PORT: portOf(config, build) }).map(([key, value]) => `${key}=${value}`);
 
-/** Matches a line of /proc/net/tcp or tcp6 for a socket that listens on `port`, unless only on the loopback. */
-export function listeningPattern(port: number): string {
-  const hex = port.toString(16).toUpperCase().padStart(4, '0');
-  return `^ *[0-9]+: (0+|(0{16}FFFF0000)?[0-9A-F]{6}([^7].|7[^F])):${hex} [0-9A-F:]+ 0A `;
+/** The check that web processes must pass, besides listening. */
+export function checkOf(app: ServiceTarget['choices'], { config, build }: ReleaseData): Check | undefined {
+  const { healthCheck } = settingsOf(app);
+  if (build === undefined || healthCheck === 'off') return undefined;
+  return healthCheck === 'image'
+    ? build.check
+    : pathCheck(portOf(config, build), healthCheck, app.checkHost ?? 'localhost');
 }
 
-function webSettings(port: number) {
-  return {
-    // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
-    StopSignal: 'SIGCONT',
-    StopGracePeriod: 40 * SECONDS,
-    // No request is made: an app may answer / with 404, and its errors are no reason to stop it.
-    Healthcheck: {
-      Test: ['CMD', BUSYBOX, 'grep', '-Eqs', listeningPattern(port), '/proc/net/tcp', '/proc/net/tcp6'],
-      StartPeriod: LIMITS.startSeconds.most * SECONDS,
-      StartInterval: SECONDS / 2,
-      Interval: 30 * SECONDS,
-      Timeout: 20 * SECONDS,
-      Retries: 3,
-    },
-  };
+/** How long a new web process may take to listen and to pass `check`. */
+export function startSecondsOf(config: ReleaseData['config'], check: Check | undefined): number {
+  const { default: usual, most } = LIMITS.startSeconds;
+  // Docker itself would call the process unhealthy after this time.
+  const allowed = check === undefined ? 0 : Math.ceil((check.startPeriod + check.interval * check.retries) / SECONDS);
+  return Number(config['START_SECONDS'] ?? Math.min(Math.max(usual, allowed), most));
 }
+
+const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config']) => ({
+  // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
+  StopSignal: 'SIGCONT',
+  StopGracePeriod: 40 * SECONDS,
+  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check)),
+});
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
 const WORKER_SETTINGS = {
@@ -74,9 +78,12 @@ const WORKER_SETTINGS = {
 
 /** The same input must give the same task template: then a return to the old release leaves its processes alone. */
 export function serviceSpec(target: ServiceTarget, config: ReleaseData['config'], build: Build) {
-  const { name, app, type, count, version, generation } = target;
+  const { name, app, type, count, version, generation, choices, restartSeconds = RESTART_SECONDS } = target;
   const isWeb = type === 'web';
   const port = portOf(config, build);
+  const check = isWeb ? checkOf(choices, { config, build }) : undefined;
+  const { memoryMb } = settingsOf(choices);
+  const onSignal = !isWeb && build.waitsForChildren === true ? WAIT_FOR_CHILDREN : 'exit';
   const command = build.commands[type];
   const isListed = typeof command === 'string';
   const labels = {
@@ -95,23 +102,29 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
     // A few at a time find empty nodes and don't starve them. `rollOut` judges failures itself.
     UpdateConfig: {
       Parallelism: Math.max(2, Math.ceil(count / 4)),
-      Order: 'start-first',
+      // In a crash loop no successor gets healthy, and Swarm would go on restarting both it and its predecessor.
+      Order: restartSeconds > RESTART_SECONDS ? 'stop-first' : 'start-first',
       FailureAction: 'continue',
       Monitor: SECONDS,
     },
     TaskTemplate: {
-      RestartPolicy: { Condition: 'any', Delay: 2 * SECONDS },
+      RestartPolicy: { Condition: 'any', Delay: restartSeconds * SECONDS },
+      ...(memoryMb !== null && { Resources: { Limits: { MemoryBytes: memoryMb * 2 ** 20 } } }),
       ContainerSpec: {
         Image: imageName(build.tag),
-        Labels: { ...labels, ...(isWeb && { [LABEL.stopSignal]: build.stopSignal }) },
-        ...(isListed && { Command: procfileCommand(command) }),
+        Labels: {
+          ...labels,
+          ...(isWeb && { [LABEL.stopSignal]: build.stopSignal }),
+          ...(check && { [LABEL.checkRetries]: `${check.retries}` }),
+        },
+        ...(isListed && { Command: procfileCommand(command, onSignal) }),
         // Swarm reads each value as a Go template.
         Env: [...environment(config, build), ...(isListed ? [SIGNAL_GROUP] : [])].map((entry) =>
           entry.replaceAll('{{', '{{"{{"}}'),
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT],
-        ...(isWeb ? webSettings(port) : WORKER_SETTINGS),
+        ...(isWeb ? webSettings(port, check, config) : WORKER_SETTINGS),
       },
     },
   };

@@ -1,14 +1,19 @@
 import * as v from 'valibot';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
-import { LABEL } from '../docker/containers';
+import { LABEL, NANOSECONDS } from '../docker/containers';
 import { serviceSpec, type ServiceTarget } from './serviceSpec';
 
 const Service = v.pipe(
   v.object({
     ID: v.string(),
     Version,
-    Spec: v.object({ Name: v.string(), Labels, Mode: v.object({ Replicated: v.object({ Replicas: v.number() }) }) }),
+    Spec: v.object({
+      Name: v.string(),
+      Labels,
+      Mode: v.object({ Replicated: v.object({ Replicas: v.number() }) }),
+      TaskTemplate: v.object({ RestartPolicy: v.optional(v.object({ Delay: v.optional(v.number(), 0) }), {}) }),
+    }),
   }),
   v.transform(({ ID, Version: { Index }, Spec }) => ({
     id: ID,
@@ -17,6 +22,8 @@ const Service = v.pipe(
     app: Spec.Labels[LABEL.app] ?? '',
     generation: Spec.Labels[LABEL.generation],
     count: Spec.Mode.Replicated.Replicas,
+    restartSeconds: Spec.TaskTemplate.RestartPolicy.Delay / NANOSECONDS,
+    writtenAt: Number(Spec.Labels[LABEL.writtenAt] ?? 0),
   })),
 );
 export type Service = v.InferOutput<typeof Service>;
@@ -65,7 +72,14 @@ export const listTasks = (filters: Record<string, readonly string[]>): Promise<T
 export const removeService = ({ id }: Service): Promise<void> => removeFromDocker(`/services/${id}`);
 
 /** The services that a record asks for. A type without processes has none. */
-export function serviceTargets({ name: app, releases: [release], scale, restarts }: AppRecord): ServiceTarget[] {
+export function serviceTargets({
+  name: app,
+  releases: [release],
+  scale,
+  restarts,
+  settings,
+  checkHost,
+}: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
   return Object.entries(scale)
@@ -78,6 +92,7 @@ export function serviceTargets({ name: app, releases: [release], scale, restarts
       count,
       version: release.version,
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
+      choices: { settings, checkHost },
     }));
 }
 

@@ -1,5 +1,12 @@
 import * as v from 'valibot';
-import { Labels, readDocker } from './api';
+import { ignoreMissing, Labels, readDocker, tellDocker } from './api';
+
+/** In one second. Docker gives durations in them. */
+export const NANOSECONDS = 1e9;
+/** Where every container has the node's BusyBox. */
+export const BUSYBOX = '/.deis/busybox';
+/** Makes Docker's init signal a command and all that it has started. */
+export const SIGNAL_GROUP = 'TINI_KILL_PROCESS_GROUP=1';
 
 /** Our labels on services and containers. */
 export const LABEL = {
@@ -11,6 +18,8 @@ export const LABEL = {
   writtenAt: 'deis.written-at',
   /** The signal that really stops a web process. */
   stopSignal: 'deis.stop-signal',
+  /** On a process with a health check of its app: how many failures in a row count. */
+  checkRetries: 'deis.check-retries',
   /** On a one-off container: the id of the process that waits for it. */
   owner: 'deis.owner',
 } as const;
@@ -29,7 +38,29 @@ export type ListedContainer = v.InferOutput<typeof Listed>;
 export const listContainers = (labels: readonly string[], { all = false } = {}): Promise<ListedContainer[]> =>
   readDocker(v.array(Listed), '/containers/json', { query: { all }, filters: { label: labels }, idleMs: 4_000 });
 
-export function describeProcess({ Labels: labels }: ListedContainer) {
+const Inspected = v.object({
+  State: v.object({
+    Pid: v.number(),
+    Health: v.nullish(
+      v.object({
+        FailingStreak: v.number(),
+        Log: v.nullish(v.array(v.object({ ExitCode: v.number(), Output: v.string() })), []),
+      }),
+    ),
+  }),
+  Config: v.object({ Env: v.nullish(v.array(v.string()), []) }),
+  HostConfig: v.object({ Init: v.nullish(v.boolean()) }),
+});
+
+/** Undefined if it has been removed. */
+export const inspectContainer = (id: string): Promise<v.InferOutput<typeof Inspected> | undefined> =>
+  readDocker(Inspected, `/containers/${id}/json`, { idleMs: 4_000 }).catch(ignoreMissing);
+
+/** Does nothing if the container has ended by itself. */
+export const signalContainer = (id: string, signal: string): Promise<void> =>
+  tellDocker(`/containers/${id}/kill`, { query: { signal } }).catch(() => undefined);
+
+export function describeProcess({ Labels: labels }: Pick<ListedContainer, 'Labels'>) {
   return {
     app: labels[LABEL.app] ?? '',
     type: labels[LABEL.type] ?? '',

@@ -8,6 +8,9 @@ const Keys = v.pipe(
   v.transform((record) => Object.keys(record)),
 );
 
+/** Zero stands for Docker's default. */
+const OrZero = v.optional(v.number(), 0);
+
 const Image = v.object({
   Id: v.string(),
   Size: v.number(),
@@ -18,6 +21,16 @@ const Image = v.object({
     ExposedPorts: Keys,
     Volumes: Keys,
     StopSignal: v.optional(v.string(), 'SIGTERM'),
+    Shell: v.nullish(v.array(v.string())),
+    Healthcheck: v.nullish(
+      v.object({
+        Test: v.nullish(v.array(v.string()), []),
+        Interval: OrZero,
+        Timeout: OrZero,
+        StartPeriod: OrZero,
+        Retries: OrZero,
+      }),
+    ),
   }),
 });
 export type Image = v.InferOutput<typeof Image>;

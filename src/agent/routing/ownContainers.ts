@@ -1,6 +1,15 @@
 import * as v from 'valibot';
-import { Labels, openDocker, removeFromDocker, tellDocker } from '../docker/api';
-import { describeProcess, LABEL, listContainers, type ListedContainer } from '../docker/containers';
+import { Labels, openDocker, removeFromDocker } from '../docker/api';
+import {
+  describeProcess,
+  inspectContainer,
+  LABEL,
+  listContainers,
+  signalContainer,
+  type ListedContainer,
+} from '../docker/containers';
+import { stopProcess } from '../health/stopProcess';
+import type { Incidents } from '../incidents';
 import type { Container } from '../protocol';
 import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
@@ -9,6 +18,8 @@ import { Changes, log, MINUTE, SECOND } from '../system/timing';
 const DRAIN_MS = 10 * SECOND;
 /** For this part of that time a router that knows of no successor may still use the process. */
 const FALLBACK_MS = 6 * SECOND;
+/** A process that has failed its health check may hang, and its successor starts only when it has ended. */
+const UNHEALTHY_STOP_MS = 2 * SECOND;
 const SIGCONT = '18';
 /** Longer than a list may be under way. */
 const LISTED_MS = 10 * SECOND;
@@ -21,12 +32,8 @@ const Event = v.object({
   timeNano: v.number(),
 });
 
-/** Fails if the container has ended by itself. */
-const kill = (id: string, signal: string): Promise<void> =>
-  tellDocker(`/containers/${id}/kill`, { query: { signal } }).catch(() => undefined);
-
-/** `stoppingMs`: since Swarm began to stop it. */
-export function toContainer(listed: ListedContainer, stoppingMs: number | undefined): Container {
+/** `stoppingMs`: since Swarm began to stop it. `failures`: of its health check, in a row. */
+export function toContainer(listed: ListedContainer, stoppingMs: number | undefined, failures = 0): Container {
   const isHealthy = listed.Status.includes('(healthy)');
   const port = listed.Ports.find(({ PublicPort }) => PublicPort !== undefined)?.PublicPort;
   return {
@@ -34,6 +41,7 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
     ...describeProcess(listed),
     state: stoppingMs === undefined ? (isHealthy ? 'up' : 'starting') : 'stopping',
     port: isHealthy && (stoppingMs ?? 0) < FALLBACK_MS ? port : undefined,
+    ...(failures > 0 && { health: failures < Number(listed.Labels[LABEL.checkRetries]) ? 'missed' : 'failing' }),
   };
 }
 
@@ -46,12 +54,40 @@ export class OwnContainers {
   readonly hints = new Changes();
   /** By id: the time of the first signal, in milliseconds since the epoch. */
   readonly #stopping = new Map<string, number>();
+  /** By id: when it last met a memory limit. On cgroup v1, Docker says so of all containers that share the limit. */
+  readonly #outOfMemory = new Map<string, number>();
   /** By id: when it ended. */
   readonly #ended = new Map<string, number>();
+  /** The short ids of the processes with a health check of their app. */
+  #checked: string[] = [];
+  /** By short id: how many health checks in a row it has failed. */
+  #failures = new Map<string, number>();
+  readonly #incidents: Incidents;
   readonly #onChange: () => void;
 
-  constructor(onChange: () => void) {
+  constructor(incidents: Incidents, onChange: () => void) {
+    this.#incidents = incidents;
     this.#onChange = onChange;
+  }
+
+  failures(id: string): number {
+    return this.#failures.get(id.slice(0, 12)) ?? 0;
+  }
+
+  /** Apart from `refresh`, which routers wait for: Docker does not describe a container while it starts or stops it. */
+  async readFailures(): Promise<void> {
+    const failures = new Map<string, number>();
+    for (const id of this.#checked) {
+      const count = (await inspectContainer(id))?.State.Health?.FailingStreak ?? 0;
+      if (count > 0) failures.set(id, count);
+    }
+    if ([...failures].join() !== [...this.#failures].join()) this.hints.announce();
+    this.#failures = failures;
+  }
+
+  async replace(id: string): Promise<void> {
+    await signalContainer(id, 'SIGTERM');
+    setTimeout(() => void signalContainer(id, 'SIGKILL'), UNHEALTHY_STOP_MS);
   }
 
   async refresh(): Promise<void> {
@@ -61,9 +97,10 @@ export class OwnContainers {
     });
     this.dockerAnswers = true;
     const running = listed.filter(({ Id }) => !this.#ended.has(Id));
+    this.#checked = running.flatMap(({ Id, Labels: labels }) => (LABEL.checkRetries in labels ? Id.slice(0, 12) : []));
     const list = running.map((container) => {
       const since = this.#stopping.get(container.Id);
-      return toContainer(container, since === undefined ? undefined : Date.now() - since);
+      return toContainer(container, since === undefined ? undefined : Date.now() - since, this.failures(container.Id));
     });
     if (JSON.stringify(list) !== JSON.stringify(this.list)) {
       this.list = list;
@@ -74,7 +111,7 @@ export class OwnContainers {
       if (type !== 'web' || state !== 'up' || port !== undefined) continue;
       log(`A process of ${app} has no published port. Replacing it.`);
       this.replaced = [...this.replaced, id].slice(-MOST_REPLACED);
-      await kill(id, 'SIGKILL');
+      await signalContainer(id, 'SIGKILL');
     }
     await this.#removeEnded(listed);
   }
@@ -95,7 +132,7 @@ export class OwnContainers {
       query: { since: Math.floor((Date.now() - MINUTE) / SECOND) },
       filters: {
         type: ['container', 'config', 'node'],
-        event: ['start', 'kill', 'die', 'health_status', 'create', 'update', 'remove'],
+        event: ['start', 'kill', 'oom', 'die', 'health_status', 'create', 'update', 'remove'],
       },
       idleMs: 0,
     });
@@ -105,7 +142,10 @@ export class OwnContainers {
       if (Type !== 'container' || Actor.Attributes[LABEL.type] === undefined) continue;
       if (Action === 'kill' && !this.#stopping.has(Actor.ID)) this.#drain(Actor, timeNano / 1e6);
       if (Action === 'start') this.#ended.delete(Actor.ID);
+      if (Action === 'oom') this.#outOfMemory.set(Actor.ID, timeNano / 1e6);
       if (Action === 'die') {
+        if (!this.#stopping.has(Actor.ID)) this.#reportEnd(Actor, timeNano / 1e6);
+        this.#outOfMemory.delete(Actor.ID);
         this.#stopping.delete(Actor.ID);
         this.#ended.set(Actor.ID, timeNano / 1e6);
       }
@@ -113,10 +153,25 @@ export class OwnContainers {
     }
   }
 
+  #reportEnd({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): void {
+    const process = { id: ID.slice(0, 12), ...describeProcess({ Labels: Attributes }) };
+    if (this.#incidents.list.some(({ id, kind }) => id === process.id && kind !== 'processor')) return;
+    const exitCode = Attributes['exitCode'] ?? '0';
+    if (time - (this.#outOfMemory.get(ID) ?? 0) < 5 * SECOND)
+      this.#incidents.add(
+        process,
+        'outOfMemory',
+        'The process was killed. Look for a leak, or give the app more memory.',
+      );
+    // Some workers end on purpose after a number of jobs.
+    else if (exitCode !== '0' || process.type === 'web')
+      this.#incidents.add(process, 'crashed', `The process ended with exit code ${exitCode}.`);
+  }
+
   #drain({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): void {
     this.#stopping.set(ID, time);
     const signal = Attributes[LABEL.stopSignal];
     if (signal !== undefined && Attributes['signal'] === SIGCONT)
-      setTimeout(() => void kill(ID, signal), Math.max(0, time + DRAIN_MS - Date.now()));
+      setTimeout(() => void stopProcess(ID, signal), Math.max(0, time + DRAIN_MS - Date.now()));
   }
 }

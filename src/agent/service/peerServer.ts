@@ -59,7 +59,7 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   else if (pathname === '/progress')
     reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
   else if (pathname === '/logs' && isTrusted)
-    await sendOwnLogs(v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
+    await sendOwnLogs(agent.incidents, v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
       reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);
       return drained(reply);
     });

@@ -25,6 +25,8 @@ import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
 import { SessionGuard } from '../cluster/sessionGuard';
 import { publishVersion } from '../cluster/versions';
+import { readReported } from '../cluster/reported';
+import { HealthWatch } from '../health/healthWatch';
 import { Incidents } from '../incidents';
 import { AddressMover } from '../address/addressMover';
 
@@ -56,7 +58,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const images = new ImageStore(view, peers);
   const certificates = new OwnCertificates(view, () => routeHints.announce());
   const incidents = new Incidents();
-  const containers = new OwnContainers(() => news.announce());
+  const containers = new OwnContainers(incidents, () => news.announce());
   const sha256 = createHash('sha256')
     .update(await readFile(AGENT_PATH))
     .digest('hex');
@@ -82,6 +84,12 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
   repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
+  const health = new HealthWatch(containers, incidents);
+  repeat('health checks', 2 * SECOND, () => containers.readFailures());
+  // Without quorum, Swarm would start no successor.
+  repeat('health', SECOND, async () => {
+    if (view.hasQuorum) await health.run(readReported(peers));
+  });
   repeat('router', SECOND, () => route(agent, certificates), routeHints);
   repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
   repeat('issuer', 2 * SECOND, () => issuer.run());

@@ -1,5 +1,7 @@
 import type { Agent } from '../apps/agent';
-import { readState, type State } from '../cluster/records';
+import { readState, withLastReadable, type AppRecord, type State } from '../cluster/records';
+import { readReported, type Reported } from '../cluster/reported';
+import { recentEnds } from '../health/crashLoop';
 import { describeCertificate } from '../https/schedule';
 import { OWN_REGISTRY } from '../images/registry';
 import {
@@ -8,6 +10,7 @@ import {
   PORTS,
   VERSION,
   type App,
+  type Incident,
   type NodeStatus,
   type Process,
   type Result,
@@ -49,18 +52,43 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     disk,
     upkeep,
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
+    unreadableRecords: known.state.unreadable,
     trustedProxies: known.state.cluster?.trustedProxies ?? [],
   };
 }
 
+function describeHealth(
+  { name, scale, releases: [release] }: AppRecord,
+  reported: Reported,
+): Pick<App, 'incidents' | 'isFailing'> {
+  // A failed deploy has the version that the next release gets too.
+  const incidents = reported.incidents
+    .filter(({ app, version, at }) => app === name && version === release?.version && at >= release.createdAt)
+    .sort((a, b) => b.at - a.at);
+  const isFailing = Object.entries(scale).some(([type, count]) => {
+    const own = reported.containers.filter((each) => each.app === name && each.type === type);
+    if (count === 0 || own.some(({ state, health }) => state === 'up' && health !== 'failing')) return false;
+    return own.some(({ health }) => health === 'failing') || recentEnds(incidents, name, type, Date.now()).length > 0;
+  });
+  return {
+    isFailing,
+    incidents: incidents.filter((each) => incidents.find(({ kind }) => kind === each.kind) === each),
+  };
+}
+
 /** Processes are those that living nodes see themselves. Swarm goes on calling a dead node's tasks running. */
-export function describeApps(known: State, nodes: readonly NodeContainers[]): App[] {
+export function describeApps(
+  known: State,
+  nodes: readonly NodeContainers[],
+  incidents: readonly Incident[] = [],
+): App[] {
   const { apps, domains } = known;
   const hosts = new Map(planRoutes(known, []).routes.map((route) => [route.app, route.hosts]));
   const all = nodes.flatMap(({ address, containers }) =>
     containers.map((container) => ({ ...container, node: address })),
   );
-  return apps.map(({ name, scale, releases, configNames, change, settings = {} }) => {
+  return apps.map((record) => {
+    const { name, scale, releases, configNames, change, settings = {} } = record;
     const processes: Process[] = all
       .filter(({ app }) => app === name)
       .map(({ type, number, version, state, node }) => ({ type, number, version, state, node }));
@@ -88,6 +116,7 @@ export function describeApps(known: State, nodes: readonly NodeContainers[]): Ap
       configNames,
       busyWith: change?.job,
       settings,
+      ...describeHealth(record, { containers: all, incidents }),
     };
   });
 }
@@ -95,5 +124,6 @@ export function describeApps(known: State, nodes: readonly NodeContainers[]): Ap
 export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> {
   const state = view.hasQuorum ? await readState(3 * SECOND).catch(() => undefined) : undefined;
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
-  return { apps: describeApps(state ?? view.known.state, nodes), isCurrent: state !== undefined };
+  const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
+  return { apps: describeApps(known, nodes, readReported(peers).incidents), isCurrent: state !== undefined };
 }

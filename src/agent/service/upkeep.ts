@@ -8,9 +8,13 @@ import {
   type Task,
 } from '../apps/services';
 import type { Agent } from '../apps/agent';
+import { shortenRaftLog } from '../cluster/raftLog';
+import { readReported } from '../cluster/reported';
+import { nextRestartSeconds, recentEnds, RESTART_SECONDS } from '../health/crashLoop';
 import { isConflict } from '../docker/api';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import {
+  isUnderstood,
   readRelease,
   readState,
   releaseDomain,
@@ -54,13 +58,14 @@ export class Upkeep {
     if (!this.#agent.view.isLeader) return;
     const services = await listServices();
     const tasks = await listTasks({ 'desired-state': ['running'] });
-    const { apps, domains, turn } = await readState();
-    const exists = (app: string): boolean => apps.some(({ name }) => name === app);
+    const records = await readState();
+    const { apps, domains, turn } = records;
+    const isGone = (app: string): boolean => isUnderstood(records) && !apps.some(({ name }) => name === app);
 
     await this.#unlockAbandoned(apps);
     await this.#placement.run(turn, { apps, services, tasks });
-    for (const service of services) if (!exists(service.app)) await removeService(service);
-    for (const { domain, app } of domains) if (!exists(app)) await releaseDomain(domain, app);
+    for (const service of services) if (isGone(service.app)) await removeService(service);
+    for (const { domain, app } of domains) if (isGone(app)) await releaseDomain(domain, app);
     await this.#matchRecords(
       apps.filter(({ change }) => change === undefined),
       services,
@@ -68,6 +73,7 @@ export class Upkeep {
       turn,
     );
     if (now() - this.#sweptAt > 10 * MINUTE) {
+      await shortenRaftLog();
       await removeUnusedReleases();
       this.#sweptAt = now();
     }
@@ -133,17 +139,28 @@ export class Upkeep {
     const next = uneven[Math.floor(Math.random() * uneven.length)];
     if (next !== undefined) this.#moving ??= { name: next, since: now() };
 
-    for (const { app, target, service, twins, name } of all) {
+    const { incidents } = readReported(this.#agent.peers);
+    // An app whose release can't be read does not hold up the others.
+    const failures: unknown[] = [];
+    for (const { app, target, service, twins, running, name } of all) {
       const count = target.count + twins + (name === this.#moving?.name ? 1 : 0);
-      const isRight = service?.generation === target.generation && service.count === count;
+      const isCurrent = service?.generation === target.generation;
+      const ends = recentEnds(incidents, app.name, target.type, Date.now());
+      const restartSeconds = isCurrent
+        ? nextRestartSeconds({ ...service, running }, ends, Date.now())
+        : RESTART_SECONDS;
+      const isRight = isCurrent && service.count === count && service.restartSeconds === restartSeconds;
       // A write also takes up an update that a fault has broken off.
       if (isRight && !mixed.includes(name)) continue;
-      await applyService({ ...target, count }, await readRelease(app.releases[0]), service).catch((error: unknown) => {
-        if (!isConflict(error)) throw error;
-      });
+      await readRelease(app.releases[0])
+        .then((data) => applyService({ ...target, count, restartSeconds }, data, service))
+        .catch((error: unknown) => {
+          if (!isConflict(error)) failures.push(error);
+        });
     }
     for (const service of services)
       if (apps.some(({ name }) => name === service.app) && !all.some(({ name }) => name === service.name))
         await removeService(service);
+    if (failures.length > 0) throw failures[0];
   }
 }

@@ -72,7 +72,8 @@ describe('Process types', () => {
   it("run below Docker's init, unless the image has one that must be process 1", () => {
     const target = { name: 'shop_web', app: 'shop', type: 'web', count: 1, version: 1, generation: '' };
     const hasInit = (Entrypoint: string[], procfile?: string): boolean =>
-      serviceSpec(target, {}, built({ Entrypoint }, procfile).build).TaskTemplate.ContainerSpec.Init;
+      serviceSpec({ ...target, choices: {} }, {}, built({ Entrypoint }, procfile).build).TaskTemplate.ContainerSpec
+        .Init;
     assert.deepEqual([hasInit(['node']), hasInit(['/init']), hasInit(['/init'], 'web: serve')], [true, false, true]);
   });
 

@@ -1,0 +1,29 @@
+/** What the cluster adds to the health check of a release, or takes from it. */
+import { joinNames } from '../../core/model/joinNames';
+import { settingsOf, type AppRecord, type ReleaseData, type State } from '../cluster/records';
+import { findOlderAgents } from '../cluster/versions';
+import type { Job } from '../job';
+import { SETTINGS_VERSION } from '../protocol';
+import { defaultHost } from '../routing/routes';
+import { oldAgentsMessage } from '../rules';
+import type { Agent } from './agent';
+import { serviceTargets } from './services';
+
+/** An old agent would neither watch a HEALTHCHECK nor keep it in the service. While there is one, a release is made as it would make it. */
+export function forAllAgents(agent: Agent, job: Job, data: ReleaseData): ReleaseData {
+  const older = findOlderAgents(agent, SETTINGS_VERSION);
+  if (older.length === 0 || data.build === undefined) return data;
+  if (data.build.check !== undefined)
+    job.send({ event: 'warning', text: oldAgentsMessage('The HEALTHCHECK is ignored, because it', joinNames(older)) });
+  return { ...data, build: { ...data.build, check: undefined, waitsForChildren: undefined } };
+}
+
+const webGeneration = (app: AppRecord): string | undefined =>
+  serviceTargets(app).find(({ type }) => type === 'web')?.generation;
+
+/** Django and Rails refuse unknown hosts, so the health path is requested under the name that visitors use. */
+export function withCheckHost(state: State, old: AppRecord, app: AppRecord): AppRecord {
+  if (webGeneration(app) === webGeneration(old)) return app;
+  const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
+  return { ...app, checkHost: settingsOf(app).primaryDomain ?? own[0] ?? defaultHost(state, app.name) };
+}

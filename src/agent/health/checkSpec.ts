@@ -1,0 +1,84 @@
+/**
+ * The health check of a web process. Docker runs it, and Swarm lets a process replace its predecessor once it has passed. Swarm would
+ * also kill all processes at once when their database is down, so Docker never calls one unhealthy: `HealthWatch` decides.
+ */
+import type { Build } from '../cluster/records';
+import { BUSYBOX, NANOSECONDS as SECONDS } from '../docker/containers';
+import type { Image } from '../docker/images';
+import { LIMITS } from '../rules';
+
+export type Check = NonNullable<Build['check']>;
+
+/** The exit code of a check that was skipped because the process does not listen. */
+export const NOT_LISTENING = 111;
+const NEVER = 1e9;
+const PATH_TIMEOUT_SECONDS = 4;
+
+/** Matches a line of /proc/net/tcp or tcp6 for a socket that listens on `port`, unless only on the loopback. */
+export function listeningPattern(port: number): string {
+  const hex = port.toString(16).toUpperCase().padStart(4, '0');
+  return `^ *[0-9]+: (0+|(0{16}FFFF0000)?[0-9A-F]{6}([^7].|7[^F])):${hex} [0-9A-F:]+ 0A `;
+}
+
+/** The image's HEALTHCHECK, with Docker's defaults. */
+export function imageCheck({ Healthcheck, Shell }: Image['Config']): Check | undefined {
+  const [form, ...words] = Healthcheck?.Test ?? [];
+  if (!Healthcheck || (form !== 'CMD' && form !== 'CMD-SHELL') || words.length === 0) return undefined;
+  return {
+    command: form === 'CMD' ? words : [...(Shell ?? ['/bin/sh', '-c']), ...words],
+    interval: Healthcheck.Interval || 30 * SECONDS,
+    timeout: Healthcheck.Timeout || 30 * SECONDS,
+    startPeriod: Healthcheck.StartPeriod,
+    retries: Healthcheck.Retries || 3,
+  };
+}
+
+/** Runs with the connection as stdin and stdout. wget would follow redirects, and nc alone would half-close the connection. */
+const REQUEST = String.raw`printf 'GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: deis-health-check\r\nAccept: */*\r\nX-Forwarded-Proto: https\r\nConnection: close\r\n\r\n' "$0" "$1"
+while read -t ${PATH_TIMEOUT_SECONDS} -r protocol status rest; do case "$protocol $status" in HTTP/*' '[2-9]*) echo "$status" >&3; break ;; esac; done
+[ -z "$status" ] || exec ${BUSYBOX} timeout 1 ${BUSYBOX} cat 3>&- > /dev/null`;
+
+/** It connects to the container's own name, because some servers listen on that address only. */
+const PATH_CHECK = `status=$(${BUSYBOX} nc -w ${PATH_TIMEOUT_SECONDS} "$(${BUSYBOX} hostname)" "$1" -e ${BUSYBOX} sh -c "$0" "$2" "$3" 3>&1) 2> /dev/null
+case $status in
+  [23]*) exit 0 ;;
+  '') echo "GET $2 got no answer within ${PATH_TIMEOUT_SECONDS} s." ;;
+  *) echo "GET $2 for $3 answered with status $status" ;;
+esac
+exit 1`;
+
+/** A process that hangs has failed twice after 16 s at the latest. */
+export const pathCheck = (port: number, path: string, host: string): Check => ({
+  command: [BUSYBOX, 'sh', '-c', PATH_CHECK, REQUEST, `${port}`, path, host],
+  interval: 4 * SECONDS,
+  timeout: (PATH_TIMEOUT_SECONDS + 3) * SECONDS,
+  startPeriod: 0,
+  retries: 2,
+});
+
+/** The program is looked up first, because BusyBox's shell prefers its own wget to the image's. */
+const ONCE_LISTENING = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6 || exit ${NOT_LISTENING}
+program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }
+shift; exec "$program" "$@"`;
+
+/** Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. */
+export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number) {
+  if (check === undefined)
+    return {
+      Test: ['CMD', BUSYBOX, 'grep', '-Eqs', listeningPattern(port), '/proc/net/tcp', '/proc/net/tcp6'],
+      StartPeriod: LIMITS.startSeconds.most * SECONDS,
+      StartInterval: SECONDS / 2,
+      Interval: 30 * SECONDS,
+      Timeout: 20 * SECONDS,
+      Retries: 3,
+    };
+  return {
+    Test: ['CMD', BUSYBOX, 'sh', '-c', ONCE_LISTENING, listeningPattern(port), ...check.command],
+    // After a node has died, many processes start at once, and take longer than in a deploy.
+    StartPeriod: 2 * startSeconds * SECONDS,
+    StartInterval: SECONDS,
+    Interval: check.interval,
+    Timeout: check.timeout,
+    Retries: NEVER,
+  };
+}

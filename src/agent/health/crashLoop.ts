@@ -1,0 +1,35 @@
+/** Swarm restarts a process after a fixed delay, and each restart adds to Raft's log. So the leader lengthens the delay in a crash loop. */
+import type { Incident } from '../protocol';
+import { MINUTE } from '../system/timing';
+
+export const RESTART_SECONDS = 2;
+const LONGER_SECONDS = [10, 30, 60];
+const RECENT_MS = 5 * MINUTE;
+/** Fewer than a node remembers. */
+const MOST_AWAITED = 9;
+
+/** When processes of a type have ended by their own fault in the last minutes. */
+export const recentEnds = (incidents: readonly Incident[], app: string, type: string, time: number): number[] =>
+  incidents
+    .filter((each) => each.app === app && each.type === type && each.kind !== 'processor' && time - each.at < RECENT_MS)
+    .map(({ at }) => at);
+
+interface Restarts {
+  readonly restartSeconds: number;
+  /** When the service got that delay. */
+  readonly writtenAt: number;
+  readonly count: number;
+  readonly running: number;
+}
+
+/** The delay that a service should have. A change replaces its processes, so the delay grows only while none runs. */
+export function nextRestartSeconds(
+  { restartSeconds, writtenAt, count, running }: Restarts,
+  ends: readonly number[],
+  time: number,
+): number {
+  const isLooping = running === 0 && ends.filter((at) => at > writtenAt).length >= Math.min(3 * count, MOST_AWAITED);
+  if (isLooping) return LONGER_SECONDS.find((seconds) => seconds > restartSeconds) ?? restartSeconds;
+  const hasRecovered = running >= count && ends.every((at) => time - at > 2 * MINUTE);
+  return hasRecovered ? RESTART_SECONDS : restartSeconds;
+}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { listeningPattern } from '../../../src/agent/apps/serviceSpec';
+import { listeningPattern } from '../../../src/agent/health/checkSpec';
 import { hasMajority } from '../../../src/agent/cluster/members';
 import type { AppRecord, State } from '../../../src/agent/cluster/records';
 import { isUneven } from '../../../src/agent/service/upkeep';

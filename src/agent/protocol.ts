@@ -4,6 +4,7 @@
  *
  * - **Install or update:** run `UPLOAD_COMMAND` with dist/agent.cjs on stdin, then `installCommand`. It prints one `JobEvent`, `done`
  *   or `error`. It can be repeated, restarts only what changed, starts what is stopped, and ends when the agent answers.
+ *   It never restarts the running Docker or router of a member: see `BEFORE_REBOOT`.
  * - **Calls** (`CALLS`): POST `encodeRequest(…)` to `CALL_PATH` on `SOCKET_PATH`. The body of the reply is a `done` or `error` event.
  * - **Jobs** (`JOBS`): run `JOB_COMMAND` with `encodeRequest(…)` on stdin, for `deployArchive` followed by the archive. Each line of
  *   stdout is a `JobEvent`; the last is `done` or `error`. Closing the channel cancels the job, and the old release stays.
@@ -67,7 +68,7 @@ export const UNITS = {
 } as const;
 export type Part = keyof typeof UNITS;
 
-const UPLOAD_PATH = '/usr/local/lib/deis/upload.cjs';
+export const UPLOAD_PATH = '/usr/local/lib/deis/upload.cjs';
 export const UPLOAD_COMMAND: readonly string[] = ['sudo', 'install', '-D', '-m', '644', '/dev/stdin', UPLOAD_PATH];
 /** Settings in /etc/docker/daemon.json that the agent does not set are kept. */
 export const installCommand = (privateAddress: string, user = 'core'): string[] => [
@@ -333,9 +334,9 @@ export const CALLS = {
 
   /** Makes this node the first manager. */
   init: { input: Nothing, result: Nothing },
-  /** The token is a secret. */
-  invite: { input: Nothing, result: Invitation },
-  /** Joins as a manager. Join one node at a time. */
+  /** The token is a secret. With `after`, the answer waits until the node at that address has its vote. */
+  invite: { input: v.object({ after: v.optional(Address) }), result: Invitation },
+  /** Joins as a manager. The next node may begin when this one has its vote. */
   join: { input: Invitation, result: Nothing },
   /** Demotes and removes another node, dead or alive. Needs quorum. */
   removeMember: { input: v.object({ nodeId: v.pipe(v.string(), v.regex(/^[a-z0-9]{1,64}$/)) }), result: Nothing },

@@ -56,7 +56,7 @@ const HANDLERS: Handlers = {
   setDroplets: (agent, _, input) => setDroplets(agent, input),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
-  invite: (agent) => invite(agent.address),
+  invite: ({ address }, _, { after }) => invite(address, after),
   join: (agent, _, invitation) => changeMembers(agent.view, () => joinSwarm(agent.address, invitation)),
   removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
   leave: (agent) => changeMembers(agent.view, leaveSwarm),

@@ -1,7 +1,7 @@
 import type { NodeStatus, Result } from '../../../agent/protocol';
 import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
-import { holdsOnAll, nodesInScope, withNode } from '../../../core/nodes/nodes';
+import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/nodes/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { waitFor } from '../../../core/plan/poll';
 import { record, type Run, type Step } from '../../../core/ports/step';
@@ -26,22 +26,34 @@ async function waitForManagers(run: Run): Promise<void> {
   await waitFor(run, look, { timeoutMs: TIMEOUT_MS, firstWaitMs: 100, maxWaitMs: 500, message });
 }
 
-/** Joins the nodes one at a time, as Swarm requires. The token goes only through the agents' sockets. */
-async function joinAll(run: Run, names: readonly string[], invitation: Result<'invite'>): Promise<void> {
-  for (const name of names) {
-    run.report(`${name} is joining`);
-    await withNode(run, name, (node) => callAgent(node, 'join', invitation, run.signal));
+/** The token goes only through the agents' sockets. */
+async function join(run: Run, name: string, invitation: Result<'invite'>): Promise<void> {
+  run.report(`${name} is joining`);
+  await withNode(run, name, (node) => callAgent(node, 'join', invitation, run.signal));
+}
+
+/** Swarm adds one vote at a time. Most of a join comes after the vote, so the next node begins then. */
+async function joinFounder(run: Run, founder: string, names: readonly string[]): Promise<void> {
+  const invite = (after?: string) => withNode(run, founder, (node) => callAgent(node, 'invite', { after }, run.signal));
+  const invitation = await invite();
+  const joins: Promise<void>[] = [];
+  try {
+    for (const name of names) {
+      joins.push(join(run, name, invitation));
+      await Promise.race([Promise.all(joins), invite(nodeNamed(run, name).privateAddress)]);
+    }
+  } finally {
+    // The next attempt must not begin beside these, and a failed join tells more than a vote that never came.
+    await Promise.allSettled(joins);
+    await Promise.all(joins);
   }
 }
 
 /** Always the same node, so that a resumed setup never founds a second swarm. */
 async function found(run: Run): Promise<void> {
   const [first = '', ...others] = run.journal.data.nodes.map(({ name }) => name);
-  const invitation = await withNode(run, first, async (node) => {
-    await callAgent(node, 'init', {}, run.signal);
-    return await callAgent(node, 'invite', {}, run.signal);
-  });
-  await joinAll(run, others, invitation).catch((error: unknown) => {
+  await withNode(run, first, (node) => callAgent(node, 'init', {}, run.signal));
+  await joinFounder(run, first, others).catch((error: unknown) => {
     throw failedWith(error, 'taken') ? mixedUp() : error;
   });
   const { members } = await callCluster(run, 'status', {});
@@ -80,11 +92,8 @@ export const joinStep: Step = {
   observe: areManagers,
 
   async apply(run) {
-    await joinAll(
-      run,
-      nodesInScope(run).map(({ name }) => name),
-      await callCluster(run, 'invite', {}),
-    );
+    const invitation = await callCluster(run, 'invite', {});
+    for (const { name } of nodesInScope(run)) await join(run, name, invitation);
     await waitForManagers(run);
   },
 };

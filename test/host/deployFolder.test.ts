@@ -160,7 +160,7 @@ describe('From the Explorer', () => {
   it('a Dockerfile is shown before it is written, and nothing is overwritten', async () => {
     write('index.html', '');
     await click(deployApp, '.');
-    assert.match(String(done[0]), /FROM busybox[^]*\.env\*/);
+    assert.match(String(done[0]), /FROM nginx[^]*\.env\*/);
     assert.deepEqual(readdirSync(folder), ['index.html']);
 
     write('.dockerignore', 'mine\n');
@@ -172,6 +172,8 @@ describe('From the Explorer', () => {
 
   it('a folder without an app is told what it lacks', async () => {
     await assert.rejects(click(deployApp, '.'), /shop has no Dockerfile, and no app was found/);
+    write('index.php', '');
+    await assert.rejects(click(deployApp, '.'), /none can be written for it\. It is a PHP app/);
     assert.equal(existsSync(file('.dockerignore')), false);
   });
 

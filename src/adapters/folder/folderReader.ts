@@ -8,6 +8,7 @@ import { createArchive, type ArchiveEntry } from './archive';
 import { findDatabases } from './databases';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { checkLimits } from './folderLimits';
+import { translateGitignore } from './gitignore';
 
 const MAX_BYTES = 1024 * 1024;
 
@@ -73,6 +74,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     locate: (folder, name) => locate(folder, nameOf(name)),
     pack: (folder, signal) => pack(folder, dockerfile, signal),
     list: (folder, name) => listNames(path.join(folder, name)),
+    translateGitignore: (folder) => translateGitignore(folder, readText),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);
       return names.filter((name) => isSent(rules, name));

@@ -7,7 +7,7 @@ import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
 import type { GitState } from '../ports/deployTools';
 import { localAddressOf, publicAddressOf } from './appAddresses';
-import { draftDockerfiles, type NewFiles } from '../templates/draftDockerfiles';
+import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
 import { findContext, fromContext, type NeededContext } from './buildContext';
 import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';
@@ -31,6 +31,8 @@ export interface DeployOperations {
   locateDockerfile(folder: string, name?: string): Promise<string | undefined>;
   /** For a folder without a Dockerfile. Writes nothing. */
   draftDockerfiles(folder: string): Promise<NewFiles[]>;
+  /** Why there is no draft. Undefined: nothing in the folder was recognized. */
+  explainNoDraft(folder: string): Promise<string | undefined>;
   /** Undefined if the folder has no Dockerfile. */
   readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined>;
   /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
@@ -55,6 +57,7 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
     },
     hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile')) !== undefined,
     locateDockerfile: (folder, name) => tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
+    explainNoDraft: (folder) => explainNoDraft(tools.folders, folder),
     draftDockerfiles: (folder) => draftDockerfiles(tools.folders, folder),
     async readPorts(folder, rules, name) {
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');

@@ -14,6 +14,14 @@ export interface PackedFolder {
   open(dockerfile?: string): Readable;
 }
 
+/** What the .gitignore files in and above a folder exclude. */
+export interface GitIgnored {
+  /** For a .dockerignore. */
+  readonly lines: readonly string[];
+  /** The excluded paths that exist, without those inside an excluded folder. */
+  readonly names: readonly string[];
+}
+
 export interface FolderReader {
   /** Undefined if the folder has no such file. */
   readText(folder: string, name: string): Promise<string | undefined>;
@@ -26,6 +34,7 @@ export interface FolderReader {
   pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
   /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
   list(folder: string, name: string): Promise<string[]>;
+  translateGitignore(folder: string): Promise<GitIgnored>;
   /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
   selectSent(folder: string, names: readonly string[]): Promise<string[]>;
   /** A reader that takes this file, such as `Dockerfile.prod` or `apps/web/Dockerfile`, for the Dockerfile. */

@@ -1,9 +1,11 @@
 import type { FolderReader } from '../ports/deployTools';
 import { go } from './go';
+import { ignoreList, isNeeded } from './ignoreList';
 import { node } from './node';
-import { textOf, type Draft, type Project } from './project';
+import { findGenerator, findOtherApp } from './otherKinds';
+import type { Draft, Misfit, Project } from './project';
 import { python } from './python';
-import { site } from './site';
+import { BUILT_ROOTS, site, SITE_ROOTS } from './site';
 
 /** The files that a folder lacks for a deploy. */
 export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
@@ -13,36 +15,64 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
   readonly letIn: readonly string[];
 }
 
-/** `.git` is never sent, but `docker build` would take it. */
-const IGNORED = ['.env*', '**/.env*', '**/*.env', '.git', '**/.git', 'node_modules', '**/node_modules'];
 const MAX_FOLDERS = 100;
 
 /** One for each kind of app that the folder may be, the likeliest first. */
 export async function draftDockerfiles(folders: FolderReader, folder: string): Promise<NewFiles[]> {
-  const project: Project = {
-    names: new Set(await folders.list(folder, '.')),
-    list: (name) => folders.list(folder, name).catch(() => []),
-    read: async (name) => (await folders.readText(folder, name).catch(() => undefined)) ?? '',
-  };
-  // Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed.
-  const isPython = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => project.names.has(name));
-  const templates = isPython ? [go, python, node, site] : [go, node, python, site];
-  const drafts = (await Promise.all(templates.map((template) => template(project)))).filter((one) => one !== undefined);
+  const project = await openProject(folders, folder);
+  const drafts = (await recognize(project)).filter((one) => 'dockerfile' in one);
+  if (drafts.length === 0) return [];
+  const git = await folders.translateGitignore(folder);
   const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
-  const letIn = hasList ? await folders.selectSent(folder, await listUnwanted(project)) : [];
-  return drafts.map(({ ignored, ...draft }) => ({
-    ...draft,
-    letIn,
-    ...(hasList ? {} : { dockerignore: textOf(...IGNORED, ...ignored) }),
+  const unwanted = new Set([...(await listUnwanted(project)), ...git.names]);
+  const letIn = hasList ? await folders.selectSent(folder, [...unwanted]) : [];
+  return drafts.map((draft) => ({
+    ...{ kind: draft.kind, dockerfile: draft.dockerfile, notes: draft.notes },
+    letIn: letIn.filter((name) => !isNeeded(name, draft)),
+    ...(hasList ? {} : { dockerignore: ignoreList(draft, git) }),
   }));
 }
 
-/** At the top and one folder below. `.env` counts before it exists. */
-async function listUnwanted(project: Project): Promise<string[]> {
+/** For a folder that gets no draft: what it is, and what to do. Undefined: nothing in it was recognized. */
+export async function explainNoDraft(folders: FolderReader, folder: string): Promise<string | undefined> {
+  return (await recognize(await openProject(folders, folder))).find((one) => 'reason' in one)?.reason;
+}
+
+const openProject = async (folders: FolderReader, folder: string): Promise<Project> => ({
+  names: new Set(await folders.list(folder, '.')),
+  list: (name) => folders.list(folder, name).catch(() => []),
+  read: async (name) => ((await folders.readText(folder, name).catch(() => undefined)) ?? '').replace(/^\uFEFF/, ''),
+});
+
+async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
+  // Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed.
+  const isPython = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => project.names.has(name));
+  const templates = isPython ? [go, python, node] : [go, node, python];
+  const found = (await Promise.all(templates.map((template) => template(project)))).filter((one) => one !== undefined);
+  const drafts = found.filter((one) => 'dockerfile' in one);
+  const servers = drafts.filter(({ isStatic }) => isStatic !== true);
+  // The pages of an app don't work without its server.
+  if (servers.length > 0) return servers;
+  const other = findOtherApp(project, await listPaths(project));
+  if (other !== undefined) return [other];
+  const generator = drafts.length > 0 ? undefined : findGenerator(project);
+  if (generator !== undefined) return [(await site(project, [generator.output])) ?? generator];
+  if (found.length > drafts.length) return found;
+  // Where there is a build, an index.html outside its output is only its source.
+  const files = await site(project, drafts.length > 0 ? BUILT_ROOTS : SITE_ROOTS);
+  return files === undefined ? drafts : [...drafts, files];
+}
+
+/** At the top and one folder below. */
+async function listPaths(project: Project): Promise<string[]> {
   const inner = [...project.names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
   const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
-  return [...new Set(['.env', ...project.names, ...below.flat()])].filter(
+  return [...project.names, ...below.flat()];
+}
+
+/** `.env` counts before it exists. */
+const listUnwanted = async (project: Project): Promise<string[]> =>
+  ['.env', ...(await listPaths(project))].filter(
     (name) =>
       /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
   );
-}

@@ -1,50 +1,28 @@
 import path from 'node:path';
-import * as v from 'valibot';
-import { parseJson } from '../parse/reply';
+import { PUBLIC_VALUE_LINES } from '../apps/buildValues';
+import { expandScripts, packagesOf, readManifest, type Manifest } from './manifest';
+import { ENTRIES, findNodeApp } from './nodeApp';
+import type { BuiltSite } from './nodeFrameworks';
 import {
   command,
   findPort,
+  HEADER_BYTES,
   isPlain,
   listenNote,
+  misfit,
   portLines,
-  readWebCommand,
   shellCommand,
   textOf,
   type Project,
   type Template,
 } from './project';
-import { serverLines } from './site';
+import { BUILT_ROOTS } from './site';
+import { routesNote, serverLines } from './staticServer';
 import { chooseVersion } from './versions';
 
 /** The release with long-term support comes first. */
 const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
 
-const Texts = v.fallback(v.record(v.string(), v.fallback(v.string(), '')), {});
-const Manifest = v.object({
-  main: v.fallback(v.string(), ''),
-  packageManager: v.fallback(v.string(), ''),
-  workspaces: v.optional(v.unknown()),
-  scripts: Texts,
-  engines: Texts,
-  dependencies: Texts,
-  devDependencies: Texts,
-});
-type Manifest = v.InferOutput<typeof Manifest>;
-
-const ENTRIES = ['', 'src/'].flatMap((folder) =>
-  ['server', 'index', 'app', 'main'].flatMap((name) =>
-    ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`),
-  ),
-);
-/** A start script that is for development: the build makes static files. */
-const DEV_SERVER =
-  /^(?:react-scripts start|ng serve|vite|astro dev|parcel|vue-cli-service serve|gatsby develop|webpack)\b/;
-/** Frameworks whose build makes a server, but that have no start script. */
-const BUILT_SERVERS = {
-  nuxt: '.output/server/index.mjs',
-  '@sveltejs/adapter-node': 'build/index.js',
-  '@astrojs/node': 'dist/server/entry.mjs',
-};
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepare'];
 
 interface Manager {
@@ -55,12 +33,12 @@ interface Manager {
 }
 
 export const node: Template = async (project) => {
-  const parsed = v.safeParse(Manifest, parseJson((await project.read('package.json')).replace(/^\uFEFF/, '')));
-  if (!parsed.success) return undefined;
-  const manifest = parsed.output;
-  const start = await findStart(project, manifest);
+  if (!project.names.has('package.json')) return undefined;
+  const manifest = await readManifest(project);
+  if (manifest === undefined) return misfit('a Node project whose package.json is not valid', 'Correct that file.');
+  const start = await findNodeApp(project, manifest);
+  if (start === undefined || 'reason' in start) return start;
   const hasBuild = manifest.scripts['build'] !== undefined;
-  if (start === undefined && !hasBuild) return undefined;
 
   const pinned = (await project.read('.nvmrc')) || (await project.read('.node-version'));
   const range = manifest.engines['node'] ?? '';
@@ -71,19 +49,18 @@ export const node: Template = async (project) => {
     ...manager.setup,
     'WORKDIR /app',
     ...installLines(project, manifest, manager),
-    hasBuild && `RUN ${manager.name} run build`,
+    ...(hasBuild ? [...PUBLIC_VALUE_LINES, `RUN ${manager.name} run build`] : []),
   ];
   const ignored = ['.next', '.nuxt', '.output', '.svelte-kit'];
-  if (start === undefined) {
-    const dockerfile = textOf(
-      ...build,
-      'RUN for site in dist/*/browser dist build out _site public; do [ -f $site/index.html ] && exec cp -r $site /site; done; \\',
-      '  echo "The build made no index.html. For a server, add a start script to package.json and a new Dockerfile."; exit 1',
-      '',
-      ...serverLines('COPY --from=build /site /www', 'index.html'),
-    );
-    const notes = ['The build makes static files. A path without a file gets `index.html`, with the status 404.'];
-    return { kind: 'static files built with Node', dockerfile, ignored, notes };
+  if ('outputs' in start) {
+    const dockerfile = textOf(...build, ...siteLines(start));
+    const notes = [
+      start.outputs.includes('.')
+        ? 'Unless the build puts an `index.html` into a folder such as `dist`, every file that is sent becomes public.'
+        : 'The build makes static files.',
+      routesNote(start),
+    ];
+    return { kind: 'static files built with Node', dockerfile, ignored, notes, isStatic: true };
   }
 
   // The image has no .env file, and Node would end without it.
@@ -97,8 +74,15 @@ export const node: Template = async (project) => {
   );
   // Without npm between them, the app gets the signal to stop, and needs less memory.
   const isDirect = file !== undefined && manifest.scripts[`pre${start.script ?? ''}`] === undefined;
+  const line = expandScripts(start.line, manifest);
+  const envFile = /--env-file[= ]([\w.][\w./-]*)/.exec(line)?.[1];
   const dockerfile = textOf(
     ...build,
+    envFile !== undefined && `RUN touch ${envFile}`,
+    // Next.js leaves these files out of its standalone server.
+    hasBuild &&
+      line.includes('.next/standalone') &&
+      'RUN mkdir -p public && cp -r public .next/standalone/ && cp -r .next/static .next/standalone/.next/',
     // Any other command may be a tool for development, such as tsx.
     isDirect &&
       manager.name === 'npm' &&
@@ -106,13 +90,16 @@ export const node: Template = async (project) => {
       'RUN npm prune --omit=dev',
     '',
     `FROM node:${version}-slim`,
-    ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${await project.read('Procfile')}`)
+    ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${line} ${await project.read('Procfile')}`)
       ? manager.setup
       : []),
     'COPY --from=build --chown=node:node /app /app',
     'WORKDIR /app',
     'USER node',
-    'ENV NODE_ENV=production HOST=0.0.0.0',
+    'ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH',
+    `ENV NODE_OPTIONS=--max-http-header-size=${HEADER_BYTES}`,
+    // Without it, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
+    '@sveltejs/kit' in packagesOf(manifest) && 'ENV PROTOCOL_HEADER=x-forwarded-proto',
     ...portLines(port),
     isDirect
       ? command('node', file)
@@ -120,43 +107,38 @@ export const node: Template = async (project) => {
         ? shellCommand(start.line)
         : command('npm', 'run', start.script),
   );
-  return { kind: 'Node', dockerfile, ignored, notes: [listenNote(port)] };
+  const notes = [
+    listenNote(port),
+    ...('express' in manifest.dependencies ? ["Express recognizes HTTPS only with `app.set('trust proxy', 1)`."] : []),
+  ];
+  const entry = hasBuild || !isPlain(sources[0] ?? '') ? undefined : sources[0];
+  return { kind: 'Node', dockerfile, ignored, notes, entry };
 };
 
-/** Undefined: the app is no server. */
-async function findStart(
-  project: Project,
-  { scripts, main, dependencies, devDependencies }: Manifest,
-): Promise<{ readonly line: string; readonly script?: string } | undefined> {
-  const web = await readWebCommand(project);
-  if (web !== undefined) return { line: web };
-  const hasBuild = scripts['build'] !== undefined;
-  for (const script of ['start:prod', 'start']) {
-    const line = scripts[script]?.trim();
-    if (line !== undefined && !(hasBuild && DEV_SERVER.test(line))) return { line, script };
-  }
-  const built = Object.entries(BUILT_SERVERS).find(([name]) => name in dependencies || name in devDependencies);
-  if (built !== undefined && hasBuild) return { line: `node ${built[1]}` };
-  // Beside a page or a build, such a file may be for the browser.
-  const mustListen = hasBuild || project.names.has('index.html');
-  for (const file of [path.posix.normalize(main), ...ENTRIES].filter(
-    (name) => isPlain(name) && !name.endsWith('.ts'),
-  )) {
-    const text = await project.read(file);
-    if (mustListen ? text.includes('.listen(') : text !== '') return { line: `node ${file}` };
-  }
-  return undefined;
+function siteLines(site: BuiltSite): string[] {
+  const named = site.outputs
+    .map((folder) => path.posix.normalize(folder ?? '.'))
+    .filter((folder) => isPlain(folder.replace(/^\./, '')));
+  const last = site.outputs.includes('.') ? ['.'] : ['dist/*'];
+  const folders = [...new Set([...named, 'dist/*/browser', ...BUILT_ROOTS, 'public', ...last])];
+  return [
+    `RUN for site in ${folders.join(' ')}; do \\`,
+    '    if [ -f $site/index.html ] || [ -f $site/200.html ]; then exec cp -r $site /site; fi; \\',
+    '  done; echo "The build made no index.html in these folders. Add its output folder to this step."; exit 1',
+    '',
+    ...serverLines('COPY --from=build /site /www', site),
+  ];
 }
 
 async function findManager(project: Project, { packageManager }: Manifest): Promise<Manager> {
   const { names } = project;
   const [, named, version] = /^(\w+)@(\d[\d.]*)/.exec(packageManager) ?? [];
   const uses = (name: string, lock: string): boolean =>
-    names.has(lock) && (named === undefined ? !names.has('package-lock.json') : named === name);
+    named === undefined ? names.has(lock) && !names.has('package-lock.json') : named === name;
   if (uses('pnpm', 'pnpm-lock.yaml')) {
     const format = /^lockfileVersion: '?(\d)/.exec(await project.read('pnpm-lock.yaml'))?.[1];
     const setup = [`RUN npm install --global pnpm@${version ?? (format === '5' ? 7 : format === '6' ? 8 : 10)}`];
-    return { name: 'pnpm', setup, install: 'pnpm install --frozen-lockfile' };
+    return { name: 'pnpm', setup, install: `pnpm install${names.has('pnpm-lock.yaml') ? ' --frozen-lockfile' : ''}` };
   }
   if (uses('yarn', 'yarn.lock')) {
     const isFirst = version?.startsWith('1.') ?? !names.has('.yarnrc.yml');
@@ -164,7 +146,8 @@ async function findManager(project: Project, { packageManager }: Manifest): Prom
     const setup = isFirst
       ? ['RUN npm install --global --force yarn@1']
       : ['ENV YARN_NODE_LINKER=node-modules', 'RUN npm install --global --force corepack'];
-    return { name: 'yarn', setup, install: `yarn install ${isFirst ? '--frozen-lockfile' : '--immutable'}` };
+    const frozen = isFirst ? ' --frozen-lockfile' : ' --immutable';
+    return { name: 'yarn', setup, install: `yarn install${names.has('yarn.lock') ? frozen : ''}` };
   }
   const hasLock = names.has('package-lock.json') || names.has('npm-shrinkwrap.json');
   return { name: 'npm', setup: [], install: hasLock ? 'npm ci' : 'npm install' };
@@ -176,9 +159,7 @@ function installLines({ names }: Project, manifest: Manifest, { install }: Manag
     manifest.workspaces !== undefined ||
     INSTALL_SCRIPTS.some((name) => name in manifest.scripts) ||
     ['pnpm-workspace.yaml', '.yarnrc.yml', 'patches', 'prisma'].some((name) => names.has(name)) ||
-    Object.values({ ...manifest.dependencies, ...manifest.devDependencies }).some((from) =>
-      /^(?:file:|link:|\.)/.test(from),
-    );
+    Object.values(packagesOf(manifest)).some((from) => /^(?:file:|link:|\.)/.test(from));
   if (needsRest) return ['COPY . .', `RUN ${install}`];
   const files = [
     'package.json',
@@ -189,5 +170,7 @@ function installLines({ names }: Project, manifest: Manifest, { install }: Manag
     '.npmrc',
     '.yarnrc',
   ];
-  return [`COPY ${files.filter((name) => names.has(name)).join(' ')} ./`, `RUN ${install}`, 'COPY . .'];
+  // With a wildcard, the step also passes if .dockerignore keeps the file out for its tokens.
+  const copied = files.filter((name) => names.has(name)).map((name) => (name.startsWith('.') ? `${name}*` : name));
+  return [`COPY ${copied.join(' ')} ./`, `RUN ${install}`, 'COPY . .'];
 }

@@ -15,12 +15,26 @@ export interface Draft {
   readonly dockerfile: string;
   /** Lines for `.dockerignore`, beside those of every app. */
   readonly ignored: readonly string[];
+  /** The file that is served or run as it is sent, without a build. */
+  readonly entry?: string | undefined;
+  /** Whether its build makes static files instead of a server. */
+  readonly isStatic?: boolean;
   /** What the user must see to, as markdown. */
   readonly notes: readonly string[];
 }
 
+/** A project that was recognized, but that no template fits. */
+export interface Misfit {
+  /** What it is and what to do, in whole sentences. */
+  readonly reason: string;
+}
+
+export const misfit = (kind: string, advice = 'Add a Dockerfile of your own.'): Misfit => ({
+  reason: `It is ${kind}. ${advice}`,
+});
+
 /** Undefined: the folder is not of this kind, or nothing in it says how the app starts. */
-export type Template = (project: Project) => Promise<Draft | undefined>;
+export type Template = (project: Project) => Promise<Draft | Misfit | undefined>;
 
 /** Only such names from the folder get into a Dockerfile: they need no quotes. */
 export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
@@ -36,6 +50,11 @@ export const shellCommand = (line: string): string => command('sh', '-c', line);
 
 /** Deis V1 sets no PORT, and reads no Procfile. */
 export const portLines = (port: number): string[] => [`ENV PORT=${port}`, `EXPOSE ${port}`];
+
+export const PYTHON_COMMAND = /\b(?:python3?|gunicorn|uvicorn|daphne|hypercorn|waitress|flask|fastapi|streamlit)\b/;
+
+/** Enough for the headers that the router passes on. Node and the servers of Python accept less by default. */
+export const HEADER_BYTES = 65_536;
 
 export const readWebCommand = async (project: Project): Promise<string | undefined> =>
   /^web:[ \t]*(\S.*)$/m.exec(await project.read('Procfile'))?.[1]?.trim();

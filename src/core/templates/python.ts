@@ -1,9 +1,14 @@
+import { findDjango, type Django } from './django';
+import { readManifest } from './manifest';
 import {
   command,
   findPort,
+  HEADER_BYTES,
   isPlain,
   listenNote,
+  misfit,
   portLines,
+  PYTHON_COMMAND,
   readWebCommand,
   shellCommand,
   textOf,
@@ -14,6 +19,7 @@ import { chooseVersion } from './versions';
 
 const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
 const PORT = 8000;
+const FLASK_PORT = 5000;
 const SCRIPTS = ['wsgi.py', 'asgi.py', 'main.py', 'app.py', 'server.py', 'run.py', 'api.py', '__init__.py'];
 const NOT_THE_APP = /^(?:tests?|venv|env|docs|examples?|migrations|scripts|node_modules)$/;
 /** Common packages that need a compiler, git or a library, which only the large image has. */
@@ -21,21 +27,40 @@ const NEEDS_COMPILER = /\b(?:psycopg2?|mysqlclient|uwsgi)(?![\w-]|\[binary)|git\
 const MAX_FOLDERS = 30;
 const MAX_FILES = 200;
 
+/** Signs that a script starts a web server. */
+const SERVES = /port\b(?<!import|export|report)|serve|listen|\.launch\(|\b(?:app|ui|uvicorn|web)\.run/i;
+/** As variables, these settings also reach a command in the Procfile. */
+const SERVER_SETTINGS = [
+  '# Requests come from the router, so gunicorn and uvicorn may trust what it says about HTTPS.',
+  'ENV FORWARDED_ALLOW_IPS="*" UVICORN_HOST=0.0.0.0 FLASK_RUN_HOST=0.0.0.0',
+  `ENV GUNICORN_CMD_ARGS="--limit-request-field_size ${HEADER_BYTES}" UVICORN_H11_MAX_INCOMPLETE_EVENT_SIZE=${HEADER_BYTES}`,
+];
+const PROXY_NOTE =
+  'The app must trust the header `X-Forwarded-Proto`, or its forms and redirects fail behind HTTPS. With gunicorn or uvicorn it does.';
+
 interface Start {
   readonly framework?: string;
   readonly cmd: string;
-  /** The package that `cmd` runs, which the app need not list. */
+  /** Steps of the build after the installation. */
+  readonly steps?: readonly string[];
+  /** The packages that `cmd` runs, which the app need not list. */
   readonly server?: string | undefined;
   readonly port?: number;
-  readonly note?: string;
+  readonly notes?: readonly string[];
 }
 
 export const python: Template = async (project) => {
   const { names } = project;
   const isListed = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => names.has(name));
-  if (!isListed && ![...names].some((name) => SCRIPTS.includes(name))) return undefined;
-  const start = await findStart(project);
-  if (start === undefined) return undefined;
+  if (!isListed && ![...names].some((name) => [...SCRIPTS, 'manage.py'].includes(name))) return undefined;
+  const web = await readWebCommand(project);
+  if (web !== undefined && /^(?:node|npm|pnpm|yarn) /.test(web) && !PYTHON_COMMAND.test(web)) return undefined;
+  const start = await findStart(project, web);
+  if (start === undefined)
+    // Beside a page, Python is only a tool.
+    return [...names, ...(await project.list('public'))].includes('index.html')
+      ? undefined
+      : misfit('a Python project in which no web server was found', 'Add a Procfile with a web line, or a Dockerfile.');
   const pyproject = await project.read('pyproject.toml');
   const pinned = /\b3\.\d+/.exec((await project.read('.python-version')) || (await project.read('runtime.txt')))?.[0];
   const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(
@@ -48,6 +73,8 @@ export const python: Template = async (project) => {
     'ENV PYTHONUNBUFFERED=1 PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1',
     'WORKDIR /app',
     ...(await installLines(project, pyproject, version, start.server)),
+    ...(start.steps ?? []),
+    ...SERVER_SETTINGS,
     ...portLines(start.port ?? PORT),
     start.cmd,
   );
@@ -56,7 +83,10 @@ export const python: Template = async (project) => {
     dockerfile,
     ignored: ['.venv', 'venv', '**/__pycache__'],
     notes: [
-      ...(start.note === undefined ? [] : [start.note]),
+      ...(start.notes ?? []),
+      ...((await readManifest(project))?.scripts['build'] === undefined
+        ? []
+        : ['The build script of `package.json` is not run. Run it first, and let its output through `.dockerignore`.']),
       ...(isListed ? [] : ['The folder has no `requirements.txt`. If the app imports packages, add one first.']),
     ],
   };
@@ -96,41 +126,65 @@ async function installLines(project: Project, pyproject: string, version: string
   ];
 }
 
-async function findStart(project: Project): Promise<Start | undefined> {
-  const web = await readWebCommand(project);
-  if (web !== undefined) {
-    const port = findPort([web], PORT);
-    return { cmd: shellCommand(web), server: /\b(?:gunicorn|uvicorn)\b/.exec(web)?.[0], port, note: listenNote(port) };
-  }
+async function findStart(project: Project, web: string | undefined): Promise<Start | undefined> {
   const files = await readSources(project);
-  for (const [file, text] of files) {
-    const start = file.endsWith('manage.py') ? startDjango(file, text) : undefined;
-    if (start !== undefined) return start;
-  }
+  const django = await findDjango(project, files);
+  if (django !== undefined) return startDjango(django, web);
+  if (web !== undefined) return startProcfile(web, files.get(/\S+\.py\b/.exec(web)?.[0] ?? ''));
   for (const [file, text] of files) {
     const start = startFramework(file, text);
     if (start !== undefined) return start;
   }
-  const script = SCRIPTS.slice(2, -1).find((name) => files.has(name));
+  const script = SCRIPTS.slice(2, -1).find((name) => SERVES.test(files.get(name) ?? ''));
   if (script === undefined) return undefined;
   const port = findPort([files.get(script) ?? ''], PORT);
-  return { cmd: command('python', script), port, note: listenNote(port) };
+  return { cmd: command('python', script), port, notes: [listenNote(port)] };
 }
 
-const gunicorn = (folder: string, app: string): Pick<Start, 'cmd' | 'server'> => ({
-  cmd: shellCommand(
-    `exec gunicorn --bind 0.0.0.0:$PORT --threads 4${folder === '' ? '' : ` --chdir ${folder}`} ${app}`,
-  ),
-  server: 'gunicorn',
-});
+/** `script`: the text of the file that the command runs. */
+function startProcfile(web: string, script = ''): Start {
+  const port = findPort([web, script], /\bflask .*run\b/.test(web) ? FLASK_PORT : PORT);
+  const servers = [...new Set(web.match(/\b(?:gunicorn|uvicorn)\b/g))];
+  const notes = [listenNote(port), ...(servers.length === 0 ? [PROXY_NOTE] : [])];
+  return { cmd: shellCommand(web), server: servers.join(' ') || undefined, port, notes };
+}
 
-function startDjango(file: string, text: string): Start | undefined {
-  const settings = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)["']/.exec(text)?.[1];
-  if (settings === undefined) return undefined;
+const gunicorn = (folder: string, app: string): string =>
+  `exec gunicorn --bind 0.0.0.0:$PORT --threads 4${folder === '' ? '' : ` --chdir ${folder}`} ${app}`;
+
+const uvicorn = (folder: string, app: string): string =>
+  `exec uvicorn --host 0.0.0.0 --port $PORT${folder === '' ? '' : ` --app-dir ${folder}`} ${app}`;
+
+/** uvicorn refuses WebSockets without a library for them. */
+const WITH_WEBSOCKETS = 'uvicorn wsproto';
+
+function startDjango({ folder, module, isAsync, collect, notes }: Django, web: string | undefined): Start {
+  const steps = (otherwise = ''): string[] =>
+    collect === undefined
+      ? []
+      : [
+          `ARG DJANGO_SETTINGS_MODULE=${collect.settings}`,
+          '# A build has no configuration. If the settings need a value to load, put a placeholder before the command.',
+          `RUN ${[...collect.placeholders, collect.command].join(' ')}${otherwise}`,
+        ];
+  if (web !== undefined) {
+    const start = startProcfile(web);
+    const all = [...notes, ...(start.notes ?? [])];
+    return { ...start, framework: 'Django', steps: web.includes('collectstatic') ? [] : steps(), notes: all };
+  }
+  // Settings that load only with the real configuration get another try when the process starts.
+  const first =
+    collect === undefined
+      ? ''
+      : `[ ! -e /collect-at-start ] || ${collect.command} --settings \${DJANGO_SETTINGS_MODULE:-${collect.settings}} && `;
   return {
     framework: 'Django',
-    ...gunicorn(file.split('/').slice(0, -1).join('/'), `${settings.replace(/\.settings\b.*|\.\w+$/, '')}.wsgi`),
-    note: "Django answers only for the names in `ALLOWED_HOSTS`: add the app's address. gunicorn serves no static files: use WhiteNoise.",
+    steps: steps(' || touch /collect-at-start'),
+    cmd: shellCommand(
+      first + (isAsync ? uvicorn(folder, `${module}.asgi:application`) : gunicorn(folder, `${module}.wsgi`)),
+    ),
+    server: isAsync ? WITH_WEBSOCKETS : 'gunicorn',
+    notes,
   };
 }
 
@@ -152,13 +206,11 @@ function startFramework(file: string, text: string): Start | undefined {
   if (framework === 'Flask')
     return {
       framework,
-      ...gunicorn(folder, name === undefined ? `'${module}:${factory ?? ''}()'` : `${module}:${name}`),
+      cmd: shellCommand(gunicorn(folder, name === undefined ? `'${module}:${factory ?? ''}()'` : `${module}:${name}`)),
+      server: 'gunicorn',
     };
   const app = name === undefined ? `--factory ${module}:${factory ?? ''}` : `${module}:${name}`;
-  const cmd = shellCommand(
-    `exec uvicorn --host 0.0.0.0 --port $PORT${folder === '' ? '' : ` --app-dir ${folder}`} ${app}`,
-  );
-  return { framework, cmd, server: 'uvicorn' };
+  return { framework, cmd: shellCommand(uvicorn(folder, app)), server: WITH_WEBSOCKETS };
 }
 
 /** `src` is no part of a module's name, unless the app imports it as a package. */

@@ -31,7 +31,8 @@ export async function offerDockerfile(
   canPush: boolean,
 ): Promise<FolderWay | undefined> {
   const name = path.basename(folder);
-  const drafts = await (await services.operator.get()).deploys.draftDockerfiles(folder);
+  const { deploys } = await services.operator.get();
+  const drafts = await deploys.draftDockerfiles(folder);
   const named: Item[] = (await readdir(folder))
     .filter((file) => DOCKERFILE_NAME.test(file) && !file.endsWith('.dockerignore') && file !== 'Dockerfile')
     .map((dockerfile) => ({ label: `$(file) Use ${dockerfile}`, way: { kind: 'docker', folder, dockerfile } }));
@@ -39,7 +40,10 @@ export async function offerDockerfile(
   const title = `${name} has no Dockerfile`;
   let [draft] = drafts;
   if (draft === undefined) {
-    if (named.length + push.length > 0) return (await choose([...named, ...push], { title }))?.way;
+    const reason = await deploys.explainNoDraft(folder);
+    if (named.length + push.length > 0)
+      return (await choose([...named, ...push], { title, placeHolder: reason ?? '' }))?.way;
+    if (reason !== undefined) throw invalidInput(`${title}, and none can be written for it. ${reason}`);
     throw invalidInput(
       `${title}, and no app was found in it. Add a Dockerfile, or a package.json with a start script, a Python app, a Go program with go.mod, or an index.html.`,
     );
@@ -79,7 +83,7 @@ function describeLetIn(names: readonly string[], mark = ''): string {
 
 function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
   const fenced = (language: string, text: string): string => `\`\`\`${language}\n${text}\`\`\``;
-  const advice = 'Add `**/.env*` and `**/node_modules` to it before you deploy.';
+  const advice = 'Before you deploy, add what the app does not need to it, such as `**/.env*` and `**/node_modules`.';
   return [
     `# Dockerfile for ${kind}`,
     ...(letIn.length === 0 ? [] : [`**Warning:** ${describeLetIn(letIn, '`')} ${advice}`]),

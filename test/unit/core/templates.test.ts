@@ -6,7 +6,7 @@ import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { findProblem, parseDockerfile } from '../../../src/core/apps/dockerfile';
 import { readPorts } from '../../../src/core/apps/exposedPorts';
-import { draftDockerfiles, type NewFiles } from '../../../src/core/templates/draftDockerfiles';
+import { draftDockerfiles, explainNoDraft, type NewFiles } from '../../../src/core/templates/draftDockerfiles';
 import { chooseVersion } from '../../../src/core/templates/versions';
 
 type Files = Readonly<Record<string, string | object>>;
@@ -29,6 +29,13 @@ describe('A Dockerfile for a folder without one', () => {
   const START = scripts({ start: 'node server.js' });
   const FLASK = 'from flask import Flask\napp = Flask(__name__)\n';
   const MAIN = 'package main\n';
+  const built = (tool: string, start?: string): Files =>
+    scripts({ build: `${tool} build`, start }, { devDependencies: { [tool]: '1' } });
+  const DJANGO = {
+    'requirements.txt': 'django',
+    'manage.py': 'os.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")',
+    'shop/settings.py': 'A = os.environ["KEY"]\nB = os.getenv("USE_S3")\nC = env.db()\nSTATIC_ROOT = "a"\n"whitenoise"',
+  };
 
   /** The Dockerfile has each text, in this order. */
   const CASES: Readonly<Record<string, readonly [Files, ...string[]]>> = {
@@ -42,7 +49,7 @@ describe('A Dockerfile for a folder without one', () => {
         { build: 'next build', start: 'next start -p 8081', postinstall: 'x' },
         { engines: { node: '>=18 <21' } },
       ),
-      ...['node:20-slim', 'COPY . .\nRUN npm install\nRUN npm run build', 'EXPOSE 8081', '["npm", "run", "start"]'],
+      ...['node:20-slim', 'COPY . .\nRUN npm install', 'RUN npm run build', 'EXPOSE 8081', '["npm", "run", "start"]'],
     ],
     'pnpm by its lock file': [
       { ...START, 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n", '.nvmrc': 'v22.3.0\n' },
@@ -57,7 +64,51 @@ describe('A Dockerfile for a folder without one', () => {
     'Node without a start script': [{ 'package.json': { main: './lib/web.js' }, 'lib/web.js': 'x' }, '"lib/web.js"]'],
     'a page that Vite builds': [
       { ...scripts({ start: 'vite', build: 'vite build' }), 'index.html': '', 'src/main.js': 'x' },
-      ...['RUN npm run build', 'FROM busybox', 'httpd'],
+      ...['ARG DEIS_PUBLIC_VALUES\nRUN npm run build', 'FROM nginx', '@missing'],
+    ],
+    'Vite with its own folder and base': [
+      { ...built('vite', 'vite preview'), 'vite.config.ts': "base: '/shop/', build: { outDir: './www' }" },
+      ...['for site in www ', '/shop/ redirect'],
+    ],
+    'Vite with a server': [{ ...built('vite'), 'server/index.js': 'app.listen(4000)' }, '"server/index.js"]'],
+    'Next.js as an export': [
+      { ...built('next', 'next start'), 'next.config.mjs': 'export default { output: "export" }' },
+      ...['for site in out ', '$uri.html =404'],
+    ],
+    'Next.js with the export in a comment': [
+      { ...built('next', 'next dev'), 'next.config.js': "// output: 'export'\n/* output: 'export' */" },
+      ...['node_modules/.bin', '"next start"]'],
+    ],
+    'Create React App': [built('react-scripts', 'cross-env PORT=3006 react-scripts start'), 'in build ', '@missing'],
+    Angular: [built('@angular/core', 'ng serve'), 'dist/*/browser', '@missing'],
+    Nuxt: [built('nuxt'), '".output/server/index.mjs"]'],
+    'Nuxt that generates pages': [
+      scripts({ build: 'nuxt generate' }, { dependencies: { nuxt: '4' } }),
+      'in .output/public ',
+    ],
+    Astro: [built('astro', 'astro dev'), 'in dist ', '$uri.html =404'],
+    'Astro on Node': [{ ...built('astro'), 'astro.config.mjs': "'@astrojs/node'" }, '"dist/server/entry.mjs"]'],
+    'SvelteKit on Node': [
+      { ...built('@sveltejs/kit'), 'svelte.config.js': "'@sveltejs/adapter-node'" },
+      ...['PROTOCOL_HEADER', '"build/index.js"]'],
+    ],
+    'React Router without a server': [
+      {
+        ...built('@react-router/dev', 'react-router-serve build/server/index.js'),
+        'react-router.config.ts': 'ssr: false',
+      },
+      'in build/client ',
+    ],
+    'a workspace whose root starts the server': [
+      scripts({ start: 'npm start -w apps/web' }, { workspaces: ['apps/*'] }),
+      ...['COPY . .\nRUN npm install', '"start"]'],
+    ],
+    'a page whose styles are built': [{ ...built('tailwindcss'), 'index.html': '' }, 'public .; do'],
+    'a page beside a Python tool': [{ 'index.html': '', 'main.py': 'import os' }, 'COPY . /www'],
+    'a site that Hugo has built': [{ 'hugo.toml': '', 'public/index.html': '' }, 'COPY public /www'],
+    'Django with WhiteNoise': [
+      DJANGO,
+      ...['RUN KEY=0 DATABASE_URL=sqlite://:memory: python manage.py collectstatic', 'FORWARDED_ALLOW_IPS="*"'],
     ],
     'Flask beside a package.json': [
       { 'requirements.txt': 'flask\npsycopg2-binary', 'app.py': FLASK, ...scripts({ build: 'tailwindcss' }) },
@@ -107,6 +158,40 @@ describe('A Dockerfile for a folder without one', () => {
       assert.notEqual(readPorts(dockerfile).port, undefined, 'no platform has to ask for the port');
     });
   }
+
+  const MEMBER = { 'apps/web/package.json': { scripts: { start: 'next start' } } };
+  const MISFITS: readonly (readonly [string, Files])[] = [
+    ['workspace with an app in apps/web', { ...scripts({ build: 'turbo build' }, { workspaces: [] }), ...MEMBER }],
+    ['root of a workspace', { ...built('turbo', 'turbo run dev'), 'pnpm-workspace.yaml': 'packages:', ...MEMBER }],
+    ['others outside its folder', scripts({ start: 'node a.js' }, { dependencies: { ui: 'workspace:*' } })],
+    ['Node library', { ...scripts({ build: 'tsc' }, { exports: './a.js' }), 'docs/index.html': '' }],
+    ['library that Vite builds', { ...built('vite'), 'vite.config.js': 'lib: {}', 'index.html': '' }],
+    ['adapter-node', { ...built('@sveltejs/kit'), 'svelte.config.js': "'@sveltejs/adapter-auto'" }],
+    ['Astro app', { ...built('astro'), 'astro.config.mjs': 'adapter: vercel()' }],
+    ['under a condition', { ...built('next', 'next start'), 'next.config.js': "output: a ? 'export' : undefined" }],
+    ['Remove the web line', { ...built('vite', 'vite'), Procfile: 'web: npm start' }],
+    ['Add a start script', { ...built('tsc'), 'src/index.ts': 'app.listen(80)', 'public/index.html': '' }],
+    ['Electron', { ...scripts({ start: 'electron .' }), 'index.html': '' }],
+    ['PHP', { 'index.html': '', 'api/mail.php': '' }],
+    ['PHP app', { ...built('vite'), 'composer.json': {} }],
+    ['Jekyll', { 'index.html': '', '_layouts/a.html': '' }],
+    ['Python project', { 'pyproject.toml': '', 'main.py': 'import os', 'docs/index.html': '' }],
+  ];
+  for (const [words, files] of MISFITS) {
+    it(`none is offered, and the reason says "${words}"`, async () => {
+      assert.deepEqual(await draft(files), []);
+      assert.match((await explainNoDraft(folderReader, folderOf(files))) ?? '', new RegExp(words));
+    });
+  }
+
+  it('the source of a page is not offered as static files', async () => {
+    for (const files of [built('vite'), START]) assert.equal((await draft({ ...files, 'index.html': '' })).length, 1);
+  });
+
+  it('a Procfile does not hide the note on ALLOWED_HOSTS', async () => {
+    const [files] = await draft({ ...DJANGO, Procfile: 'web: gunicorn shop.wsgi' });
+    assert.match(files?.notes.join() ?? '', /ALLOWED_HOSTS/);
+  });
 
   it('none is offered for a folder that has no app', async () => {
     for (const files of [

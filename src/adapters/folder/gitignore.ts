@@ -1,0 +1,145 @@
+/**
+ * Translates .gitignore files into lines of a .dockerignore. Docker can't say all that git can: it has no pattern for folders only, and
+ * its exceptions reach into excluded folders. So the result is compared with the files that exist, and corrected by name.
+ */
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
+import { invalidInput } from '../../core/model/errors';
+import type { FolderReader, GitIgnored } from '../../core/ports/deployTools';
+import { parseDockerignore, type Verdict } from './dockerignore';
+import { compilePattern } from './ignorePattern';
+
+const MAX_ENTRIES = 200_000;
+const MAX_LINE = 400;
+
+interface Rule {
+  /** In Docker's syntax, from the top of the repository. */
+  readonly pattern: string;
+  readonly isException: boolean;
+  readonly isForFolders: boolean;
+  readonly matches: (name: string) => boolean;
+}
+
+interface Entry {
+  readonly name: string;
+  readonly isFolder: boolean;
+  readonly isIgnored: boolean;
+  readonly below: readonly Entry[];
+}
+
+/** Without backslashes, which separate folders on Windows. */
+const literal = (name: string): string => name.replaceAll(/[*?[#! ]/g, '[$&]').replaceAll(/[\\^`\p{Cc}]/gu, '?');
+
+function translateSegment(segment: string): string {
+  if (/^\*{2,}$/.test(segment)) return '**';
+  return segment.replaceAll(/\[!|\[[^\]]*\]|\\.|\*+|[ !^`]/gu, (token) => {
+    if (token.startsWith('[')) return token.replace('[!', '[^');
+    return token.startsWith('*') ? '*' : literal(token.replace(/^\\/, ''));
+  });
+}
+
+/** `base` is the file's folder with its last slash, or empty. */
+function parseGitignore(text: string, base: string): Rule[] {
+  return text
+    .replace(/^\uFEFF/, '')
+    .split(/\r\n?|\n/)
+    .filter((line) => !line.startsWith('#') && line.length <= MAX_LINE)
+    .flatMap((line) => {
+      const written = line.replace(/^!/, '').replace(/(?<!\\)\s+$/, '');
+      const name = written.replace(/\/$/, '');
+      const segments = (name.includes('/') ? name.replace(/^\//, '') : `**/${name}`).split('/');
+      // Such a line matches nothing in git, but Docker would clean it into one that does.
+      if (segments.some((segment) => /^\.{0,2}$/.test(segment))) return [];
+      const pattern = (literal(base) + segments.map(translateSegment).join('/')).replace(/^#/, '[#]');
+      try {
+        const facts = { isException: line.startsWith('!'), isForFolders: name !== written };
+        return [{ pattern, ...facts, ...compilePattern(pattern) }];
+      } catch (error) {
+        // git skips an invalid pattern too.
+        if (error instanceof SyntaxError) return [];
+        throw error;
+      }
+    });
+}
+
+const findRule = (rules: readonly Rule[], name: string, isFolder: boolean): Rule | undefined =>
+  rules.findLast((rule) => (isFolder || !rule.isForFolders) && rule.matches(name));
+
+/** The folder itself if it is in no repository. */
+function findTop(folder: string): string {
+  for (let top = folder; top !== path.dirname(top); top = path.dirname(top))
+    if (existsSync(path.join(top, '.git'))) return top;
+  return folder;
+}
+
+export async function translateGitignore(folder: string, readText: FolderReader['readText']): Promise<GitIgnored> {
+  const top = findTop(path.resolve(folder));
+  const readRules = async (base: string): Promise<Rule[]> =>
+    parseGitignore((await readText(top, `${base}.gitignore`)) ?? '', base);
+  let prefix = '';
+  let above: Rule[] = [];
+  for (const part of path.relative(top, folder).split(path.sep).filter(Boolean)) {
+    above.push(...(await readRules(prefix)));
+    // A folder that git ignores, such as dist, is deployed on purpose.
+    if (findRule(above, prefix + part, true)?.isException === false) above = [];
+    prefix += `${part}/`;
+  }
+
+  const all = [...above];
+  const reopening = new Set<Rule>();
+  const names: string[] = [];
+  let count = 0;
+  async function walk(base: string, inherited: readonly Rule[]): Promise<Entry[]> {
+    // The deploy reports a folder that can't be read.
+    const found = await readdir(path.join(top, base), { withFileTypes: true }).catch(() => []);
+    if ((count += found.length) > MAX_ENTRIES)
+      throw invalidInput(`${folder} has more than ${MAX_ENTRIES} files and folders. Choose the folder of one app.`);
+    const own = found.some(({ name }) => name === '.gitignore') ? await readRules(base) : [];
+    all.push(...own);
+    const rules = [...inherited, ...own];
+    const entries: Entry[] = [];
+    for (const one of found.filter(({ name }) => name !== '.git' && name !== 'node_modules')) {
+      const [name, isFolder] = [base + one.name, one.isDirectory()];
+      const rule = findRule(rules, name, isFolder);
+      const isIgnored = rule?.isException === false;
+      if (isIgnored) names.push(name.slice(prefix.length));
+      if (isFolder && rule?.isException === true) reopening.add(rule);
+      const below = isFolder && !isIgnored ? await walk(`${name}/`, rules) : [];
+      entries.push({ name: one.name, isFolder, isIgnored, below });
+    }
+    return entries;
+  }
+  const entries = await walk(prefix, above);
+  const lines = toLines(all, reopening, literal(prefix));
+  return { lines: [...lines, ...correct(entries, parseDockerignore(lines.join('\n'), '.gitignore', '/'), '')], names };
+}
+
+/** `reopening`: the exceptions that bring a folder back. */
+function toLines(rules: readonly Rule[], reopening: ReadonlySet<Rule>, prefix: string): string[] {
+  const lines: string[] = [];
+  for (const rule of rules) {
+    const pattern = rule.pattern.startsWith(prefix)
+      ? rule.pattern.slice(prefix.length).replace(/^#/, '[#]')
+      : /(?:^|\/)(\*\*\/.+)/.exec(prefix.startsWith(rule.pattern.split('**')[0] ?? '') ? rule.pattern : '')?.[1];
+    // `!*/` only lets git look into folders. In Docker it would bring back every file.
+    if (pattern === undefined || (rule.isException && rule.isForFolders && pattern.endsWith('*'))) continue;
+    // Docker brings back all that is in the folder, so the earlier lines for every depth are repeated.
+    const repeated = reopening.has(rule) ? lines.filter((line) => /^!?\*\*\/[^/]*$/.test(line)) : [];
+    lines.push(
+      (rule.isException ? '!' : '') + pattern,
+      ...repeated.map((line) => line.replace('**/', () => `${pattern}/**/`)),
+    );
+  }
+  return lines;
+}
+
+function correct(entries: readonly Entry[], parent: Verdict, base: string): string[] {
+  return entries.flatMap(({ name, isFolder, isIgnored, below }) => {
+    const [verdict, line] = [parent.of(name), base + literal(name)];
+    if (isIgnored && !verdict.isIgnored) return [line];
+    // Docker skips a line for a folder that is excluded already, so this one names its content.
+    if (isIgnored) return isFolder && verdict.maySendBelow() ? [`${line}/**`] : [];
+    return isFolder ? correct(below, verdict, `${line}/`) : verdict.isIgnored ? [`!${line}`] : [];
+  });
+}

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { cached, source } from '../base/cache.mjs';
 import { runContained } from '../base/contained.mjs';
 import { ROOT } from '../shared/root.mjs';
+import { prepareNpmPackages, prepareWebServers } from './frameworks.mjs';
 
 const OCI = 'application/vnd.oci.image';
 
@@ -25,6 +26,11 @@ const IMAGES = {
   'public/library/python:3.13': { layers: ['busybox', 'dash', 'python'], Cmd: ['python3'] },
   // What the Dockerfiles of Deploy App start from.
   'public/library/busybox:stable': { layers: ['busybox'], Cmd: ['sh'] },
+  'public/library/nginx:stable-alpine-slim': {
+    layers: ['busybox', 'nginx'],
+    Cmd: ['nginx'],
+    ExposedPorts: { '80/tcp': {} },
+  },
   'public/library/alpine:3': { layers: ['busybox'], Cmd: ['sh'] },
   'public/library/node:20-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
   'public/library/python:3.13-slim': { layers: ['busybox', 'dash', 'python', 'pip'], Cmd: ['python3'] },
@@ -43,7 +49,9 @@ export function prepareImages({ minimal, node, droplet, languages }) {
   const npm = path.join(path.dirname(process.execPath), '../lib/node_modules/npm');
   const script = source(new URL('images.sh', import.meta.url));
   const versions = [typescript, npm].map((folder) => fs.readFileSync(path.join(folder, 'package.json')));
-  const inputs = [...droplet, ...languages, script, source(import.meta.url), ...versions];
+  const programs = [prepareWebServers(minimal), ...languages];
+  const npmPackages = prepareNpmPackages();
+  const inputs = [...droplet, ...programs, npmPackages, script, source(import.meta.url), ...versions];
   return cached('images', inputs, (folder) => {
     console.log('Making base images (once) …');
     const names = Object.values(REGISTRIES).flatMap((registry) => registry.names.map((name) => `DNS:${name}`));
@@ -55,10 +63,12 @@ export function prepareImages({ minimal, node, droplet, languages }) {
       minimal[0],
       typescript,
       names.join(','),
-      languages.join(':'),
+      programs.join(':'),
       npm,
     );
     for (const [name, image] of Object.entries(IMAGES)) store(folder, name, image);
+    // Tests find it at /srv/public/npm of the rig's computer.
+    fs.symlinkSync(npmPackages, path.join(folder, 'public/npm'));
     for (const file of fs.readdirSync(folder).filter((name) => name.endsWith('.tar')))
       fs.rmSync(path.join(folder, file));
   });

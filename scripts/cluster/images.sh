@@ -1,6 +1,6 @@
 # Makes the certificate of the rig's registries and the layers of their images, as tar files in the current folder.
 # Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries,
-# the layers with Go and pip, npm's package.
+# the layers with Go, pip and nginx, npm's package.
 mkdir root; mount -t overlay overlay -o "lowerdir=$1" root; mount -t proc proc root/proc; mount --rbind /dev root/dev
 mkdir -p files trust/etc/ssl/certs; mount -t tmpfs tmpfs files; mount --bind . root/mnt
 chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=rig \
@@ -24,7 +24,7 @@ pack busybox files/busybox
 take() {
   local layer=files/$1; shift
   local programs libraries
-  programs=$(chroot root find -L "$@" -type f \( -path '/usr/bin/*' -o -name '*.so' \))
+  programs=$(chroot root find -L "$@" -type f \( -path '/usr/*bin/*' -o -name '*.so' \))
   libraries=$(chroot root ldd $programs | grep -oP '\s\K/\S+(?= \(0x)' | sed 's#^/lib#/usr/lib#' | sort -u)
   mkdir "$layer"; chroot root tar -C / -ch --exclude="${WITHOUT-__pycache__}" "$@" $libraries | tar -C "$layer" -x
 }
@@ -32,7 +32,8 @@ take() {
 take dash /usr/bin/dash
 ln -s dash files/dash/usr/bin/sh
 pack dash files/dash
-take node /usr/bin/node /usr/share/nodejs
+# The native parts of Vite load three more libraries.
+take node /usr/bin/node /usr/share/nodejs "/usr/lib/$(uname -m)-linux-gnu"/lib{dl.so.2,pthread.so.0,rt.so.1}
 typescript=files/node/usr/lib/typescript
 mkdir -p $typescript/{bin,lib}; cp "$4/bin/tsc" $typescript/bin; cp "$4"/lib/{*tsc.js,lib.*d.ts} $typescript/lib
 ln -s ../lib/typescript/bin/tsc files/node/usr/bin/tsc
@@ -48,8 +49,13 @@ pack npm files/npm
 
 mount -t overlay overlay -o "lowerdir=$6" root
 # With its compiled files, or each start of pip would take seconds.
-WITHOUT='django/contrib' take pip /usr/bin/{pip,gunicorn,uvicorn} /etc/ssl/certs/ca-certificates.crt /usr/lib/python3/dist-packages /usr/lib/python3.13
+WITHOUT='django/contrib/*/locale' take pip /usr/bin/{pip,gunicorn,uvicorn} /etc/ssl/certs/ca-certificates.crt /usr/lib/python3/dist-packages /usr/lib/python3.13
 pack pip files/pip
+take nginx /usr/sbin/nginx /etc/nginx/mime.types
+mkdir -p files/nginx/{run,var/{lib,log}/nginx}
+printf 'root:x:0:0::/root:/bin/sh\nnginx:x:101:101::/tmp:/bin/false\n' > files/nginx/etc/passwd
+printf 'root:x:0:\nnginx:x:101:\n' > files/nginx/etc/group
+pack nginx files/nginx
 # Go's programs are static. Its cache is valid for this folder only.
 mkdir -p files/golang/usr/bin
 chroot root tar -C / -ch --exclude={test,testdata,api,'*_test.go',src/cmd} usr/lib/golang root/.cache | tar -C files/golang -x

@@ -11,6 +11,7 @@ import type { TLSSocket } from 'node:tls';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { readStatus } from '../../../src/core/nodes/readStatus';
 import { deploy, folderOf } from '../2-apps/apps';
+import { deployWritten } from '../2-apps/written';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { eventually } from '../rig/eventually';
 import { addName, startPebble, type Pebble } from '../rig/pebble';
@@ -51,20 +52,21 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
   let staying: Router[] = [];
   let node: Router;
 
-  const send = ({ address }: Router, options: https.RequestOptions): http.ClientRequest =>
+  const send = ({ address }: Router, options: https.RequestOptions, body?: string): http.ClientRequest =>
     (options.protocol === 'https:' ? https : http)
       .request({
         ...{ host: address, servername: NAME, ca: pebble.root, agent: false, signal: AbortSignal.timeout(120_000) },
         ...options,
         headers: { host: NAME, ...(options.headers as http.OutgoingHttpHeaders) },
       })
-      .end();
+      .end(body);
 
   /** The status with the body or the redirect, and the certificate. */
-  async function ask(router: Router, options: https.RequestOptions = {}) {
-    const [reply] = (await once(send(router, options), 'response')) as [IncomingMessage];
+  async function ask(router: Router, options: https.RequestOptions = {}, body?: string) {
+    const [reply] = (await once(send(router, options, body), 'response')) as [IncomingMessage];
     const certificate = options.protocol === 'https:' ? (reply.socket as TLSSocket).getPeerCertificate() : undefined;
-    return { answer: `${reply.statusCode} ${reply.headers.location ?? ''}${(await text(reply)).trim()}`, certificate };
+    const answer = `${reply.statusCode} ${reply.headers.location ?? ''}${(await text(reply)).trim()}`;
+    return { answer, certificate, cookie: reply.headers['set-cookie']?.[0]?.split(';')[0] };
   }
   const askSecurely = (router: Router, options: https.RequestOptions = {}) =>
     ask(router, { protocol: 'https:', ...options });
@@ -154,6 +156,43 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
     assert.doesNotMatch(pebble.log(), /old\.secure/);
     assert.equal((await ask(node, { headers: { host: REFUSED } })).answer, '200 http');
     await assert.rejects(askSecurely(node, { servername: REFUSED, rejectUnauthorized: false }));
+  });
+
+  describe('from its written Dockerfile', { concurrency: true }, () => {
+    after(() =>
+      Promise.all(['django', 'fastapi'].map((name) => cluster.operator.apps.destroy(cluster.id, name, context))),
+    );
+
+    /** Gives a way to ask the app over HTTPS. With a body, that sends a form. */
+    async function publish(fixture: string, values?: Readonly<Record<string, string>>) {
+      const host = `${fixture}.${domain}`;
+      addName(host, node.address);
+      await deployWritten(cluster, fixture, { fixture, ...(values && { values }) });
+      return (path: string, headers: http.OutgoingHttpHeaders = {}, body?: string) => {
+        const options = { protocol: 'https:', servername: host, path, headers: { host, ...headers } };
+        // Only the handshake fails, until the certificate is there.
+        return eventually(() => ask(node, { ...options, method: body === undefined ? 'GET' : 'POST' }, body));
+      };
+    }
+
+    it('Django takes a form, and WhiteNoise serves its styles', async () => {
+      const browse = await publish('django', { SECRET_KEY: 'for tests', ALLOWED_HOSTS: `.${domain}` });
+      const { answer: page, cookie } = await browse('/');
+      const [, styles = '', token] = /^200 [^]*href="(.+?)"[^]*value="(\w+)"/.exec(page) ?? assert.fail(page);
+      assert.equal((await browse(styles)).answer, '200 body { color: teal; }');
+      const headers = {
+        cookie,
+        origin: `https://django.${domain}`,
+        'content-type': 'application/x-www-form-urlencoded',
+      };
+      assert.equal((await browse('/', headers, `csrfmiddlewaretoken=${token}&item=tea`)).answer, '200 Ordered tea');
+    });
+
+    it('FastAPI redirects to HTTPS', async () => {
+      const browse = await publish('fastapi');
+      assert.equal((await browse('/items')).answer, `307 https://fastapi.${domain}/items/`);
+      assert.equal((await browse('/items/')).answer, '200 ["tea"]');
+    });
   });
 
   it('it is renewed while its issuer and one more node are off, and no connection breaks', async () => {

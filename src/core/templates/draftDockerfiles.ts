@@ -55,7 +55,7 @@ async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
   if (servers.length > 0) return servers;
   const other = findOtherApp(project, await listPaths(project));
   if (other !== undefined) return [other];
-  const generator = drafts.length > 0 ? undefined : findGenerator(project);
+  const generator = drafts.length > 0 ? undefined : await findGenerator(project);
   if (generator !== undefined) return [(await site(project, [generator.output])) ?? generator];
   if (found.length > drafts.length) return found;
   // Where there is a build, an index.html outside its output is only its source.

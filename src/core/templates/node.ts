@@ -98,6 +98,7 @@ export const node: Template = async (project) => {
     'USER node',
     'ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH',
     `ENV NODE_OPTIONS=--max-http-header-size=${HEADER_BYTES}`,
+    line.includes('.next/standalone') && 'ENV HOSTNAME=0.0.0.0',
     // Without it, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
     '@sveltejs/kit' in packagesOf(manifest) && 'ENV PROTOCOL_HEADER=x-forwarded-proto',
     ...portLines(port),

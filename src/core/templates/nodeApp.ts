@@ -4,19 +4,21 @@ import { expandScripts, packagesOf, readManifest, type Manifest } from './manife
 import { findFramework, lacksStart, type NodeApp, type Server } from './nodeFrameworks';
 import { isPlain, misfit, PYTHON_COMMAND, readWebCommand, type Misfit, type Project } from './project';
 
-export const ENTRIES = ['', 'src/', 'server/'].flatMap((folder) =>
+export const ENTRIES = ['', 'src/', 'server/', 'backend/'].flatMap((folder) =>
   ['server', 'index', 'app', 'main'].flatMap((name) =>
     ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`),
   ),
 );
 /** These listen on localhost only, or refuse other host names. */
 const DEV_SERVER =
-  /(?:^|[\s"'])(?:(?:react-scripts|craco|react-app-rewired|docusaurus) start|(?:ng|vue-cli-service|gatsby|webpack) serve|(?:next|nux[ti]|astro|remix|react-router|vitepress|rsbuild|turbo|turbo run) (?:dev|preview)|gatsby develop|(?:vite|parcel)(?! build)|webpack-dev-server|live-server|lite-server|browser-sync|\S*eleventy --serve)(?![^\s"'])/;
+  /(?:^|[\s"'])(?:(?:react-scripts|craco|react-app-rewired|docusaurus) (?:--\S+ |)start|webpack --watch|(?:ng|nx|vue-cli-service|gatsby|webpack) serve|(?:next|nux[ti]|astro|remix|react-router|vitepress|rsbuild|turbo|turbo run) (?:dev|preview)|gatsby develop|(?:vite|parcel)(?! build)|webpack-dev-server|live-server|lite-server|browser-sync|\S*eleventy --serve)(?![^\s"'])/;
 /** For a project that builds static files, these commands add nothing. `next start` even refuses an export. */
 const FILE_SERVER = /(?:^|\s)(?:next start|react-router-serve|remix-serve|serve|http-server|sirv)(?![^\s@])/;
 /** A command that runs the project's own code. */
 const OWN_CODE = /\b(?:node|nodemon|tsx|ts-node) /;
 const LISTENS = /\.listen\(|\bcreateServer\(|\bserve\(/;
+/** Code for the browser listens too, as in `history.listen()`, but it imports none of these. */
+const IMPORTS_SERVER = /["'](?:node:\w+|https?|express|fastify|koa|hono)["']/;
 const SERVER_PACKAGES = ['express', 'fastify', 'koa', 'hono', '@hapi/hapi', '@nestjs/core'];
 const LIBRARY_FIELDS = ['exports', 'types', 'files', 'bin', 'peerDependencies'];
 const MAX_MEMBERS = 30;
@@ -48,7 +50,8 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
 
   const framework = await findFramework(project, manifest);
   const isSite = framework !== undefined && 'outputs' in framework;
-  const isReplaced = DEV_SERVER.test(line) || (isSite && FILE_SERVER.test(line) && !OWN_CODE.test(line));
+  const isFiles = isSite || (build === undefined && project.names.has('index.html'));
+  const isReplaced = DEV_SERVER.test(line) || (isFiles && FILE_SERVER.test(line) && !OWN_CODE.test(line));
   const isNextRefused = line.includes('next start') && framework !== undefined && !('line' in framework);
   if (web !== undefined && (DEV_SERVER.test(line) || isNextRefused))
     return misfit(
@@ -57,7 +60,7 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
     );
   if (start !== undefined && (web !== undefined || !(isReplaced || isNextRefused))) return start;
   if (framework !== undefined && !isSite && !isWorkspace) return framework;
-  const entry = await findEntry(project, manifest);
+  const entry = await findEntry(project, manifest, isSite);
   if (entry !== undefined) return entry;
   if (isWorkspace) {
     const buildsItself = /^(?:tsc[ \w-]*&& |)(?:vite|next|nuxt|astro|ng|react-scripts) build[^&]*$/.test(build ?? '');
@@ -73,14 +76,22 @@ function findStartScript({ scripts }: Manifest): Server | undefined {
 
 const isLibrary = (manifest: Manifest): boolean => LIBRARY_FIELDS.some((field) => field in manifest);
 
-async function findEntry(project: Project, manifest: Manifest): Promise<Server | Misfit | undefined> {
+async function findEntry(project: Project, manifest: Manifest, isSite: boolean): Promise<Server | Misfit | undefined> {
   // Beside a page or a build, such a file may be for the browser.
   const mustListen = 'build' in manifest.scripts || project.names.has('index.html') || isLibrary(manifest);
   for (const file of [path.posix.normalize(manifest.main), ...ENTRIES].filter(isPlain)) {
     const text = await project.read(file);
     const mayServe = !mustListen && text !== '' && !/^(?:export |module\.exports|exports\.)/m.test(text);
-    if (LISTENS.test(text) || mayServe)
-      return file.endsWith('.ts') ? lacksStart('a TypeScript app') : { line: `node ${file}` };
+    if (!LISTENS.test(text) && !mayServe) continue;
+    const folder = path.posix.dirname(file);
+    if (isSite && folder === 'src' && !IMPORTS_SERVER.test(text)) continue;
+    if (folder !== '.' && manifest.workspaces === undefined && (await readManifest(project, folder)) !== undefined)
+      return misfit(
+        `a project with a separate server in ${folder}`,
+        'Deploy that folder, or add a Dockerfile for both.',
+      );
+
+    return file.endsWith('.ts') ? lacksStart('a TypeScript app') : { line: `node ${file}` };
   }
   return undefined;
 }

@@ -109,6 +109,8 @@ export async function findFramework(project: Project, manifest: Manifest): Promi
   // Many projects have Vite only for their tests.
   const usesVite = Object.values(manifest.scripts).some((script) => /\bvite\b.* build\b/.test(script));
   const [, framework] =
-    Object.entries(FRAMEWORKS).find(([name]) => (name === 'vite' ? usesVite : name in packagesOf(manifest))) ?? [];
+    Object.entries(FRAMEWORKS).find(([name]) =>
+      name === 'vite' ? usesVite : name in packagesOf(manifest) || build.startsWith(`${name} `),
+    ) ?? [];
   return await framework?.(project, build, manifest);
 }

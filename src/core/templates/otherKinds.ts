@@ -1,5 +1,5 @@
 /** Projects that have no template. They are recognized so that their source code is not published as a static site. */
-import { misfit, type Misfit, type Project } from './project';
+import { isPlain, misfit, type Misfit, type Project } from './project';
 
 const APPS: Readonly<Record<string, RegExp>> = {
   'a Ruby app': /^config\.ru$/,
@@ -12,7 +12,7 @@ const APPS: Readonly<Record<string, RegExp>> = {
 };
 
 const GENERATORS = [
-  { name: 'Jekyll', sign: /^_(?:layouts|posts|config\.yml)$/, output: '_site' },
+  { name: 'Jekyll', sign: /^_(?:layouts|posts|includes)$/, output: '_site' },
   { name: 'Hugo', sign: /^(?:hugo\.(?:toml|ya?ml|json)|archetypes)$/, output: 'public' },
   { name: 'MkDocs', sign: /^mkdocs\.ya?ml$/, output: 'site' },
 ];
@@ -20,13 +20,15 @@ const GENERATORS = [
 /** `paths`: the names at the top and one folder below. */
 export function findOtherApp({ names }: Project, paths: readonly string[]): Misfit | undefined {
   const php = paths.find((name) => /^composer\.json$|\.(?:php|phtml)$/i.test(name));
-  if (php !== undefined) return misfit('a PHP app, whose source code a static server would publish');
+  if (php !== undefined) return misfit(`a PHP app${isPlain(php) ? ` (see ${php})` : ''}`);
   const [kind] = Object.entries(APPS).find(([, sign]) => [...names].some((name) => sign.test(name))) ?? [];
   return kind === undefined ? undefined : misfit(kind);
 }
 
 /** `output` is the folder with the finished pages. */
-export function findGenerator({ names }: Project): (Misfit & { readonly output: string }) | undefined {
+export async function findGenerator(project: Project): Promise<(Misfit & { readonly output: string }) | undefined> {
+  // Front matter means that Jekyll takes the page's layout from a theme.
+  const names = (await project.read('index.html')).startsWith('---') ? ['_layouts'] : project.names;
   const found = GENERATORS.find(({ sign }) => [...names].some((name) => sign.test(name)));
   if (found === undefined) return undefined;
   const { name, output } = found;

@@ -1,4 +1,4 @@
-import { readWebCommand, textOf, type Draft, type Project } from './project';
+import { misfit, readWebCommand, textOf, type Draft, type Misfit, type Project } from './project';
 import { routesNote, serverLines } from './staticServer';
 
 /** Where builds put a site. */
@@ -6,12 +6,12 @@ export const BUILT_ROOTS = ['dist', 'build', 'out', '_site'];
 /** Where a site has its index.html, the likeliest first. */
 export const SITE_ROOTS = ['.', 'public', ...BUILT_ROOTS, 'site', 'www', 'docs'];
 
-export async function site(project: Project, roots: readonly string[]): Promise<Draft | undefined> {
-  // It would replace the web server's command.
-  if ((await readWebCommand(project)) !== undefined) return undefined;
+export async function site(project: Project, roots: readonly string[]): Promise<Draft | Misfit | undefined> {
   for (const root of roots) {
     const pages = (await project.list(root)).filter((name) => name.endsWith('.html'));
     if (!pages.includes('index.html')) continue;
+    if ((await readWebCommand(project)) !== undefined)
+      return misfit("a static site whose Procfile would replace the web server's command", 'Remove the web line.');
     const hasScript = /<script\b/i.test(await project.read(`${root}/index.html`));
     const found = { isSinglePage: pages.includes('200.html') || (pages.length === 1 && hasScript) };
     return {

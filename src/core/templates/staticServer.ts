@@ -60,7 +60,7 @@ export const serverLines = (copy: string, site: Site): string[] => [
   copy,
   '# Every file is public, so these are removed whatever .dockerignore says.',
   "RUN find /www \\( -name '.*' ! -name .well-known -o -name '*.env' -o -name node_modules \\",
-  "    -o -iname Dockerfile -o -name 'Dockerfile.*' \\) -prune -exec rm -rf {} + \\",
+  "    -o -iname '*.php' -o -iname Dockerfile -o -name 'Dockerfile.*' \\) -prune -exec rm -rf {} + \\",
   '  && chmod -R a+rX /www',
   // The base image exposes this port, and Deis V1 allows only one.
   ...portLines(80),

@@ -71,6 +71,11 @@ describe('A Dockerfile for a folder without one', () => {
       ...['for site in www ', '/shop/ redirect'],
     ],
     'Vite with a server': [{ ...built('vite'), 'server/index.js': 'app.listen(4000)' }, '"server/index.js"]'],
+    'Vite whose page listens to its history': [{ ...built('vite'), 'src/main.ts': 'history.listen(a)' }, 'FROM nginx'],
+    'a page with a file server for development': [
+      { ...scripts({ start: 'npx serve' }), 'index.html': '' },
+      'COPY . /www',
+    ],
     'Next.js as an export': [
       { ...built('next', 'next start'), 'next.config.mjs': 'export default { output: "export" }' },
       ...['for site in out ', '$uri.html =404'],
@@ -171,6 +176,8 @@ describe('A Dockerfile for a folder without one', () => {
     ['under a condition', { ...built('next', 'next start'), 'next.config.js': "output: a ? 'export' : undefined" }],
     ['Remove the web line', { ...built('vite', 'vite'), Procfile: 'web: npm start' }],
     ['Add a start script', { ...built('tsc'), 'src/index.ts': 'app.listen(80)', 'public/index.html': '' }],
+    ['separate server', { ...built('vite'), 'backend/package.json': {}, 'backend/app.js': 'app.listen(80)' }],
+    ['Jekyll site', { 'index.html': '---\nlayout: home\n---' }],
     ['Electron', { ...scripts({ start: 'electron .' }), 'index.html': '' }],
     ['PHP', { 'index.html': '', 'api/mail.php': '' }],
     ['PHP app', { ...built('vite'), 'composer.json': {} }],

@@ -61,7 +61,7 @@ export async function askPeer(
 
 /** Undefined if the node does not answer. */
 export const readProgress = (address: string, app: string): Promise<Progress | undefined> =>
-  askPeer(address, '/progress', { app })
+  askPeer(address, '/progress', { app }, { reusesConnection: true })
     .then(async (reply) => v.parse(Progress, await readJson(reply)))
     .catch(() => undefined);
 
@@ -130,7 +130,8 @@ export class Peers {
     while (this.#peers.get(address) === peer) {
       const seen = peer.report?.count;
       try {
-        peer.report = v.parse(Report, await readJson(await askPeer(address, '/report', { after: `${seen ?? ''}` })));
+        const reply = await askPeer(address, '/report', { after: `${seen ?? ''}` }, { reusesConnection: true });
+        peer.report = v.parse(Report, await readJson(reply));
         peer.heardAt = now();
       } catch {
         peer.missedAt = now();

@@ -1,26 +1,36 @@
+import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { JOINED_PATH } from '../../core/model/routers';
 import { OWN_REGISTRY } from '../images/registry';
 import { HEALTH_PATH, PORTS } from '../protocol';
 import { RUN_FOLDER } from '../system/files';
-import type { Routing, Server, Tls } from './routes';
+import {
+  appBackends,
+  CHOOSE_PROCESS,
+  HOST_MAP,
+  hostMap,
+  INNER_PROXIES,
+  PROCESS_MAP,
+  processMap,
+  reply,
+} from './appBackends';
+import type { Route, Routing, ServedCertificate, Tls } from './routes';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
-export const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
+const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 export const MASTER_SOCKET = '/run/haproxy-master.sock';
 export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
 
-export const backendName = (app: string): string => `app.${app}`;
-export const serverSettings = ({ address, port }: Server): string => `${address}:${port} check inter 1s fall 2 rise 1`;
-
-const reply = (status: number, text: string): string =>
-  `http-request return status ${status} content-type text/plain string "${text}\\n"`;
+/** A request passes three frontends at most. The rest is for copies of images, which visitors can't take away. */
+const ALL_CONNECTIONS = 3 * MOST_CONNECTIONS + 200;
 
 const fixedPart = (address: string): string => `global
   user haproxy
   group haproxy
   stats socket ${WORKER_SOCKET} mode 600 level admin
-  maxconn 2000                  # else it follows the limit of open files, and so does memory
+  maxconn ${ALL_CONNECTIONS}
+  no strict-limits              # start even where the limit of open files is lower
+  ${BUFFER_SIZE}
   nbthread 1
   httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
   tune.ssl.cachesize 1000       # the default takes 4 MB
@@ -37,8 +47,13 @@ defaults
   timeout tunnel 1h
   retries 8                     # 3 are too few with four of five processes dead
   option redispatch 1           # every retry goes to another process
-  retry-on conn-failure empty-response
-  option http-server-close      # no pooled connection to a dead node; a failed connect can be repeated even for POST
+  option abortonclose           # a visitor who gives up frees the connection
+  timeout server-fin 5s         # also that of a WebSocket
+  timeout client-fin 30s
+  option clitcpka               # and so does one who has vanished
+  clitcpka-idle 60s
+  clitcpka-intvl 20s
+  clitcpka-cnt 6
   option srvtcpka               # ends requests that were under way when the node died
   srvtcpka-idle 3s
   srvtcpka-intvl 1s
@@ -48,12 +63,14 @@ defaults
 # Other nodes may read this node's registry. Only the node itself writes to it.
 listen images
   bind ${address}:${PORTS.images}
+  option http-server-close
   http-request deny unless METH_GET
   server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
 
 # Docker's pulls and pushes. What it downloads for a build has another User-Agent, which a Dockerfile can't set.
 listen docker
   bind 127.0.0.1:${PORTS.registry}
+  option http-server-close
   http-request deny unless { req.fhdr(user-agent) -m beg docker/ }
   server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
 
@@ -61,34 +78,75 @@ backend unknown
   ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
   ${reply(404, 'No app has this address.')}
 
+${COUNTERS}
+
+${INNER_PROXIES}
+
 frontend apps
+  maxconn ${MOST_CONNECTIONS}
   bind :${PORTS.router}
   bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
   ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
-  http-request del-header Forwarded
-  http-request set-header X-Forwarded-For %[src]
-  http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
-  http-request set-header X-Forwarded-Host %[req.hdr(host)]
-  http-request set-header X-Forwarded-Port %[dst_port]
-  http-request set-header X-Forwarded-Port %[req.hdr(host),port_only] if { req.hdr(host),port_only gt 0 }
-  default_backend unknown`;
+  http-request set-var(txn.app) var(txn.host),map(${HOST_MAP})
+  acl https var(txn.proto) -m str https
+  acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
+  acl plain path ${HEALTH_PATH}`;
+
+/** The visitor is the last address that is no trusted proxy. What stands before it, the visitor may have written. */
+const trustRules = (networks: readonly string[]): string[] => [
+  ...networks.map((network) => `  acl trusted var(txn.visitor) -m ip ${network}`),
+  '  http-request set-var(txn.proto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
+  '  http-request set-var(txn.port) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
+  '  http-request set-var(txn.authority) req.hdr(x-forwarded-host) if trusted',
+  ...[1, 2, 3, 4].map((hop) => `  http-request set-var(txn.visitor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`),
+];
+
+/** `set-var` leaves a variable as it is when the header is missing. */
+const forwardedRules = (trustedProxies: readonly string[]): string[] => [
+  '  http-request set-var(txn.visitor) src',
+  '  http-request set-var(txn.proto) ssl_fc,iif(https,http)',
+  '  http-request set-var(txn.authority) req.hdr(host)',
+  '  http-request set-var(txn.port) req.hdr(host),port_only if { req.hdr(host),port_only gt 0 }',
+  ...(trustedProxies.length === 0 ? [] : trustRules(trustedProxies)),
+  `  http-request set-var(txn.port,ifnotset) int(${PORTS.https}) if https`,
+  `  http-request set-var(txn.port,ifnotset) int(${PORTS.router})`,
+  '  http-request del-header Forwarded',
+  '  http-request set-header X-Forwarded-For %[var(txn.visitor)]',
+  '  http-request set-header X-Forwarded-Proto %[var(txn.proto)]',
+  '  http-request set-header X-Forwarded-Host %[var(txn.authority)]',
+  '  http-request set-header X-Forwarded-Port %[var(txn.port)]',
+];
 
 const seconds = (time: number): number => Math.floor(time / 1_000);
+const whileValid = ({ redirectFrom, expiresAt }: ServedCertificate): string =>
+  `{ date ${seconds(redirectFrom)}:${seconds(expiresAt)} }`;
 
-/** 308 keeps the method. It is not cached, so that HTTPS can be turned off. The extension knows it by `x-redirect-by`. */
-const tlsPart = ({ thumbprint, certificates }: Tls): string[] => [
+/** 308 keeps the method. It is not cached, so that the setting can be changed. The extension knows it by `x-redirect-by`. */
+const redirect = (origin: string, condition: string): string =>
+  `  http-request return status 308 hdr location "${origin}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if ${condition} !plain`;
+
+const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
   `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
-  `  acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/`,
-  `  acl plain path ${HEALTH_PATH}`,
-  ...certificates.map(
-    ({ host, redirectFrom, expiresAt }) =>
-      `  http-request return status 308 hdr location "https://${host}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if !{ ssl_fc } { var(txn.host) -m str ${host} } !plain { date ${seconds(redirectFrom)}:${seconds(expiresAt)} }`,
+  ...certificates.map((each) =>
+    redirect(`https://${each.host}`, `{ var(txn.host) -m str ${each.host} } !https ${whileValid(each)}`),
   ),
 ];
 
-export const certificateList = ({ tls }: Routing): string =>
-  (tls?.certificates ?? []).map(({ file, host }) => `${file} ${host}\n`).join('');
+/** A visitor who came by the router's HTTPS stays until the primary domain has a certificate too. */
+function primaryDomainRules({ app, hosts, settings: { primaryDomain } }: Route, tls: Tls | undefined): string[] {
+  if (primaryDomain === null || !hosts.includes(primaryDomain)) return [];
+  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${app}.localhost }`;
+  const certificate = tls?.certificates.find(({ host }) => host === primaryDomain);
+  const origin = `%[var(txn.proto)]://${primaryDomain}`;
+  return [
+    ...(certificate === undefined
+      ? []
+      : [redirect(`https://${primaryDomain}`, `${isOther} ${whileValid(certificate)}`)]),
+    redirect(`${origin}:%[req.hdr(host),port_only]`, `${isOther} !{ ssl_fc } { req.hdr(host),port_only gt 0 }`),
+    redirect(origin, `${isOther} !{ ssl_fc }`),
+  ];
+}
 
 /** A configuration that `haproxy -c` accepts if a router can load this certificate. */
 export const certificateCheck = (file: string): string => `global
@@ -100,23 +158,28 @@ frontend check
 `;
 
 /** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
-export function haproxyConfig(address: string, { domain, routes, tls }: Routing): string {
+function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = [] }: Routing): string {
   return [
     fixedPart(address),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
-    ...(tls === undefined ? [] : tlsPart(tls)),
-    ...routes.flatMap(({ app, hosts }) =>
-      hosts.map((host) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${host} }`),
-    ),
-    // For a tunnel to the routers, while the cluster's domain has no address.
-    ...routes.map(({ app }) => `  use_backend ${backendName(app)} if { var(txn.host) -m str ${app}.localhost }`),
-    ...routes.flatMap(({ app, servers }) => [
-      '',
-      `backend ${backendName(app)}`,
-      '  http-request disable-l7-retry unless METH_GET',
-      `  ${reply(503, 'The app has no running process.')} if { nbsrv(${backendName(app)}) eq 0 }`,
-      ...servers.map((server) => `  server ${server.id} ${serverSettings(server)}`),
-    ]),
+    ...forwardedRules(trustedProxies),
+    ...routes.flatMap((route) => primaryDomainRules(route, tls)),
+    ...(tls === undefined ? [] : tlsRules(tls)),
+    shareRules('var(txn.app)'),
+    CHOOSE_PROCESS,
+    '',
+    ...routes.map(appBackends),
     '',
   ].join('\n');
 }
+
+const table = (rows: Iterable<readonly string[]>): string => [...rows].map((row) => `${row.join(' ')}\n`).join('');
+
+/** The text of each file that HAProxy reads, by its path. */
+export const haproxyFiles = (address: string, routing: Routing): Map<string, string> =>
+  new Map([
+    [CERTIFICATE_LIST, table(routing.tls?.certificates.map(({ file, host }) => [file, host]) ?? [])],
+    [HOST_MAP, table(hostMap(routing))],
+    [PROCESS_MAP, table(processMap(routing))],
+    [HAPROXY_CONFIG, haproxyConfig(address, routing)],
+  ]);

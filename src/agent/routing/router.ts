@@ -1,19 +1,13 @@
+import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { UNITS } from '../protocol';
-import { replaceFile } from '../system/files';
+import { readIfPresent, replaceFile } from '../system/files';
 import { readAll } from '../system/http';
 import { mustRun } from '../system/program';
 import { SECOND } from '../system/timing';
-import {
-  backendName,
-  CERTIFICATE_LIST,
-  certificateList,
-  HAPROXY_CONFIG,
-  haproxyConfig,
-  MASTER_SOCKET,
-  serverSettings,
-  WORKER_SOCKET,
-} from './haproxyConfig';
+import { backendName, backendServers, PROCESS_MAP, processMap } from './appBackends';
+import { Handover } from './handover';
+import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import type { Routing } from './routes';
 
 async function command(socketPath: string, text: string): Promise<string> {
@@ -22,42 +16,66 @@ async function command(socketPath: string, text: string): Promise<string> {
   return (await readAll(socket)).toString().trim();
 }
 
-const hostsOf = ({ domain, routes, tls }: Routing): string =>
-  JSON.stringify([domain, routes.map(({ app, hosts }) => [app, hosts]), tls]);
+/** All that only a reload can change. */
+function fixedPartOf(routing: Routing): string {
+  const routes = routing.routes.map((route) => ({ ...route, servers: [], spares: [] }));
+  return JSON.stringify([...haproxyFiles('', { ...routing, routes }), routing.tls]);
+}
 
-/** The settings of each server, by the name that HAProxy's commands take. */
-const serversOf = ({ routes }: Routing): Map<string, string> =>
+/** By the name that HAProxy's commands take. */
+const serversOf = ({ routes }: Routing) =>
   new Map(
-    routes.flatMap(({ app, servers }) =>
-      servers.map((server) => [`${backendName(app)}/${server.id}`, serverSettings(server)] as const),
+    routes.flatMap((route) =>
+      backendServers(route).map((server) => [`${backendName(route.app)}/${server.id}`, server]),
     ),
   );
+
+interface Installation {
+  /** Where this process finds HAProxy's root folder. */
+  readonly root: string;
+  restart(): Promise<unknown>;
+}
+
+const ON_THIS_NODE: Installation = { root: '', restart: () => mustRun(['systemctl', 'restart', UNITS.router]) };
 
 /** This node's HAProxy. */
 export class Router {
   /** What the running HAProxy has accepted. */
   served: Routing | undefined;
   readonly #address: string;
+  readonly #haproxy: Installation;
+  readonly #handover = new Handover();
   /** Servers that get no more requests, but can't be deleted until their last one has ended. */
   readonly #retired = new Set<string>();
 
-  constructor(address: string) {
+  constructor(address: string, haproxy = ON_THIS_NODE) {
     this.#address = address;
+    this.#haproxy = haproxy;
   }
 
-  async serve(routing: Routing): Promise<void> {
-    const old = this.served;
+  /** Call it at least every second. */
+  async serve(planned: Routing): Promise<void> {
+    const [old, routing] = [this.served, this.#handover.apply(planned)];
     if (JSON.stringify(routing) === JSON.stringify(old)) return;
+    const replaced = new Map<string, string | undefined>();
     try {
-      await replaceFile(CERTIFICATE_LIST, certificateList(routing), 0o600);
-      await replaceFile(HAPROXY_CONFIG, haproxyConfig(this.#address, routing), 0o600);
-      // A reload forgets which servers are down and leaves a process behind, so only a change of hosts or certificates causes one.
+      for (const [name, text] of haproxyFiles(this.#address, routing)) {
+        const file = this.#haproxy.root + name;
+        replaced.set(file, await readIfPresent(file));
+        if (replaced.get(file) !== text) await replaceFile(file, text, 0o600);
+      }
+      // A reload forgets which servers are down and leaves a process behind, so a change of processes causes none.
       const isDone =
-        old !== undefined && hostsOf(old) === hostsOf(routing) && (await this.#swap(old, routing).catch(() => false));
+        old !== undefined &&
+        fixedPartOf(old) === fixedPartOf(routing) &&
+        (await this.#swap(old, routing).catch(() => false));
       if (!isDone) await this.#reload();
       this.served = routing;
     } catch (error) {
       this.served = undefined;
+      // HAProxy could not restart with files that it refuses.
+      for (const [file, text] of replaced)
+        await (text === undefined ? rm(file, { force: true }) : replaceFile(file, text, 0o600));
       throw error;
     }
   }
@@ -65,13 +83,23 @@ export class Router {
   /** False if HAProxy refuses a command. */
   async #swap(old: Routing, routing: Routing): Promise<boolean> {
     const [before, after] = [serversOf(old), serversOf(routing)];
-    const says = async (text: string, expected: string) => (await command(WORKER_SOCKET, text)) === expected;
-    for (const [name, settings] of after) {
-      if (before.get(name) === settings) continue;
-      const isKnown = this.#retired.delete(name);
+    const says = async (text: string, expected: string) =>
+      (await command(this.#haproxy.root + WORKER_SOCKET, text)) === expected;
+    for (const [name, { settings, weight }] of after) {
+      const was = before.get(name);
+      if (was?.settings === settings && was.weight === weight) continue;
+      const isKnown = was?.settings === settings || this.#retired.delete(name);
       if (!isKnown && !(await says(`add server ${name} ${settings}`, 'New server registered.'))) return false;
-      if (!(await says(`enable health ${name}; enable server ${name}`, ''))) return false;
+      if (!(await says(`set weight ${name} ${weight}; enable health ${name}; enable server ${name}`, ''))) return false;
     }
+    const [had, entries] = [processMap(old), processMap(routing)];
+    const edits = [
+      ...[...entries].flatMap(([key, value]) =>
+        had.get(key) === value ? [] : `${had.has(key) ? 'set' : 'add'} map ${PROCESS_MAP} ${key} ${value}`,
+      ),
+      ...[...had.keys()].flatMap((key) => (entries.has(key) ? [] : `del map ${PROCESS_MAP} ${key}`)),
+    ];
+    for (const edit of edits) if (!(await says(edit, ''))) return false;
     for (const name of before.keys()) {
       if (after.has(name)) continue;
       if (!(await says(`disable server ${name}`, ''))) return false;
@@ -84,8 +112,8 @@ export class Router {
 
   async #reload(): Promise<void> {
     // Unlike `systemctl reload`, this answers when the new process serves.
-    const answer = await command(MASTER_SOCKET, 'reload').catch(() => undefined);
-    if (answer === undefined) await mustRun(['systemctl', 'restart', UNITS.router]);
+    const answer = await command(this.#haproxy.root + MASTER_SOCKET, 'reload').catch(() => undefined);
+    if (answer === undefined) await this.#haproxy.restart();
     else if (!answer.startsWith('Success=1')) throw new Error(`HAProxy refused its configuration: ${answer}`);
     this.#retired.clear();
   }

@@ -7,14 +7,21 @@ export interface Server {
   readonly id: string;
   readonly address: string;
   readonly port: number;
+  /** Of its release. */
+  readonly version: number;
 }
 
 export interface Route {
   readonly app: string;
   readonly hosts: readonly string[];
+  /** The rotation. */
   readonly servers: readonly Server[];
+  /** Processes of other releases. They are asked only for what the rotation lacks, such as the files of their pages. */
+  readonly spares: readonly Server[];
   readonly settings: AppSettings;
 }
+
+export const allProcesses = ({ servers, spares }: Route): Server[] => [...servers, ...spares];
 
 export interface ServedCertificate {
   readonly host: string;
@@ -48,26 +55,39 @@ export interface NodeContainers {
 export const defaultHost = (state: State, app: string): string | undefined =>
   state.cluster?.domain === undefined ? undefined : `${app}.${state.cluster.domain}`;
 
+/** The items that pass the test, or all if none does. */
+const prefer = <T>(items: readonly T[], test: (item: T) => boolean): readonly T[] =>
+  items.some(test) ? items.filter(test) : items;
+
+const toServers = (containers: readonly Server[]): Server[] =>
+  containers
+    .map(({ id, address, port, version }) => ({ id, address, port, version }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+
 export function planRoutes(state: State, nodes: readonly NodeContainers[]): Routing {
   const defaults = new Set(state.apps.map(({ name }) => defaultHost(state, name)));
   const usable = nodes.flatMap(({ address, containers }) =>
-    containers.flatMap(({ port, ...rest }) => (port === undefined ? [] : { ...rest, address, port })),
+    containers.flatMap(({ port, ...rest }) =>
+      port === undefined || rest.state === 'starting' ? [] : { ...rest, address, port },
+    ),
   );
   const routes = state.apps.map(({ name, scale, releases, settings }) => {
     const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
-    const running = own.filter((container) => container.state === 'up');
+    const healthy = prefer(own, ({ health }) => health !== 'failing');
+    const running = prefer(healthy, (container) => container.state === 'up');
     // A node whose Swarm has stopped, as on a full disk, keeps the processes of an old release.
-    const current = running.filter(({ version }) => version >= (releases[0]?.version ?? 0));
-    const up = current.length > 0 ? current : running;
+    const current = prefer(running, ({ version }) => version >= (releases[0]?.version ?? 0));
+    const spares = healthy.filter(
+      (each) => each.health !== 'failing' && current.every(({ version }) => version !== each.version),
+    );
     // After a change of the cluster's domain, an own domain can be another app's default host.
     const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
     return {
       app: name,
       settings: settingsOf({ settings }),
       hosts: [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat(),
-      servers: (up.length > 0 ? up : own)
-        .map(({ id, address, port }) => ({ id, address, port }))
-        .sort((a, b) => (a.id < b.id ? -1 : 1)),
+      servers: toServers(current),
+      spares: toServers(spares),
     };
   });
   return { domain: state.cluster?.domain, trustedProxies: state.cluster?.trustedProxies, routes };

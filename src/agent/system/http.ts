@@ -1,4 +1,4 @@
-import { request, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
+import { Agent, request, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import { SECOND } from './timing';
 
@@ -11,17 +11,27 @@ export interface Ask {
   /** The longest silence; 0 for no limit. */
   readonly idleMs?: number;
   readonly signal?: AbortSignal;
+  /** For frequent requests that have no body and change nothing. The kernel tracks each closed connection for a while. */
+  readonly reusesConnection?: boolean;
 }
 
 export class Silence extends Error {}
 
+/** It closes an idle connection before an agent (5 s) or a router (8 s) does. */
+const pool = new Agent({ keepAlive: true, timeout: 4 * SECOND, maxFreeSockets: 4 });
+
 /** Resolves when the head of the reply has come. The caller reads or resumes the reply. */
 export function open(target: Target, path: string, ask: Ask = {}): Promise<IncomingMessage> {
-  const { body, idleMs = 10 * SECOND, ...options } = ask;
+  const { body, idleMs = 10 * SECOND, reusesConnection = false, ...options } = ask;
   return new Promise((resolve, reject) => {
-    // Without a pool no request goes to a connection whose node has died.
-    const sent = request({ ...target, ...options, path, timeout: idleMs, agent: false }, resolve);
-    sent.on('error', reject);
+    const sent = request({ ...target, ...options, path, timeout: idleMs, agent: reusesConnection && pool }, resolve);
+    let isAnswered = false;
+    sent.on('response', () => (isAnswered = true));
+    sent.on('error', (error: NodeJS.ErrnoException) => {
+      const wasStale = sent.reusedSocket && !isAnswered && ['ECONNRESET', 'EPIPE'].includes(error.code ?? '');
+      if (wasStale) resolve(open(target, path, { ...ask, reusesConnection: false }));
+      else reject(error);
+    });
     sent.on('timeout', () => sent.destroy(new Silence(`No answer within ${idleMs / SECOND} s.`)));
     if (typeof body === 'object' && 'pipe' in body) body.on('error', (error) => sent.destroy(error)).pipe(sent);
     else sent.end(body);
@@ -38,7 +48,7 @@ export const readJson = async (stream: AsyncIterable<Buffer>): Promise<unknown> 
   JSON.parse((await readAll(stream)).toString() || 'null') as unknown;
 
 export const answersOk = (target: Target, path: string, ask: Ask = {}): Promise<boolean> =>
-  open(target, path, { idleMs: 2 * SECOND, ...ask }).then(
+  open(target, path, { idleMs: 2 * SECOND, reusesConnection: true, ...ask }).then(
     (reply) => reply.resume().statusCode === 200,
     () => false,
   );

@@ -14,7 +14,7 @@ export interface PageRequest {
 }
 
 /**
- * Requests a page from one server, and follows a router's redirect to HTTPS as a browser does. Resolves with the status.
+ * Requests a page from one server, and follows a router's redirect to HTTPS or to the app's primary domain as a browser does. Resolves with the status.
  * The certificate is not verified: nothing secret is sent or read, and the user may have chosen a private authority.
  */
 export async function readStatus(
@@ -22,18 +22,29 @@ export async function readStatus(
   page: PageRequest,
   signal: AbortSignal,
 ): Promise<number> {
-  const status = await ask(await connect(HTTP_PORT), page, signal);
-  if (status !== 'toHttps') return status;
-  const socket = await connect(HTTPS_PORT);
-  const servername = page.host.replace(/:\d+$/, '');
-  const secure = await ask(startTls({ socket, servername, rejectUnauthorized: false }), page, signal).finally(() =>
-    socket.destroy(),
-  );
-  return secure === 'toHttps' ? TO_HTTPS : secure;
+  const answer = await ask(await connect(HTTP_PORT), page, signal);
+  if (typeof answer === 'number') return answer;
+  const { host, isHttps } = answer;
+  const socket = await connect(isHttps ? HTTPS_PORT : HTTP_PORT);
+  const servername = host.replace(/:\d+$/, '');
+  const stream = isHttps ? startTls({ socket, servername, rejectUnauthorized: false }) : socket;
+  const second = await ask(stream, { ...page, host }, signal).finally(() => socket.destroy());
+  return typeof second === 'number' ? second : TO_HTTPS;
+}
+
+interface Redirect {
+  readonly host: string;
+  readonly isHttps: boolean;
+}
+
+/** Undefined if the redirect is the app's own. */
+function parseRedirect(head: string): Redirect | undefined {
+  const [, scheme, host] = /^location: (https?):\/\/([\w.:-]+)/im.exec(head) ?? [];
+  return host !== undefined && /^x-redirect-by: deis$/im.test(head) ? { host, isHttps: scheme === 'https' } : undefined;
 }
 
 /** Sends a GET over the stream, and closes it. The page is not read. */
-async function ask(stream: Duplex, { host, path }: PageRequest, signal: AbortSignal): Promise<number | 'toHttps'> {
+async function ask(stream: Duplex, { host, path }: PageRequest, signal: AbortSignal): Promise<number | Redirect> {
   let text = '';
   const stop = new AbortController();
   try {
@@ -49,7 +60,7 @@ async function ask(stream: Duplex, { host, path }: PageRequest, signal: AbortSig
         if (status === undefined) {
           if (isLong) reject(new Error('not HTTP'));
         } else if (Number(status) !== TO_HTTPS) resolve(Number(status));
-        else if (body !== undefined || isLong) resolve(/^x-redirect-by: deis$/im.test(head) ? 'toHttps' : TO_HTTPS);
+        else if (body !== undefined || isLong) resolve(parseRedirect(head) ?? TO_HTTPS);
       });
       stream.on('error', reject);
       stream.on('close', () => reject(new Error('closed without an answer')));

@@ -1,3 +1,4 @@
+import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
 import { JOINED_PATH } from '../../core/model/routers';
@@ -12,7 +13,8 @@ const PORT = 8080;
 
 /** Long requests and WebSockets are the routers' to end. */
 const COMMON = `global
-  maxconn 2000
+  maxconn ${MOST_CONNECTIONS}
+  ${BUFFER_SIZE}
   nbthread 1
 resolvers docker
   nameserver docker 127.0.0.11:53
@@ -34,12 +36,15 @@ const nodesAt = (port: number): string =>
   `server-template node ${MAX_NODES} ${NODES_NAME}:${port} resolvers docker resolve-prefer ipv4 init-addr none`;
 
 /** A new node would answer 404 for every app until it has joined. */
-const APPS_CONFIG = `${COMMON}  mode http
+export const APPS_CONFIG = `${COMMON}  mode http
   option httpchk GET ${JOINED_PATH}
   http-check expect ! status 503
+  option abortonclose
+${shareRules('req.hdr(host),host_only')}
   retry-on conn-failure empty-response
   http-request disable-l7-retry unless METH_GET
   ${nodesAt(HTTP_PORT)} check inter 1s fall 2 rise 1
+${COUNTERS}
 `;
 
 /** No checks: each would start a process of sshd. A connection that fails goes to the next node. */

@@ -1,0 +1,203 @@
+/**
+ * How HAProxy takes a request to a process.
+ *
+ * A backend has one number of retries for all causes. A failed connect needs many, but a GET that crashes its process must get only
+ * one. So each app has two backends: `get.APP` makes one try, if possible on a reused connection, and `app.APP` always connects anew and
+ * repeats only the connect. A request moves from one backend to another through a local socket.
+ */
+import { MOST_CONNECTIONS } from '../../adapters/net/haproxyLimits';
+import { RUN_FOLDER } from '../system/files';
+import { allProcesses, type Route, type Routing, type Server } from './routes';
+
+export const HOST_MAP = `${RUN_FOLDER}/hosts.map`;
+export const PROCESS_MAP = `${RUN_FOLDER}/processes.map`;
+
+const COOKIE = 'deis-process';
+const ID_LENGTH = 12;
+/** A request goes to the first of this many processes that is up. */
+const CHOICES = 3;
+/** Deploys in quick succession leave more than two releases running. */
+const MOST_RELEASES = 4;
+/** Of one app. HAProxy needs a whole buffer for the copy of a GET that it may have to repeat. */
+const MOST_REPEATABLE = 500;
+/** GETs a second. Below this, reuse gains nothing, and an idle connection would block a server that handles one at a time. */
+const BUSY_RATE = 10;
+/** Between the router's own backends, this status asks for another try. */
+const AGAIN = 425;
+
+const FILE_PATTERN =
+  '[.]([cm]?js|css|map|json|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm|webmanifest|txt|xml|pdf)$';
+
+/** HAProxy compares the beginning of a type, so `text/` would include event streams. */
+const TEXT_TYPES = [
+  ...['html', 'css', 'plain', 'javascript', 'xml', 'csv', 'markdown', 'x-component'].map((type) => `text/${type}`),
+  ...['json', 'ld+json', 'manifest+json', 'vnd.api+json', 'geo+json'].map((type) => `application/${type}`),
+  ...['javascript', 'x-javascript', 'xml', 'xhtml+xml', 'rss+xml', 'atom+xml'].map((type) => `application/${type}`),
+  'image/svg+xml',
+];
+
+export const reply = (status: number, text: string): string =>
+  `http-request return status ${status} content-type text/plain string "${text}\\n"`;
+
+const times = (count: number, line: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => line(index)).join('\n');
+
+const idAt = (index: number): string => `bytes(${index * ID_LENGTH},${ID_LENGTH})`;
+const idsOf = (servers: readonly Server[]): string => servers.map(({ id }) => id).join('');
+
+/** APP.localhost is for a tunnel to the routers, while the cluster's domain has no address. */
+export function hostMap({ routes }: Routing): Map<string, string> {
+  const own = routes.flatMap(({ app, hosts }) => hosts.map((host) => [host, app] as const));
+  return new Map([...routes.map(({ app }) => [`${app}.localhost`, app] as const), ...own]);
+}
+
+/** The fields of an app's entry in `PROCESS_MAP`. Ids are joined without a separator. */
+const FIELDS = ['count', 'ring', 'releases', 'sticky'] as const;
+const field = (name: (typeof FIELDS)[number]): string => `var(txn.entry),field(${FIELDS.indexOf(name) + 1},/)`;
+
+function describeProcesses({ servers, spares, settings }: Route): string {
+  const releases = [...new Map([...spares, ...servers].map((server) => [server.version, server])).values()];
+  const upcoming = spares.filter((spare) => servers.every(({ version }) => version < spare.version));
+  const fields = {
+    count: `${servers.length}`,
+    // The rotation, continued so that the choices can be read from any place in it.
+    ring: idsOf(servers)
+      .repeat(CHOICES + 1)
+      .slice(0, (servers.length + CHOICES) * ID_LENGTH),
+    // One process of each. The newest is asked last, so its answer stands if no release has the file.
+    releases: releases.length > 1 ? idsOf(releases.sort((a, b) => a.version - b.version).slice(-MOST_RELEASES)) : '',
+    // The processes that a cookie may name. Another router may already use an upcoming one.
+    sticky: settings.stickySessions ? idsOf([...servers, ...upcoming]) : '',
+  };
+  return FIELDS.map((name) => fields[name]).join('/');
+}
+
+/** The address of each process by `@ID`, and then the entry of each app. */
+export const processMap = ({ routes }: Routing): Map<string, string> =>
+  new Map([
+    ...routes.flatMap(allProcesses).map(({ id, address, port }) => [`@${id}`, `${address}:${port}`] as const),
+    ...routes.map((route) => [route.app, describeProcesses(route)] as const),
+  ]);
+
+/** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */
+export const CHOOSE_PROCESS = `  http-request set-var(txn.entry) var(txn.app),map(${PROCESS_MAP})
+  http-request set-var(txn.count) ${field('count')}
+  http-request set-var(txn.turn) sc0_http_req_cnt
+  http-request set-var(txn.sticky,ifnotempty) ${field('sticky')}
+  acl sticky var(txn.sticky) -m found
+  # Socket.IO outside a browser, and scripts of other sites, keep no cookies. Their address chooses the process.
+  http-request set-var(txn.turn) req.hdr(x-forwarded-for),crc32(1) if sticky { url_param(EIO) -m found } || sticky { req.hdr(origin) -m found }
+  http-request set-var(txn.turn) var(txn.turn),mod(txn.count),mul(${ID_LENGTH})
+  http-request set-var(txn.choices) ${field('ring')},bytes(txn.turn,${(CHOICES + 1) * ID_LENGTH})
+  http-request set-var(txn.cookie) req.cook(${COOKIE}) if sticky { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
+  http-request set-var-fmt(txn.choices) %[var(txn.cookie)]%[var(txn.choices)] if sticky { var(txn.sticky),concat(/,txn.cookie) -m reg '^(.{${ID_LENGTH}})*(?<id>\\w{${ID_LENGTH}})\\w*/\\k<id>$' }
+
+  acl streams req.hdr(upgrade) -m found
+  acl streams req.hdr(accept) -m beg text/event-stream
+  acl streams req.hdr(transfer-encoding) -m found
+  acl streams req.hdr_val(content-length) gt 0
+  http-request track-sc2 str(get.),concat(,txn.app) table counters if METH_GET !streams
+  acl repeatable sc2_conn_cur 1:${MOST_REPEATABLE}
+  use_backend unknown unless { var(txn.app) -m found }
+  use_backend releases if repeatable { ${field('releases')} -m len gt 0 } !{ path / }
+  use_backend get.%[var(txn.app)] if repeatable
+  use_backend app.%[var(txn.app)]`;
+
+/** The values travel in the PROXY protocol, which visitors and apps never see. */
+const toInner = (name: string, ...values: string[]): string =>
+  `${RUN_FOLDER}/${name}.sock pool-max-conn 0 send-proxy-v2 set-proxy-v2-tlv-fmt(0xE0) ${['var(txn.app)', ...values].map((value) => `%[${value}]`).join('/')}`;
+
+const innerFrontend = (name: string, variables: readonly string[], ...options: string[]): string =>
+  [
+    `frontend ${name}`,
+    `  bind ${RUN_FOLDER}/${name}.sock accept-proxy user haproxy mode 600`,
+    `  maxconn ${MOST_CONNECTIONS}`,
+    ...options,
+    ...['app', ...variables].map(
+      (variable, index) => `  http-request set-var(txn.${variable}) fc_pp_tlv(0xE0),field(${index + 1},/)`,
+    ),
+  ].join('\n');
+
+export const INNER_PROXIES = `# The first try of a GET while a process is down. Only app.APP knows which one.
+${innerFrontend('first', ['choices'])}
+  http-after-response set-status ${AGAIN} if { status 502 } !{ server_status 502 }
+  use_backend app.%[var(txn.app)]
+
+# The second and last try of a GET. It waits a moment, because a dying process may still accept a connection.
+${innerFrontend('repeat', ['choices'], '  tcp-request inspect-delay 100ms', '  tcp-request content accept if WAIT_END')}
+  use_backend app.%[var(txn.app)]
+
+# While several releases run, a GET for something that its process lacks is repeated at one process of each release.
+backend releases
+  retries ${MOST_RELEASES}
+  retry-on conn-failure ${AGAIN}
+  # This counts the tries: unlike a rule, it is evaluated for each, if there are two servers to choose from.
+  balance hash var(txn.try,-1),add(1),set-var(txn.try)
+${times(2, (index) => `  server lookup${index} ${toInner('lookup', 'var(txn.choices)', field('releases'), 'var(txn.try)', 'var(txn.count)')}`)}
+
+${innerFrontend('lookup', ['choices', 'releases', 'try', 'count'])}
+  http-request set-var(txn.offset) var(txn.try),sub(1),mul(${ID_LENGTH})
+  http-request set-var(txn.choices) var(txn.releases),bytes(txn.offset,${ID_LENGTH}) if { var(txn.try) -m int gt 0 }
+  http-request set-var(txn.file) bool(1) if { path_reg -i ${FILE_PATTERN} } !{ req.hdr(accept) -m beg text/html }
+  acl more var(txn.releases),length,div(${ID_LENGTH}),sub(txn.try) gt 0
+  # Single-page apps answer unknown paths with their page, and other apps with a login.
+  acl substitute res.hdr(content-type) -i -m beg text/html
+  acl substitute status 302 303 307 400 401 403
+  http-after-response set-status ${AGAIN} if more { status 404 } || more { var(txn.file) -m found } substitute { status lt 500 }
+  http-after-response set-status ${AGAIN} if more { var(txn.try) -m int gt 0 } { status ge 500 }
+  use_backend app.%[var(txn.app)] if { var(txn.try) -m int gt 0 }
+  use_backend get.%[var(txn.app)]`;
+
+export const backendName = (app: string): string => `app.${app}`;
+
+/** A server with weight 0 gets only the requests that name it. */
+export const backendServers = (route: Route) =>
+  allProcesses(route).map((server) => ({
+    id: server.id,
+    settings: `${server.address}:${server.port} check inter 1s fall 2 rise 1`,
+    weight: route.servers.includes(server) ? 1 : 0,
+  }));
+
+/** `id` is an expression for the process that has answered, if `condition` holds. */
+const cookieRules = (id: string, condition: string): string => `  http-request set-var(txn.cookie) str(none)
+  http-request set-var(txn.cookie) req.cook(${COOKIE}) if { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
+  http-response add-header Set-Cookie "${COOKIE}=%[${id}]; Path=/; HttpOnly; SameSite=Lax" if ${condition} !{ ${id},strcmp(txn.cookie) eq 0 }`;
+
+export function appBackends(route: Route): string {
+  const { stickySessions, compression } = route.settings;
+  const name = backendName(route.app);
+  const compress = compression ? `  compression algo gzip\n  compression type ${TEXT_TYPES.join(' ')}` : '';
+  // A sticky visitor's process is tried again, because only the connection may have been lost.
+  const next = stickySessions ? 'var(txn.choices)' : `var(txn.choices),bytes(${ID_LENGTH})`;
+  const servers = backendServers(route).map(
+    ({ id, settings, weight }) => `  server ${id} ${settings} weight ${weight}`,
+  );
+  return `backend ${name}
+  option http-server-close
+  ${reply(503, 'The app has no running process.')} if { nbsrv(${name}) eq 0 }
+${compress}
+${stickySessions ? cookieRules('srv_name', '!{ var(txn.try) -m int gt 0 }') : ''}
+${times(CHOICES, (index) => `  use-server %[var(txn.choices),${idAt(index)}] if TRUE`)}
+${servers.join('\n')}
+
+backend get.${route.app}
+  http-reuse always
+  retries 1
+  retry-on conn-failure empty-response ${AGAIN}
+  srvtcpka-idle 1s
+  http-request set-header Connection close if { be_sess_rate lt ${BUSY_RATE} }
+  http-request set-var(txn.id) var(txn.choices),${idAt(0)}
+  http-request set-var(txn.target) str(@),concat(,txn.id),map(${PROCESS_MAP}) if { nbsrv(${name}),sub(txn.count) ge 0 }
+  http-request set-dst var(txn.target),host_only
+  http-request set-dst-port var(txn.target),port_only
+${compress}
+${stickySessions ? cookieRules('var(txn.id)', '{ srv_name -m str direct }') : ''}
+  use-server direct if { var(txn.target) -m found }
+  use-server first if TRUE
+  # tcp-ut gives up a reused connection to a dead node. A server that is added at run time can't have it, so this one stands for all.
+  server direct 0.0.0.0:0 weight 0 tcp-ut 2500ms pool-purge-delay 1s
+  server first ${toInner('first', 'var(txn.choices)')} weight 0
+  # Only these have a weight, so a retry goes to them. With a single one, HAProxy would pause first.
+${times(2, (index) => `  server repeat${index} ${toInner('repeat', next)}`)}
+`;
+}

@@ -1,7 +1,15 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
-import { ALL_PUBLIC, findUses, isPublicName, mayReachBuild, namesOf, type ValueUse } from '../../core/apps/buildValues';
-import { parseDockerfile } from '../../core/apps/dockerfile';
+import {
+  ALL_PUBLIC,
+  findUses,
+  isPublicName,
+  mayReachBuild,
+  namesOf,
+  secretsOf,
+  type ValueUse,
+} from '../../core/apps/buildValues';
+import { parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
 import { resolvePublicValues } from '../../core/apps/publicValues';
 import { joinNames } from '../../core/model/joinNames';
 import { AgentError } from '../errors';
@@ -37,7 +45,8 @@ const STAMP_KEY = randomBytes(32);
 const PIECE = /.{4,64}(?:.{1,3}$|)/g;
 
 /** @throws AgentError invalidInput */
-export function planBuildInputs(dockerfile: string, { config, listed, fromFiles }: AppValues): BuildInputs {
+export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs {
+  const { config, listed, fromFiles } = app;
   const instructions = parseDockerfile(dockerfile);
   const values = { ...config, ...resolvePublicValues(fromFiles, config, LIMITS.configValue) };
   const isConfigured = (name: string): boolean => Object.hasOwn(config, name);
@@ -65,51 +74,62 @@ export function planBuildInputs(dockerfile: string, { config, listed, fromFiles 
     return by === 'secret' ? `--secret=id=${id},env=${variable}` : `--build-arg=${name}`;
   });
 
-  const lacking = namesOf(allowed).filter((name) => !passed.includes(name));
-  const buildsPage = instructions.some(({ name, rest }) => name === 'RUN' && /\b(?:build|generate)(?!-)\b/.test(rest));
-  const taken = namesOf(all);
-  const undeclared = Object.keys(values).filter((name) => buildsPage && isPublicName(name) && !taken.includes(name));
   return {
     dockerfile: withUses(dockerfile, uses, values),
     flags: [...new Set(flags)],
     env,
-    notes: [
-      about(passed.filter(isConfigured), (names) => `Build values from the configuration: ${names}.`),
-      about(
-        passed.filter((name) => !isConfigured(name)),
-        (names) => `Build values from .env files: ${names}.`,
-      ),
-      about(
-        taken.filter((name) => !mayReachBuild(name, listed)),
-        (names) => `The build does not get ${names}. To change that, edit the build values in App Settings.`,
-      ),
-      about(
-        undeclared.filter((name) => !isConfigured(name)),
-        (names) => `The Dockerfile has no ARG for ${names}, which the build sees only in .env files that it copies.`,
-      ),
-    ].flat(),
-    warnings: [
-      about(
-        lacking.filter((name) => Object.hasOwn(fromFiles, name)),
-        (names) =>
-          `The build does not get ${names}. A value in an .env file may refer only to public values that exist, and may have at most ${LIMITS.configValue} characters. Write the value out, or set it in the app's configuration.`,
-      ),
-      about(
-        lacking.filter((name) => !Object.hasOwn(fromFiles, name)),
-        (names) => `The build does not get ${names}, which the app's configuration lacks. Run Set App Configuration.`,
-      ),
-      about(
-        undeclared.filter(isConfigured),
-        (names) =>
-          `The Dockerfile has no ARG for ${names} of the configuration. Add the line "ARG ${ALL_PUBLIC}" before the step that builds the page.`,
-      ),
-    ].flat(),
+    ...describe(
+      instructions,
+      app,
+      all,
+      passed,
+      namesOf(allowed).filter((name) => !passed.includes(name)),
+    ),
     redact: redacting(passed.flatMap((name) => (isPublicName(name) ? [] : (values[name] ?? [])))),
   };
 }
 
-const about = (names: readonly string[], sentence: (names: string) => string): string[] =>
-  names.length === 0 ? [] : [sentence(joinNames(names))];
+/** Says what the build gets, and why it does not get the rest. The `lacking` names are allowed, but have no value. */
+function describe(
+  instructions: readonly Instruction[],
+  { config, listed, fromFiles }: AppValues,
+  all: readonly ValueUse[],
+  passed: readonly string[],
+  lacking: readonly string[],
+): Pick<BuildInputs, 'notes' | 'warnings'> {
+  const about = (names: readonly string[], start: string, advice = ''): string[] =>
+    names.length === 0 ? [] : [`${start} ${joinNames([...new Set(names)])}. ${advice}`.trim()];
+  const taken = namesOf(all);
+  const configured = passed.filter((name) => Object.hasOwn(config, name));
+  const read = passed.filter((name) => !configured.includes(name));
+  const unlisted = taken.filter((name) => !mayReachBuild(name, listed));
+  const unknown = instructions.flatMap(secretsOf).flatMap(({ id }) => (all.some((use) => use.id === id) ? [] : id));
+  const buildsPage = instructions.some(({ name, rest }) => name === 'RUN' && /\b(?:build|generate)(?!-)\b/.test(rest));
+  const undeclared = Object.keys({ ...fromFiles, ...config }).filter(
+    (name) => buildsPage && isPublicName(name) && !taken.includes(name),
+  );
+  // The build may read the files itself, and servers read names such as PUBLIC_URL when they run.
+  const lost = undeclared.filter((name) => Object.hasOwn(config, name) && !name.startsWith('PUBLIC_'));
+  const perhapsLost = undeclared.filter((name) => !lost.includes(name));
+  const declare = `To pass public values, add the line "ARG ${ALL_PUBLIC}" before the step that builds the page.`;
+  return {
+    notes: [
+      ...about(configured, 'Build values from the configuration:'),
+      ...about(read, 'Build values from .env files:'),
+      ...about(unlisted, 'The build does not get', 'To change that, edit the build values in App Settings.'),
+      ...about(unknown, "The app's configuration has no value for the secret"),
+      ...about(perhapsLost, 'The Dockerfile has no ARG for', declare),
+    ],
+    warnings: [
+      ...about(lost, 'The Dockerfile has no ARG for', declare),
+      ...about(
+        lacking,
+        'The build has no value for',
+        `Run Set App Configuration. A value in an .env file counts only if it is public, refers only to public values that exist, and has at most ${LIMITS.configValue} characters.`,
+      ),
+    ],
+  };
+}
 
 /**
  * Declares the public names. BuildKit's cache ignores the value of a secret but not its id, so a step with secrets also gets a mount

@@ -44,15 +44,20 @@ function findArgUses({ rest, line }: Instruction, names: readonly string[]): Val
   });
 }
 
+/** The secrets that a step mounts. `env` is the variable in which the step gets one. */
+export const secretsOf = ({ flags }: Instruction): { readonly id: string; readonly env: string }[] =>
+  flags.map(mountOf).flatMap((mount) => {
+    const option = (...keys: string[]): string => keys.map((key) => mount?.get(key)).find(Boolean) ?? '';
+    const id = option('source', 'src', 'id') || path.posix.basename(option('target', 'dst', 'destination'));
+    return option('type').toLowerCase() === 'secret' ? { id, env: option('env') } : [];
+  });
+
 /** Ids are often in lowercase, so `id=npm-token` takes NPM_TOKEN. */
-function findSecretUses({ flags, line }: Instruction, names: readonly string[]): ValueUse[] {
-  return flags.map(mountOf).flatMap((mount): ValueUse[] => {
-    if (mount?.get('type')?.toLowerCase() !== 'secret') return [];
-    const option = (...keys: string[]): string | undefined => keys.map((key) => mount.get(key)).find(Boolean);
-    const id = option('source', 'src', 'id') ?? path.posix.basename(option('target', 'dst', 'destination') ?? '');
-    const spellings = [id, id.replace(/^\./, '').replaceAll(/[.-]/g, '_').toUpperCase(), option('env') ?? ''];
+function findSecretUses(step: Instruction, names: readonly string[]): ValueUse[] {
+  return secretsOf(step).flatMap(({ id, env }): ValueUse[] => {
+    const spellings = [id, id.replace(/^\./, '').replaceAll(/[.-]/g, '_').toUpperCase(), env];
     const name = spellings.find((spelling) => names.includes(spelling));
-    return name !== undefined && /^[\w.-]+$/.test(id) ? [{ name, line, by: 'secret', id }] : [];
+    return name !== undefined && /^[\w.-]+$/.test(id) ? [{ name, line: step.line, by: 'secret', id }] : [];
   });
 }
 

@@ -31,7 +31,7 @@ describe('The values of a build', () => {
     const fromFiles = { VITE_A: '${VITE_B}/$VITE_B ${VITE_NO:-x} \\$Y $5', VITE_C: '$KEY', VITE_D: '$VITE_D' };
     const { env, warnings } = plan('ARG DEIS_PUBLIC_VALUES', { fromFiles, config: { VITE_B: '$b', KEY: 'secret' } });
     assert.deepEqual(env, { VITE_A: '$b/$b x $Y $5', VITE_B: '$b' });
-    assert.match(warnings.join(), /does not get VITE_C, VITE_D\./);
+    assert.match(warnings.join(), /no value for VITE_C, VITE_D\./);
   });
 
   it('get a warning if a Dockerfile that builds a page does not take them', () => {

@@ -7,11 +7,12 @@ import { neededImages, readStages } from '../../../core/apps/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
+import { onAnyNode } from '../../../core/nodes/nodes';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/deployer';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import { callAgent, callCluster, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
+import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
 import { checkBuilder, offerUnlisted } from './buildValues';
 import { registryOf, withLogins, type Login } from './registryLogins';
@@ -44,11 +45,13 @@ function warn({ warnings, context }: Request, text: string): void {
 /** An app that a failed deploy has created stays: its first release may need a configuration. */
 export const swarmDeployer: Deployer = {
   visit: (run, app) =>
-    callCluster(run, 'visitApp', { app }).catch((error: unknown) => {
-      // An old agent lacks the call.
-      if (failedWith(error, 'incompatible')) return undefined;
-      throw error;
-    }),
+    onAnyNode(run, (node) =>
+      callAgent(node, 'visitApp', { app }, run.signal).catch((error: unknown) => {
+        // An old agent lacks the call.
+        if (failedWith(error, 'incompatible')) return undefined;
+        throw error;
+      }),
+    ),
 
   async deploy(run, given) {
     const request = { ...given, warnings: new Set<string>() };

@@ -1,6 +1,7 @@
 /** Runs test/cluster: real nodes on a real Docker, and real droplets behind a loopback API. */
 import '../shared/dependencies.mjs';
 import { whyNoMachines } from '../base/needs.mjs';
+import { FAILED } from './results.mjs';
 
 /** What a reader of the result has to know. */
 const PARTS = `Real: Debian 13 with its Docker, HAProxy, registry, systemd, cloud-init and OpenSSH. The kernel is this machine's.
@@ -11,7 +12,7 @@ export async function runClusterTests(part, options) {
   const reason = whyNoMachines();
   if (reason !== undefined) {
     console.log(`Skipped: ${reason}.`);
-    return { passed: 0, failed: 0, skipped: 1 };
+    return process.env.CI === 'true' ? FAILED : { passed: 0, failed: 0, skipped: 1 };
   }
   const { runNodeTests } = await import('./node.mjs');
   const { enter, withRig } = await import('../cluster/rig.mjs');

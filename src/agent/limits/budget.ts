@@ -1,0 +1,79 @@
+/** How much of a node the apps may use together. */
+import { existsSync } from 'node:fs';
+import { readKernel, sumOf } from './groups';
+import type { Workload } from './workloads';
+
+export const MB = 2 ** 20;
+/** What Docker, HAProxy, the registry, sshd and the agent use, with the files that they run from. */
+export const SERVICES_BYTES = 200 * MB;
+const KERNEL_BYTES = 40 * MB;
+const MOST_LOCAL_BYTES = 2048 * MB;
+const LEAST_BYTES = 64 * MB;
+/** The guard acts at this share of the kernel's limit. The rest holds the files that the apps run from. */
+const USABLE = 0.9;
+
+export type NodeKind = 'droplet' | 'local' | 'server';
+
+export function readNodeKind(): NodeKind {
+  if (existsSync('/var/lib/deis-server')) return 'server';
+  return readKernel('/run/systemd/container').trim() === 'docker' ? 'local' : 'droplet';
+}
+
+/** Sizes are in bytes. `available` and `availableSwap` are what would be free without this node's apps. */
+export interface Machine {
+  readonly kind: NodeKind;
+  readonly members: number;
+  readonly memory: number;
+  readonly available: number;
+  readonly availableSwap: number;
+  readonly tasks: number;
+}
+
+export interface Budget {
+  /** The kernel's limits. */
+  readonly memory: number;
+  readonly swap: number;
+  readonly tasks: number;
+  /** The guard's limits for memory and swap together. A build may use more swap, because no visitor waits for it. */
+  readonly withoutBuild: number;
+  readonly withBuild: number;
+}
+
+const SWAP_SHARE: Record<NodeKind, number> = { droplet: 0.9, server: 0.5, local: 0 };
+
+export function planBudget(machine: Machine): Budget {
+  const { kind } = machine;
+  const nodes = kind === 'local' ? Math.max(1, machine.members) : 1;
+  const margin = KERNEL_BYTES + machine.memory / 20;
+  const bounds = [
+    (machine.memory - margin) / nodes - SERVICES_BYTES,
+    // The user's other programs come first, and so do other clusters on this computer.
+    kind === 'droplet' ? Infinity : machine.available - margin,
+    kind === 'local' ? MOST_LOCAL_BYTES : Infinity,
+  ];
+  const round = (bytes: number): number => Math.floor(bytes / MB) * MB;
+  const memory = round(Math.max(LEAST_BYTES, Math.min(...bounds)));
+  const swap = round(machine.availableSwap * SWAP_SHARE[kind]);
+  return {
+    memory,
+    swap,
+    tasks: Math.floor(machine.tasks / 2 / nodes),
+    withoutBuild: round(USABLE * (memory + Math.min(swap, 1.5 * memory))),
+    withBuild: round(USABLE * (memory + swap)),
+  };
+}
+
+export function readBudget(kind: NodeKind, members: number, workloads: readonly Workload[]): Budget {
+  const info = readKernel('/proc/meminfo');
+  const bytes = (name: string): number => sumOf(info, name) * 1024;
+  const used = workloads.map(({ group }) => group.memory());
+  return planBudget({
+    kind,
+    members,
+    memory: bytes('MemTotal'),
+    available: used.reduce((sum, { resident }) => sum + resident, bytes('MemAvailable')),
+    availableSwap:
+      kind === 'droplet' ? bytes('SwapTotal') : used.reduce((sum, { swapped }) => sum + swapped, bytes('SwapFree')),
+    tasks: Math.min(...['pid_max', 'threads-max'].map((name) => Number(readKernel(`/proc/sys/kernel/${name}`)))),
+  });
+}

@@ -1,0 +1,43 @@
+import { SECOND } from '../system/timing';
+import { MB } from './budget';
+
+const SETTLE_MS = 3 * SECOND;
+
+/**
+ * Tells a leak from an app that is merely large. Memory is followed in steps of 5 %. A process still grows while its steps keep
+ * coming at their own pace, whether that is seconds or days. When they stop, its size counts as settled.
+ */
+export class Growth {
+  used: number;
+  settled: number;
+  #step: { bytes: number; at: number };
+  #paceMs = 0;
+  #seenAt: number;
+
+  constructor(bytes: number, time: number) {
+    this.used = this.settled = bytes;
+    this.#step = { bytes, at: time };
+    this.#seenAt = time;
+  }
+
+  /** The process with the most blame is killed first. Size decides only if none has grown much. */
+  get blame(): number {
+    return this.used - this.settled + this.used / 50;
+  }
+
+  update(bytes: number, time: number): void {
+    const step = Math.max(2 * MB, this.#step.bytes / 20);
+    if (bytes >= this.#step.bytes + step) {
+      // A jump after a long rest is not a slow leak.
+      this.#paceMs = time - (bytes - this.used >= step ? this.#seenAt : this.#step.at);
+      this.#step = { bytes, at: time };
+    } else if (time - this.#step.at > Math.max(SETTLE_MS, 3 * this.#paceMs)) {
+      this.settled = this.#step.bytes;
+    }
+    // The ups and downs of a garbage collector are no steps, but a peak that has passed must not hide a later leak.
+    this.#step.bytes = Math.min(this.#step.bytes, 1.25 * bytes);
+    this.settled = Math.min(this.settled, bytes);
+    this.used = bytes;
+    this.#seenAt = time;
+  }
+}

@@ -1,0 +1,117 @@
+/** The kernel acts only when swap is full too, and then kills the largest process. This guard acts earlier, and kills the one that grows. */
+import { megabytes } from '../system/files';
+import { Durations, now, SECOND } from '../system/timing';
+import type { Budget } from './budget';
+import { IS_V2, readKernel, sumOf, writeKernel } from './groups';
+import { Growth } from './growth';
+import { BUILD, type Report, type Workload } from './workloads';
+
+const STALLED = { percent: 50, ms: 10 * SECOND };
+/** The share of the apps' memory that is divided among the processes and kept out of swap. */
+const PROTECTED = 0.75;
+const ADVICE = 'Look for a leak, run fewer processes, or use larger nodes.';
+
+interface Tracked {
+  readonly growth: Growth;
+  /** The discount that the kernel was last told. */
+  discount: number;
+  isKilled: boolean;
+}
+type Measured = Workload & { readonly tracked: Tracked; readonly used: number };
+
+const total = (list: readonly Measured[]): number => list.reduce((sum, { used }) => sum + used, 0);
+/** A build can be repeated, so all that it holds counts against it. */
+const blameOf = ({ id, used, tracked }: Measured): number => (id === BUILD ? used : tracked.growth.blame);
+
+export class MemoryGuard {
+  #tracked: Map<string, Tracked> | undefined;
+  #stalls = new Durations();
+
+  constructor(private readonly report: Report) {}
+
+  run(workloads: readonly Workload[], budget: Budget): void {
+    const all = this.#measure(workloads);
+    for (const each of all) if (each.id !== BUILD && !each.tracked.isKilled) this.#checkOwnLimit(each);
+    // What a killed process still holds is about to be free.
+    const confined = all.filter(({ isConfined, tracked }) => isConfined && !tracked.isKilled);
+    const processes = confined.filter(({ id }) => id !== BUILD);
+    const fairShare = (PROTECTED * budget.memory) / Math.max(1, processes.length);
+    for (const each of processes) {
+      // systemd resets this whenever it reloads.
+      if (IS_V2) each.group.write('memory.low', fairShare);
+      steerKernel(each, budget);
+    }
+
+    const isStalled = this.#isStalled(total(confined) > PROTECTED * budget.memory ? processes : []);
+    const shared = `the apps of its node may use ${megabytes(budget.withoutBuild)} together`;
+    if (total(processes) > budget.withoutBuild) this.#killOneOf(processes, shared);
+    else if (total(confined) > budget.withBuild) this.#killOneOf(confined, shared);
+    else if (isStalled) {
+      const large = confined.filter(({ id, used }) => id === BUILD || used > fairShare);
+      this.#killOneOf(large, `the apps of its node need more than ${megabytes(budget.memory)} at the same time`);
+    }
+  }
+
+  #measure(workloads: readonly Workload[]): Measured[] {
+    const [known, time] = [this.#tracked, now()];
+    const all = workloads.map((workload) => {
+      const used = workload.group.usedBytes();
+      // What ran before the agent started counts as settled. Each build has the same id, so none is remembered.
+      const fresh = { growth: new Growth(known === undefined ? used : 0, time), discount: 0, isKilled: false };
+      const tracked = (workload.id === BUILD ? undefined : known?.get(workload.id)) ?? fresh;
+      tracked.growth.update(used, time);
+      return { ...workload, tracked, used };
+    });
+    this.#tracked = new Map(all.map(({ id, tracked }) => [id, tracked]));
+    return all;
+  }
+
+  /** Docker lets a container swap as much again as its limit. And a container that has lost a child process may be broken. */
+  #checkOwnLimit(each: Measured): void {
+    const limit = each.group.memoryLimit();
+    const hasLimit = limit !== Infinity;
+    if (each.used <= limit && !((hasLimit || each.isConfined) && each.group.hadMemoryKill())) return;
+    this.#kill(
+      each,
+      hasLimit
+        ? `Its limit is ${megabytes(limit)}. Look for a leak, or raise the limit in App Settings.`
+        : `The apps of its node had used up their memory. ${ADVICE}`,
+    );
+  }
+
+  /** A process that stalls at its own limit says nothing about the node. */
+  #isStalled(processes: readonly Measured[]): boolean {
+    const stalled = processes.filter(
+      ({ group, used }) => group.stalledPercent() > STALLED.percent && used < group.memoryLimit() / 2,
+    );
+    const ids = stalled.map(({ id }) => id);
+    return this.#stalls.longerThan(STALLED.ms, ids).length > 0;
+  }
+
+  #killOneOf(candidates: readonly Measured[], cause: string): void {
+    const [worst] = candidates.toSorted((a, b) => blameOf(b) - blameOf(a));
+    if (worst !== undefined) this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and ${cause}. ${ADVICE}`);
+  }
+
+  #kill({ process, group, tracked }: Measured, detail: string): void {
+    this.report(process, 'outOfMemory', detail);
+    group.kill();
+    tracked.isKilled = true;
+    this.#stalls = new Durations();
+  }
+}
+
+/**
+ * A fast leak reaches the kernel's limit between two looks. The kernel then ranks processes by their size in thousandths of that
+ * limit, plus `oom_score_adj`. Apps start at 1000, so subtracting the settled size makes the kernel rank them by growth too.
+ */
+function steerKernel({ group, tracked }: Measured, budget: Budget): void {
+  const thousandths = (bytes: number): number => Math.min(900, (1000 * bytes) / (budget.memory + budget.swap));
+  const discount = thousandths(tracked.growth.settled);
+  if (Math.abs(discount - tracked.discount) < 10) return;
+  tracked.discount = discount;
+  for (const id of group.processIds()) {
+    const bytes = 1024 * sumOf(readKernel(`/proc/${id}/status`), 'VmRSS', 'VmSwap');
+    writeKernel(`/proc/${id}/oom_score_adj`, 1000 - Math.min(discount, thousandths(bytes)));
+  }
+}

@@ -129,6 +129,7 @@ ${innerFrontend('repeat', ['choices'], '  tcp-request inspect-delay 100ms', '  t
 
 # While several releases run, a GET for something that its process lacks is repeated at one process of each release.
 backend releases
+  option http-buffer-request    # only a complete request can be repeated, and HTTP/2 may send its end later
   retries ${MOST_RELEASES}
   retry-on conn-failure ${AGAIN}
   # This counts the tries: unlike a rule, it is evaluated for each, if there are two servers to choose from.

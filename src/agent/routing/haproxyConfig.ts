@@ -48,8 +48,6 @@ defaults
   retries 8                     # 3 are too few with four of five processes dead
   option redispatch 1           # every retry goes to another process
   option abortonclose           # a visitor who gives up frees the connection
-  timeout server-fin 5s         # also that of a WebSocket
-  timeout client-fin 30s
   option clitcpka               # and so does one who has vanished
   clitcpka-idle 60s
   clitcpka-intvl 20s

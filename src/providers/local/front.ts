@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/portNumbers';
@@ -93,6 +94,7 @@ export async function ensureGitFront(
 
 async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promise<void> {
   const { tag, kind, image, published, config } = front;
+  const isRenewed = await removeIfOutdated(docker, front, signal);
   if (await start(docker, tag, kind, signal)) return;
   const name = `${nameOf(tag)}-${kind === APPS ? 'front' : kind}`;
   const run = [
@@ -102,13 +104,32 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
     ...['--log-opt=max-size=1m', '--log-driver=local'],
     ...[image, 'sh', '-c', 'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg'],
   ];
-  await docker(run, { signal, environment: { CONFIG: config } });
+  // A cancel must not leave a running cluster without its front.
+  await docker(run, { signal: isRenewed ? undefined : signal, environment: { CONFIG: config } });
+}
+
+async function find(
+  docker: Docker,
+  tag: string,
+  kind: Front['kind'],
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  return (await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front', kind)], { signal }))[0];
+}
+
+/** A container keeps the configuration with which it was made. True if it was removed. */
+async function removeIfOutdated(docker: Docker, { tag, kind, config }: Front, signal?: AbortSignal): Promise<boolean> {
+  const known = await find(docker, tag, kind, signal);
+  if (known === undefined) return false;
+  const [environment = ''] = await docker(['inspect', '--format={{json .Config.Env}}', known], { signal });
+  if (v.parse(v.array(v.string()), JSON.parse(environment)).includes(`CONFIG=${config}`)) return false;
+  await docker(['rm', '--force', '--volumes', known]);
+  return true;
 }
 
 /** False if the cluster has none. */
 async function start(docker: Docker, tag: string, kind: Front['kind'], signal?: AbortSignal): Promise<boolean> {
-  const filters = [withLabel('cluster', tag), withLabel('front', kind)];
-  const [known] = await docker(['ps', '--all', '--quiet', ...filters], { signal });
+  const known = await find(docker, tag, kind, signal);
   if (known !== undefined) await docker(['start', known], { signal });
   return known !== undefined;
 }

@@ -187,11 +187,12 @@ describe('A router with hanging apps', () => {
     await allClosed();
   });
 
-  it('counts open WebSockets, and frees those that only the visitor closes', async (t) => {
+  it('counts WebSockets while they are open', async (t) => {
     const { router, hanging, fill, checkOthers } = await setUp(t);
     for (const { listener, requests } of hanging)
       listener.on('upgrade', (request: IncomingMessage) => {
         requests.push(request);
+        request.socket.pipe(request.socket);
         request.socket.on('error', ignore).write('HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: chat\r\n\r\n');
       });
     const sockets: Socket[] = [];

@@ -7,6 +7,12 @@ export const UPDATE_UNIT = 'deis-update.service';
 /** The last word of an install on a node that is drained and will reboot. Only then do a running Docker and router get new settings. */
 export const BEFORE_REBOOT = 'before-reboot';
 
+/** The result of the command `misfits`, which an uploaded agent runs before it is installed. */
+export const Misfits = v.object({
+  limitBytes: v.number(),
+  apps: v.array(v.object({ app: v.string(), bytes: v.number() })),
+});
+
 /** A turn ends by itself if it is not renewed for `leaseMs`. */
 export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 } as const;
 

@@ -5,6 +5,7 @@ import { runInTerminal } from '../apps/oneOff';
 import { addressesOf, readKnown } from '../cluster/clusterView';
 import { AgentError, errorEvent, messageOf } from '../errors';
 import { say } from '../git/askAgent';
+import { findMisfits } from '../limits/misfits';
 import { applyFirewall } from '../node/firewall';
 import { install } from '../node/install';
 import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, VERSION, type JobEvent } from '../protocol';
@@ -54,6 +55,9 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'version':
         await print(VERSION);
         return 0;
+      case 'misfits':
+        await print({ event: 'done', result: await findMisfits() });
+        return 0;
       case 'uninstall':
         await uninstall();
         return 0;
@@ -75,11 +79,11 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER [before-reboot], version, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
+          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {
-    if (command === 'job' || command === 'install') await print(errorEvent(error));
+    if (['job', 'install', 'misfits'].includes(command)) await print(errorEvent(error));
     else if (command.startsWith('git-')) say(`Error: ${messageOf(error)}`);
     else log(messageOf(error));
     return 1;

@@ -6,6 +6,7 @@ import { powerPlan } from '../machines/powerSteps';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { describeMisfits, type Misfit } from '../model/misfits';
 import type { OperationContext } from '../model/requests';
 import { voteOf, type ClusterSnapshot, type NodeUpkeep } from '../model/snapshot';
 import { nodeNamed } from '../nodes/nodes';
@@ -29,9 +30,14 @@ export interface UpdateResult {
   readonly skipped: readonly string[];
 }
 
+export interface UpdateContext extends OperationContext {
+  /** Is asked before anything is installed, if running apps would not fit afterwards. False cancels. Absent: the update is refused. */
+  readonly confirmMisfits?: ((misfits: readonly Misfit[]) => Promise<boolean>) | undefined;
+}
+
 export interface UpdateOperations {
   /** Drains, updates and reboots one node at a time: all, or only `nodeName`. The same call continues an interrupted one. */
-  update(clusterId: string, context: OperationContext, nodeName?: string): Promise<UpdateResult>;
+  update(clusterId: string, context: UpdateContext, nodeName?: string): Promise<UpdateResult>;
 }
 
 interface Outcome {
@@ -68,7 +74,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
             const all = orderNodes(journal.data, leader);
             const names = nodeName === undefined ? all : [nodeNamed({ clusterId, journal }, nodeName).name];
             const steps = names.map((name) => nodeStep(name, { platform, updates, outcome }, mayBeDone(name)));
-            return [beginStep(updates), ...steps, finishStep(nodeName)];
+            return [beginStep(updates, context), ...steps, finishStep(nodeName)];
           },
         });
       } finally {
@@ -101,7 +107,14 @@ function ensureSpare(status: MemberStatus, name: string): void {
   if (forecast.breaksQuorum) throw refuseToBreakQuorum(status, name, forecast);
 }
 
-const beginStep = (updates: NodeUpdates): Step => ({
+async function ensureConsent(misfits: readonly Misfit[], { confirmMisfits }: UpdateContext): Promise<void> {
+  if (misfits.length === 0) return;
+  if (confirmMisfits === undefined)
+    throw invalidInput(`${describeMisfits(misfits)} To update anyway, pass "acceptMemoryLimits": true.`);
+  if (!(await confirmMisfits(misfits))) throw new DOMException('The update was cancelled.', 'AbortError');
+}
+
+const beginStep = (updates: NodeUpdates, context: UpdateContext): Step => ({
   id: 'update.begin',
   title: 'Check the nodes',
   observe: () => Promise.resolve(false),
@@ -116,7 +129,9 @@ const beginStep = (updates: NodeUpdates): Step => ({
     }
     const status = await readMemberStatus(run);
     ensureSpare(status, status.inQuorum[0] ?? '');
-    await updates.prepare({ ...run, scope: status.inQuorum });
+    const onVoters = { ...run, scope: status.inQuorum };
+    await ensureConsent(await updates.findMisfits(onVoters), context);
+    await updates.prepare(onVoters);
   },
   verify: unverified, // It only checks and prepares.
 });

@@ -1,7 +1,10 @@
+import type { Misfit } from '../model/misfits';
 import type { Run } from './step';
 
 /** The platform's part of Update Nodes. Core counts the votes and reboots. */
 export interface NodeUpdates {
+  /** The apps on the nodes in scope that would not fit after the update. It installs nothing. */
+  findMisfits(run: Run): Promise<Misfit[]>;
   /** Makes the nodes in scope able to drain. */
   prepare(run: Run): Promise<void>;
   /**

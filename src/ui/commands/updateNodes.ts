@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { describeMisfits, type Misfit } from '../../core/model/misfits';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
@@ -9,9 +10,19 @@ const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. Apps keep answering at the other nodes. ' +
   'It takes a few minutes for each node. After a cancel, run the command again to continue.';
 
+const askAboutMisfits = (misfits: readonly Misfit[]): Promise<boolean> =>
+  confirm(
+    'Some running apps would not fit after the update. Update anyway?',
+    describeMisfits(misfits),
+    'Update Anyway',
+  );
+
 export const updateNodes: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'node', 'confirmed').confirmed('Rebooting the nodes');
+  if (call.by === 'program')
+    call.args.allow('cluster', 'node', 'confirmed', 'acceptMemoryLimits').confirmed('Rebooting the nodes');
   const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
+  const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
+  const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
   const found = await resolveTarget(operator, call, {
     question: "Which cluster's nodes do you want to update?",
     cluster: (cluster) => canBeChanged(cluster) && cluster.software.hasUpdates === true,
@@ -22,7 +33,9 @@ export const updateNodes: Command = async ({ operator }, call) => {
   if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
     return undefined;
   const { updates } = await operator.get();
-  const result = await withProgress(`Updating ${name}`, (context) => updates.update(id, context, only));
+  const result = await withProgress(`Updating ${name}`, (context) =>
+    updates.update(id, { ...context, confirmMisfits }, only),
+  );
   if (result.skipped.length === 0) tell(call, `The nodes of ${name} are updated.`);
   else if (call.by === 'user')
     void vscode.window.showWarningMessage(

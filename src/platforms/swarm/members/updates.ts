@@ -1,20 +1,45 @@
-import { UPDATE_UNIT } from '../../../agent/upkeepProtocol';
+import * as v from 'valibot';
+import { UPLOAD_PATH } from '../../../agent/protocol';
+import { Misfits, UPDATE_UNIT } from '../../../agent/upkeepProtocol';
 import { ClusterError } from '../../../core/model/errors';
+import type { Misfit } from '../../../core/model/misfits';
 import { commandFailed } from '../../../core/nodes/command';
 import { nodesLacking, withNode } from '../../../core/nodes/nodes';
 import { waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeUpdates } from '../../../core/ports/nodeUpdates';
 import type { Run } from '../../../core/ports/step';
-import { readStatus } from '../client';
-import { installAgent } from '../setup/agentStep';
+import { readStatus, runProgram } from '../client';
+import { installAgent, uploadAgent } from '../setup/agentStep';
+import { isOutdated } from '../setup/chooseAgent';
 import { readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
 
+const MISFITS_MS = 2 * 60_000;
 const INSTALL_MS = 60 * 60_000;
 const SERVING_MS = 15 * 60_000;
 
+const inMb = (bytes: number): number => Math.round(bytes / 2 ** 20);
+
+/** Only the new agent knows its limits, so it is uploaded and asked. */
+async function findMisfitsOn(run: Run, name: string): Promise<Misfit[]> {
+  await uploadAgent(run, name);
+  const command = ['sudo', 'node', UPLOAD_PATH, 'misfits'];
+  const options = { signal: run.signal, timeoutMs: MISFITS_MS };
+  const result = await withNode(run, name, (node) => runProgram(node, command, Misfits, options));
+  const { apps, limitBytes } = v.parse(Misfits, result);
+  return apps.map(({ app, bytes }) => ({ app, node: name, usedMb: inMb(bytes), limitMb: inMb(limitBytes) }));
+}
+
 export const swarmUpdates: NodeUpdates = {
+  async findMisfits(run) {
+    const names = await nodesLacking(run, async (node) => {
+      const status = await readStatus(node, run.signal);
+      return status.upkeep?.areSettingsDue !== true && !(await isOutdated(status));
+    });
+    return (await Promise.all(names.map((name) => findMisfitsOn(run, name)))).flat();
+  },
+
   async prepare(run) {
     for (const name of await nodesLacking(
       run,

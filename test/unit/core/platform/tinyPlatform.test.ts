@@ -8,6 +8,7 @@ import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
+import type { Misfit } from '../../../../src/core/model/misfits';
 import type { NodeUpdates } from '../../../../src/core/ports/nodeUpdates';
 
 const TINY: ClusterSpec = {
@@ -29,7 +30,9 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
   const openProvider = () => Promise.resolve(world.provider);
   const installed: string[] = [];
   let broken = '';
+  let misfits: Misfit[] = [];
   const updates: NodeUpdates = {
+    findMisfits: () => Promise.resolve(misfits),
     prepare: () => Promise.resolve(),
     whileDrained: (_run, _name, work) => work(() => Promise.resolve()),
     install: (_run, name) =>
@@ -98,6 +101,19 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.deepEqual((await operator.updates.update(id, context)).updated, order.toSorted());
     await operator.updates.update(id, context);
     assert.deepEqual(installed.splice(0), [...order, ...order]);
+  });
+
+  await story.test('updates only with consent if an app would not fit afterwards', async () => {
+    const answering = (answer: boolean) => ({ ...context, confirmMisfits: () => Promise.resolve(answer) });
+    misfits = [{ app: 'shop', node: 'tiny-4', usedMb: 900, limitMb: 500 }];
+    await assert.rejects(operator.updates.update(id, context), /shop uses 900 MB on tiny-4.*acceptMemoryLimits/);
+    await assert.rejects(operator.updates.update(id, answering(false)), { name: 'AbortError' });
+    assert.equal(installed.length, 0);
+    assert.equal(await look(), HEALTHY);
+
+    await operator.updates.update(id, answering(true));
+    assert.equal(installed.splice(0).length, 5);
+    misfits = [];
   });
 
   await story.test('takes no node for deleted while Docker is set to another engine', async () => {

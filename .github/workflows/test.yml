@@ -18,4 +18,9 @@ jobs:
       options: --privileged --init --shm-size=1g
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds an earlier release.
+          fetch-depth: 0
+      # In the container, the checkout belongs to another user. Tests that set HOME need this too.
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

@@ -1,11 +1,11 @@
 /** What a cluster does about updates and a full disk. Its nodes need small disks, and it has the app `site` with one process. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { voteOf } from '../../../src/core/model/snapshot';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventuallyInCloud, whenFree } from '../rig/eventually';
 import { visitRouter } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
+import { underRequests } from './underRequests';
 
 /** Makes version $1 of a package the only one that apt's sources offer. Its install notes when it ran, and runs $2. */
 const OFFER = `set -e
@@ -57,43 +57,13 @@ export async function installsUpdatesInTurns(cluster: OpenCluster): Promise<void
   await assertUpkeep(cluster, () => ({ isRebootDue: true }));
 }
 
-/** Asks each router that is not being updated ten times a second, until `work` ends. Gives the failures. */
-async function underRequests(
-  cluster: OpenCluster,
-  work: (report: (message: string) => void) => Promise<void>,
-): Promise<string[]> {
-  const { domain = '' } = await cluster.look();
-  const failures: string[] = [];
-  const ended = new AbortController();
-  let [progress, sent] = ['', 0];
-  const visitors = (await living(cluster)).map(async ({ name, publicAddress = '' }) => {
-    const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);
-    while (!ended.signal.aborted) {
-      if (!mayBeDown()) {
-        sent += 1;
-        const page = await visitRouter(publicAddress, `site.${domain}`);
-        if (page === undefined && !mayBeDown()) failures.push(`${name} during "${progress}"`);
-      }
-      await sleep(100);
-    }
-  });
-  try {
-    await work((message) => (progress = message));
-  } finally {
-    ended.abort();
-    await Promise.all(visitors);
-  }
-  assert.ok(sent > 100, `Only ${sent} requests were sent.`);
-  return failures;
-}
-
 /** The nodes in `down` are off. */
 export async function updatesNodes(cluster: OpenCluster, down: readonly string[]): Promise<void> {
   const { operator, id } = cluster;
   const names = (await living(cluster)).map(({ name }) => name);
   await offer(cluster, 4, 'true');
 
-  const failures = await underRequests(cluster, async (report) => {
+  const sent = await underRequests(cluster, async (report) => {
     const cancel = new AbortController();
     const begun = new Set<string>();
     const cancelSecond = (message: string): void => {
@@ -108,7 +78,7 @@ export async function updatesNodes(cluster: OpenCluster, down: readonly string[]
     assert.deepEqual([updated, skipped], [names, down]);
   });
 
-  assert.deepEqual([...new Set(failures)], []);
+  assert.ok(sent > 100, `Only ${sent} requests were sent.`);
   await assertInstalled(cluster, 4);
   await assertAvailable(cluster);
   await assertUpkeep(cluster, () => undefined);

@@ -37,16 +37,16 @@ export function secretsOf(user: string): SecretStore {
   };
 }
 
-/** Opens a window. Those of one user, in any process of the rig, see the same clusters. Dispose it. */
-export async function openOperator(user: string, apiUrl = 'http://127.0.0.1:9'): Promise<Operator> {
-  const { createEngine } = createRequire(import.meta.url)(path.resolve('dist/engine.js')) as {
+/** Opens a window of the build in `dist`. Those of one user, in any process of the rig, see the same clusters. Dispose it. */
+export async function openOperator(user: string, apiUrl = 'http://127.0.0.1:9', dist = 'dist'): Promise<Operator> {
+  const { createEngine } = createRequire(import.meta.url)(path.resolve(dist, 'engine.js')) as {
     createEngine: CreateEngine;
   };
   const write = (message: string): void =>
     appendFileSync(path.join(storageOf(user), 'engine.log'), `${new Date().toISOString()} ${message}\n`);
   return await createEngine({
     storagePath: storageOf(user),
-    practiceMain: path.resolve('dist/practice/main.mjs'),
+    practiceMain: path.resolve(dist, 'practice/main.mjs'),
     settings: () => ({
       apiUrl,
       discoveryUrl: '',

@@ -39,7 +39,9 @@ async function findServingUnits(): Promise<string[]> {
   for (const unit of SERVING_UNITS) {
     // Without quorum, Docker runs long before systemd calls it active.
     await runProgram(['systemctl', 'show', '--property=MainPID', unit], {
-      onLine: (line) => void (line === 'MainPID=0' && stopped.add(unit)),
+      onLine: (line) => {
+        if (line === 'MainPID=0') stopped.add(unit);
+      },
     });
   }
   return SERVING_UNITS.filter((unit) => !stopped.has(unit));

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { ignoreMissing, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
+import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
 import { PORTS, type Input, type Result } from '../protocol';
 import { every, MINUTE, Queue, SECOND } from '../system/timing';
@@ -39,6 +39,20 @@ const waitUntilManager = (): Promise<void> =>
     );
   });
 
+const SWARM_SETTINGS = {
+  // An old task, its failed successor with its log, and the next try.
+  Orchestration: { TaskHistoryRetentionLimit: 3 },
+  // With the default of 5 s, the processes of a dead node return about 18 s later.
+  Dispatcher: { HeartbeatPeriod: 2e9 },
+};
+
+/** Docker's init stores them last, and only tries once. If another write comes between, it fails and leaves a swarm without them. */
+async function storeSwarmSettings(): Promise<void> {
+  const swarm = await readDocker(v.object({ Version, Spec: v.looseObject({}) }), '/swarm');
+  const json = { ...swarm.Spec, ...SWARM_SETTINGS };
+  await tellDocker('/swarm/update', { query: { version: swarm.Version.Index }, json });
+}
+
 export async function initSwarm(address: string): Promise<void> {
   if ((await readOwnSwarm()).LocalNodeState === 'inactive') {
     const json = {
@@ -47,16 +61,14 @@ export async function initSwarm(address: string): Promise<void> {
       DefaultAddrPool: ['198.18.0.0/16'],
       // Without it Swarm's allocator does not start, and no task gets its port.
       SubnetSize: 24,
-      Spec: {
-        // An old task, its failed successor with its log, and the next try.
-        Orchestration: { TaskHistoryRetentionLimit: 3 },
-        // With the default of 5 s, the processes of a dead node return about 18 s later.
-        Dispatcher: { HeartbeatPeriod: 2e9 },
-      },
+      Spec: SWARM_SETTINGS,
     };
-    await tellDocker('/swarm/init', { json, ...SLOW });
+    await tellDocker('/swarm/init', { json, ...SLOW }).catch((error: unknown) => {
+      if (!isConflict(error)) throw error;
+    });
   }
   await waitUntilManager();
+  await patiently(storeSwarmSettings);
   await patiently(createClusterRecord);
   // It needs IPVS, and nothing here uses it.
   await removeFromDocker('/networks/ingress');

@@ -16,6 +16,8 @@ import { visit, visitDuring } from './visitors';
 const IDLE_MS = 30_000;
 const DEPLOYS = 3;
 const REFRESHES = 15;
+/** Plain nodes may never get their processes back: their only registry can die with the leader. */
+export const RECOVERY_SECONDS = 60;
 const LONG_MS = 300_000;
 
 const DOCKERFILE = 'FROM node:20\nCOPY server.js /\nEXPOSE 8000\nCMD ["node", "/server.js"]\n';
@@ -86,7 +88,7 @@ async function measureLoss({ nodes }: Contender) {
       eventually(async () => {
         for (const page of await Promise.all(living.map(visit))) if (page !== undefined) pages.add(page);
         assert.ok(pages.size >= 3);
-      }, LONG_MS),
+      }, RECOVERY_SECONDS * 1000).catch(() => undefined),
     );
   });
   return { seconds, visits };

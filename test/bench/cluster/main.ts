@@ -1,7 +1,7 @@
 /** Runs in the rig, and prints the rows of the bench as JSON. Arguments: the number of runs, then the parts to skip. */
 import * as v from 'valibot';
 import { image } from '../../cluster/rig/nodes';
-import { median, PARTS, takeFigures, type Figures } from './figures';
+import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
 
@@ -66,7 +66,7 @@ const rows = [
   ...failures('the loss of two nodes', ({ loss }) => loss?.visits),
   ...pairsOf(({ loss }) => loss?.seconds).map(({ ours, plain }) => ({
     ...{ name: 'full number of processes after it', value: ours, unit: 's', limit: 45 },
-    note: `plain: ${s(plain)}`,
+    note: `plain: ${s(plain)}; the wait ends after ${RECOVERY_SECONDS} s`,
   })),
   ...pairsOf(({ memory }) => memory).map(({ ours, plain }) => ({
     ...{ name: 'anonymous memory of an idle node', value: ours, unit: 'MB', limit: 150 },

@@ -10,6 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { readStatus } from '../../../src/core/nodes/readStatus';
+import { callAgent } from '../../../src/platforms/swarm/client';
 import { deploy, folderOf } from '../2-apps/apps';
 import { deployWritten } from '../2-apps/written';
 import { startDigitalOcean } from '../rig/digitalOcean';
@@ -139,6 +140,9 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
       const ports: number[] = [];
       const dial = (port: number) => (ports.push(port), Promise.resolve(connect(port, node.address)));
       assert.deepEqual([await readStatus(dial, { host: NAME, path: '/' }, signal), ports], [200, [80, 443]]);
+      // As a deploy asks.
+      const agent = await cluster.operator.nodes.connect(cluster.id, node.name);
+      assert.deepEqual(await callAgent(agent, 'visitApp', { app }).finally(() => agent.dispose()), { status: 200 });
     });
   });
 

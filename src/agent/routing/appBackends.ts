@@ -79,18 +79,28 @@ export const processMap = ({ routes }: Routing): Map<string, string> =>
     ...routes.map((route) => [route.app, describeProcesses(route)] as const),
   ]);
 
-/** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */
-export const CHOOSE_PROCESS = `  http-request set-var(txn.entry) var(txn.app),map(${PROCESS_MAP})
-  http-request set-var(txn.count) ${field('count')}
-  http-request set-var(txn.turn) sc0_http_req_cnt
-  http-request set-var(txn.sticky,ifnotempty) ${field('sticky')}
-  acl sticky var(txn.sticky) -m found
+/** Turns a number into a place in the ring. */
+const TO_OFFSET = `mod(txn.count),mul(${ID_LENGTH})`;
+
+const STICKY_ADDRESS = `  acl sticky ${field('sticky')} -m len gt 0
   # Socket.IO outside a browser, and scripts of other sites, keep no cookies. Their address chooses the process.
-  http-request set-var(txn.turn) req.hdr(x-forwarded-for),crc32(1) if sticky { url_param(EIO) -m found } || sticky { req.hdr(origin) -m found }
-  http-request set-var(txn.turn) var(txn.turn),mod(txn.count),mul(${ID_LENGTH})
-  http-request set-var(txn.choices) ${field('ring')},bytes(txn.turn,${(CHOICES + 1) * ID_LENGTH})
-  http-request set-var(txn.cookie) req.cook(${COOKIE}) if sticky { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
-  http-request set-var-fmt(txn.choices) %[var(txn.cookie)]%[var(txn.choices)] if sticky { var(txn.sticky),concat(/,txn.cookie) -m reg '^(.{${ID_LENGTH}})*(?<id>\\w{${ID_LENGTH}})\\w*/\\k<id>$' }
+  http-request set-var(txn.offset) req.hdr(x-forwarded-for),crc32(1),${TO_OFFSET} if { url_param(EIO) -m found } sticky || { req.hdr(origin) -m found } sticky`;
+
+const STICKY_COOKIE = `  http-request set-var(txn.cookie) req.cook(${COOKIE}) if { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
+  acl listed ${field('sticky')},concat(/,txn.cookie) -m reg '^(.{${ID_LENGTH}})*(?<id>\\w{${ID_LENGTH}})\\w*/\\k<id>$'
+  http-request set-var-fmt(txn.choices) %[var(txn.cookie)]%[var(txn.choices)] if { var(txn.cookie) -m found } listed`;
+
+const ifAnySticky = (routes: readonly Route[], rules: string): string =>
+  routes.some(({ settings }) => settings.stickySessions) ? rules : '';
+
+/** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */
+export const chooseProcess = (routes: readonly Route[]): string => `
+  http-request set-var(txn.entry) var(txn.app),map(${PROCESS_MAP})
+  http-request set-var(txn.count) ${field('count')}
+  http-request set-var(txn.offset) sc0_http_req_cnt,${TO_OFFSET}
+${ifAnySticky(routes, STICKY_ADDRESS)}
+  http-request set-var(txn.choices) ${field('ring')},bytes(txn.offset,${(CHOICES + 1) * ID_LENGTH})
+${ifAnySticky(routes, STICKY_COOKIE)}
 
   acl streams req.hdr(upgrade) -m found
   acl streams req.hdr(accept) -m beg text/event-stream
@@ -98,10 +108,10 @@ export const CHOOSE_PROCESS = `  http-request set-var(txn.entry) var(txn.app),ma
   acl streams req.hdr_val(content-length) gt 0
   http-request track-sc2 str(get.),concat(,txn.app) table counters if METH_GET !streams
   acl repeatable sc2_conn_cur 1:${MOST_REPEATABLE}
-  use_backend unknown unless { var(txn.app) -m found }
-  use_backend releases if repeatable { ${field('releases')} -m len gt 0 } !{ path / }
+  use_backend releases if { ${field('releases')} -m len gt 0 } repeatable !{ path / }
   use_backend get.%[var(txn.app)] if repeatable
-  use_backend app.%[var(txn.app)]`;
+  use_backend app.%[var(txn.app)]
+  default_backend unknown`;
 
 /** The values travel in the PROXY protocol, which visitors and apps never see. */
 const toInner = (name: string, ...values: string[]): string =>
@@ -196,7 +206,7 @@ ${stickySessions ? cookieRules('var(txn.id)', '{ srv_name -m str direct }') : ''
   use-server direct if { var(txn.target) -m found }
   use-server first if TRUE
   # tcp-ut gives up a reused connection to a dead node. A server that is added at run time can't have it, so this one stands for all.
-  server direct 0.0.0.0:0 weight 0 tcp-ut 2500ms pool-purge-delay 1s
+  server direct 0.0.0.0:0 weight 0 tcp-ut 2500ms pool-purge-delay 2s
   server first ${toInner('first', 'var(txn.choices)')} weight 0
   # Only these have a weight, so a retry goes to them. With a single one, HAProxy would pause first.
 ${times(2, (index) => `  server repeat${index} ${toInner('repeat', next)}`)}

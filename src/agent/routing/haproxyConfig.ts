@@ -5,7 +5,7 @@ import { HEALTH_PATH, PORTS } from '../protocol';
 import { RUN_FOLDER } from '../system/files';
 import {
   appBackends,
-  CHOOSE_PROCESS,
+  chooseProcess,
   HOST_MAP,
   hostMap,
   INNER_PROXIES,
@@ -31,6 +31,7 @@ const fixedPart = (address: string): string => `global
   maxconn ${ALL_CONNECTIONS}
   no strict-limits              # start even where the limit of open files is lower
   ${BUFFER_SIZE}
+  tune.memory.hot-size 4194304  # the default keeps only 10 such buffers for reuse
   nbthread 1
   httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
   tune.ssl.cachesize 1000       # the default takes 4 MB
@@ -87,33 +88,37 @@ frontend apps
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
   ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
   http-request set-var(txn.app) var(txn.host),map(${HOST_MAP})
-  acl https var(txn.proto) -m str https
+  acl https req.hdr(x-forwarded-proto) -m str https
   acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
   acl plain path ${HEALTH_PATH}`;
 
-/** The visitor is the last address that is no trusted proxy. What stands before it, the visitor may have written. */
-const trustRules = (networks: readonly string[]): string[] => [
-  ...networks.map((network) => `  acl trusted var(txn.visitor) -m ip ${network}`),
-  '  http-request set-var(txn.proto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
-  '  http-request set-var(txn.port) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
-  '  http-request set-var(txn.authority) req.hdr(x-forwarded-host) if trusted',
-  ...[1, 2, 3, 4].map((hop) => `  http-request set-var(txn.visitor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`),
-];
+const FORWARDED_RULES = `  http-request del-header Forwarded
+  http-request set-header X-Forwarded-For %[src]
+  http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
+  http-request set-header X-Forwarded-Host %[req.hdr(host)]
+  http-request set-header X-Forwarded-Port %[ssl_fc,iif(${PORTS.https},${PORTS.router})]
+  http-request set-header X-Forwarded-Port %[req.hdr(host),port_only] if { req.hdr(host),port_only gt 0 }`;
 
-/** `set-var` leaves a variable as it is when the header is missing. */
-const forwardedRules = (trustedProxies: readonly string[]): string[] => [
-  '  http-request set-var(txn.visitor) src',
-  '  http-request set-var(txn.proto) ssl_fc,iif(https,http)',
-  '  http-request set-var(txn.authority) req.hdr(host)',
-  '  http-request set-var(txn.port) req.hdr(host),port_only if { req.hdr(host),port_only gt 0 }',
-  ...(trustedProxies.length === 0 ? [] : trustRules(trustedProxies)),
-  `  http-request set-var(txn.port,ifnotset) int(${PORTS.https}) if https`,
-  `  http-request set-var(txn.port,ifnotset) int(${PORTS.router})`,
-  '  http-request del-header Forwarded',
-  '  http-request set-header X-Forwarded-For %[var(txn.visitor)]',
-  '  http-request set-header X-Forwarded-Proto %[var(txn.proto)]',
-  '  http-request set-header X-Forwarded-Host %[var(txn.authority)]',
-  '  http-request set-header X-Forwarded-Port %[var(txn.port)]',
+/** Saves what a trusted proxy says, and restores it after the usual rules. `set-var` does nothing when a header is missing. */
+const trustingRules = (networks: readonly string[]): string[] => [
+  '  http-request set-var(txn.forwardedFor) src',
+  ...networks.map((network) => `  acl trusted var(txn.forwardedFor) -m ip ${network}`),
+  '  http-request set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
+  ...Object.entries({ http: PORTS.router, https: PORTS.https }).map(
+    ([proto, port]) =>
+      `  http-request set-var(txn.forwardedPort) int(${port}) if { var(txn.forwardedProto) -m str ${proto} } { req.hdr(host),port_only eq 0 }`,
+  ),
+  '  http-request set-var(txn.forwardedPort) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
+  '  http-request set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
+  // The visitor is the last address that is not trusted. The visitor may have written those before it.
+  ...[1, 2, 3, 4].map(
+    (hop) => `  http-request set-var(txn.forwardedFor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`,
+  ),
+  FORWARDED_RULES,
+  ...['For', 'Proto', 'Host', 'Port'].map(
+    (name) =>
+      `  http-request set-header X-Forwarded-${name} %[var(txn.forwarded${name})] if { var(txn.forwarded${name}) -m found }`,
+  ),
 ];
 
 const seconds = (time: number): number => Math.floor(time / 1_000);
@@ -136,7 +141,7 @@ function primaryDomainRules({ app, hosts, settings: { primaryDomain } }: Route, 
   if (primaryDomain === null || !hosts.includes(primaryDomain)) return [];
   const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${app}.localhost }`;
   const certificate = tls?.certificates.find(({ host }) => host === primaryDomain);
-  const origin = `%[var(txn.proto)]://${primaryDomain}`;
+  const origin = `%[req.hdr(x-forwarded-proto)]://${primaryDomain}`;
   return [
     ...(certificate === undefined
       ? []
@@ -160,11 +165,11 @@ function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = 
   return [
     fixedPart(address),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
-    ...forwardedRules(trustedProxies),
+    ...(trustedProxies.length === 0 ? [FORWARDED_RULES] : trustingRules(trustedProxies)),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
     shareRules('var(txn.app)'),
-    CHOOSE_PROCESS,
+    chooseProcess(routes),
     '',
     ...routes.map(appBackends),
     '',

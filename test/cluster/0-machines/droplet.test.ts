@@ -67,6 +67,15 @@ describe("A droplet with a Swarm node's user data", () => {
     assert.match(await shell('cat /etc/fstab'), /^\/swapfile\s+none\s+swap/m);
   });
 
+  it('fails its setup if the swap is not on, and can repeat it', async () => {
+    const setUp = 'sudo systemctl start deis-base.service; cat /run/deis/base';
+    assert.equal(
+      await shell(`sudo touch /run/no-swap; sudo rm /var/lib/deis-base-ready; ${setUp}`),
+      'failed: the swap file /swapfile could not be turned on',
+    );
+    assert.equal(await shell(`sudo rm /run/no-swap; ${setUp}`), 'ready');
+  });
+
   it('has no open port but SSH before the agent is installed', async () => {
     const ports = await shell('ss -Hltn | awk \'{ sub(".*:", "", $4); print $4 }\' | sort -un');
     // The second is the rig's way to its API.

@@ -15,6 +15,14 @@ const WRITABLE_GROUPS = `[Service]
 ExecStartPre=/bin/sh -c 'for group in /sys/fs/cgroup/*/; do mount -o remount,bind,rw $$group 2> /dev/null || true; done'
 `;
 
+/** Real swap would be turned on for the computer that runs the test. A test makes /run/no-swap for a kernel that refuses it. */
+const SWAPON = `#!/bin/sh
+case $1 in
+--show*) [ -e /run/no-swap ] || [ ! -e /run/swapon.log ] || echo /swapfile ;;
+*) echo "$*" >> /run/swapon.log ;;
+esac
+`;
+
 export interface MachineSpec {
   readonly name: string;
   readonly addressing: Addressing;
@@ -42,6 +50,7 @@ export class Machine {
       [`${seed}/user-data`]: spec.userData,
       [`${seed}/meta-data`]: `instance-id: ${path.basename(this.folder)}\nlocal-hostname: ${spec.name}\n`,
       [`${seed}/network-config`]: networkConfig(spec.addressing),
+      'usr/local/sbin/swapon': SWAPON,
       'etc/resolv.conf': `nameserver ${INTERNET}\n`,
       'etc/systemd/system/containerd.service.d/rig.conf': WRITABLE_GROUPS,
       ...(spec.relayedPort !== undefined && relayFiles(spec.relayedPort)),
@@ -52,7 +61,7 @@ export class Machine {
     for (const [name, text] of Object.entries(files)) {
       const file = path.join(this.folder, 'disk', name);
       mkdirSync(path.dirname(file), { recursive: true });
-      writeFileSync(file, text);
+      writeFileSync(file, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
     }
   }
 
@@ -122,7 +131,7 @@ export class Machine {
 }
 
 /** As at DigitalOcean, the public card also has an anchor address, which is private but leads to no other node. */
-function networkConfig({ public: { v4: outer }, private: { v4: inner } }: Addressing): string {
+export function networkConfig({ public: { v4: outer }, private: { v4: inner } }: Addressing): string {
   const anchor = outer.address.replace(/^\d+\.\d+\.\d+/, '10.17.0');
   return JSON.stringify({
     version: 2,

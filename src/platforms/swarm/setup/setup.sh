@@ -7,6 +7,13 @@ say() { echo "$*"; echo "$*" > /run/deis/base; }
 give_up() { trap - ERR; say "failed: $*"; exit 1; }
 trap 'give_up "$BASH_COMMAND (line $LINENO)"' ERR
 
+# cloud-init only logs a warning if it fails to make the swap file or to turn it on.
+swap_is_on() { [[ $(swapon --show=NAME --noheadings) = *"$SWAP_FILE"* ]]; }
+if [ -n "${SWAP_FILE:-}" ] && ! swap_is_on; then
+  reason=$(swapon "$SWAP_FILE" 2>&1 | tail -n 1) || true
+  swap_is_on || give_up "the swap file $SWAP_FILE could not be turned on${reason:+ ($reason)}"
+fi
+
 say 'installing packages'
 export DEBIAN_FRONTEND=noninteractive
 # With Debian's configuration, the registry would listen on every address.

@@ -12,9 +12,10 @@ export interface SwarmUserDataInput extends FirstLogin {
 export const swapSizeMbFor = (diskGb: number): number => Math.min(2048, Math.floor((diskGb * 1024) / 10));
 
 const SETUP_UNIT = 'deis-base.service';
+const SWAP_FILE = '/swapfile';
 
 /** A unit and not a command of cloud-init, so that a setup that failed or was cut off can run again. */
-const UNIT = `[Unit]
+const setupUnit = (hasSwap: boolean): string => `[Unit]
 Description=Packages of a Swarm node
 ConditionPathExists=!/var/lib/deis-base-ready
 Wants=network-online.target
@@ -22,6 +23,7 @@ After=network-online.target
 
 [Service]
 Type=oneshot
+Environment=SWAP_FILE=${hasSwap ? SWAP_FILE : ''}
 ExecStart=/opt/deis/setup ${NODE_PACKAGES.join(' ')}
 
 [Install]
@@ -46,10 +48,10 @@ export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }:
       },
     ],
     ssh_keys: { ed25519_private: bootstrapHostKey.privateFile, ed25519_public: bootstrapHostKey.publicLine },
-    ...(swapSizeMb > 0 ? { swap: { filename: '/swapfile', size: swapSizeMb * 2 ** 20 } } : {}),
+    ...(swapSizeMb > 0 ? { swap: { filename: SWAP_FILE, size: swapSizeMb * 2 ** 20 } } : {}),
     write_files: [
       { path: '/opt/deis/setup', permissions: '0755', content: setup },
-      { path: `/etc/systemd/system/${SETUP_UNIT}`, content: UNIT },
+      { path: `/etc/systemd/system/${SETUP_UNIT}`, content: setupUnit(swapSizeMb > 0) },
     ],
     runcmd: [['systemctl', 'enable', '--now', '--no-block', SETUP_UNIT]],
   });

@@ -15,6 +15,10 @@ import { runProgram } from '../system/program';
 import { MINUTE, SECOND, within } from '../system/timing';
 import { BUSYBOX_MOUNT, environment, shellCommand } from './serviceSpec';
 
+const KILLED = 137;
+const describeEnd = (code: number): string =>
+  `ended with exit code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
+
 const remove = (id: string): Promise<void> => removeFromDocker(`/containers/${id}`, { force: true, v: true });
 
 /** The config goes by the API: on a command line, every user of the node could read it. */
@@ -78,7 +82,7 @@ export async function runReleaseCommand(job: Job, data: ReleaseData): Promise<vo
   const minutes = LIMITS.releaseCommandMinutes;
   const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: job.signal };
   const code = await within(limit, (signal) => runAttached(job, data, command, signal, onLine));
-  if (code !== 0) throw failed(`ended with exit code ${code}`);
+  if (code !== 0) throw failed(describeEnd(code));
 }
 
 /** Runs in the process that has the terminal, not in the agent's service. */

@@ -5,6 +5,7 @@ import { LOGIN_FOLDER, withLoginFile } from './loginFile';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Job } from '../job';
+import { BUILD_GROUP } from '../limits/groups';
 import type { Input } from '../protocol';
 import { asksForLogin, LIMITS } from '../rules';
 import { readDisk, STATE_FOLDER } from '../system/files';
@@ -13,9 +14,6 @@ import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
 import { planBuildInputs, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
-
-/** The control group that limits the steps of a build. */
-export const BUILD_SLICE = 'deisbuild.slice';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -134,7 +132,7 @@ async function runBuild(job: Job, folder: string, id: string, inputs: BuildInput
   const { last, onLine } = outputTo(job);
   const command = [
     ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
-    ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_SLICE}`],
+    ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_GROUP}`],
     ...inputs.flags,
     ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
   ];

@@ -12,12 +12,12 @@ export class Growth {
   settled: number;
   #step: { bytes: number; at: number };
   #paceMs = 0;
-  #seenAt: number;
+  /** Between the last two steps. */
+  #gapMs = 0;
 
   constructor(bytes: number, time: number) {
     this.used = this.settled = bytes;
     this.#step = { bytes, at: time };
-    this.#seenAt = time;
   }
 
   /** The process with the most blame is killed first. Size decides only if none has grown much. */
@@ -28,8 +28,11 @@ export class Growth {
   update(bytes: number, time: number): void {
     const step = Math.max(2 * MB, this.#step.bytes / 20);
     if (bytes >= this.#step.bytes + step) {
-      // A jump after a long rest is not a slow leak.
-      this.#paceMs = time - (bytes - this.used >= step ? this.#seenAt : this.#step.at);
+      // One jump after a long rest is not a slow leak, but a series of small ones is.
+      const rise = bytes - this.used;
+      const gapMs = time - this.#step.at;
+      this.#paceMs = rise >= step ? Math.min(gapMs, this.#gapMs) * Math.min(1, (4 * step) / rise) : gapMs;
+      this.#gapMs = gapMs;
       this.#step = { bytes, at: time };
     } else if (time - this.#step.at > Math.max(SETTLE_MS, 3 * this.#paceMs)) {
       this.settled = this.#step.bytes;
@@ -38,6 +41,5 @@ export class Growth {
     this.#step.bytes = Math.min(this.#step.bytes, 1.25 * bytes);
     this.settled = Math.min(this.settled, bytes);
     this.used = bytes;
-    this.#seenAt = time;
   }
 }

@@ -9,6 +9,8 @@ import { BUILD, type Report, type Workload } from './workloads';
 const STALLED = { percent: 50, ms: 10 * SECOND };
 /** The share of the apps' memory that is divided among the processes and kept out of swap. */
 const PROTECTED = 0.75;
+/** Before a process that does not grow is killed. On this computer, the leak may be on another node, which is about to end it. */
+const PATIENCE_MS = 5 * SECOND;
 const ADVICE = 'Look for a leak, run fewer processes, or use larger nodes.';
 
 interface Tracked {
@@ -26,6 +28,7 @@ const blameOf = ({ id, used, tracked }: Measured): number => (id === BUILD ? use
 export class MemoryGuard {
   #tracked: Map<string, Tracked> | undefined;
   #stalls = new Durations();
+  readonly #shortage = new Durations();
 
   constructor(private readonly report: Report) {}
 
@@ -42,14 +45,24 @@ export class MemoryGuard {
       steerKernel(each, budget);
     }
 
+    const { suspects = [], cause = '' } = this.#findShortage(confined, fairShare, budget) ?? {};
+    const [worst] = suspects.toSorted((a, b) => blameOf(b) - blameOf(a));
+    const hasLasted = this.#shortage.longerThan(PATIENCE_MS, worst === undefined ? [] : ['node']).length > 0;
+    if (worst !== undefined && (hasLasted || blameOf(worst) > worst.used / 10))
+      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps of its node ${cause}. ${ADVICE}`);
+  }
+
+  #findShortage(confined: Measured[], fairShare: number, budget: Budget) {
+    const processes = confined.filter(({ id }) => id !== BUILD);
     const isStalled = this.#isStalled(total(confined) > PROTECTED * budget.memory ? processes : []);
-    const shared = `the apps of its node may use ${megabytes(budget.withoutBuild)} together`;
-    if (total(processes) > budget.withoutBuild) this.#killOneOf(processes, shared);
-    else if (total(confined) > budget.withBuild) this.#killOneOf(confined, shared);
-    else if (isStalled) {
-      const large = confined.filter(({ id, used }) => id === BUILD || used > fairShare);
-      this.#killOneOf(large, `the apps of its node need more than ${megabytes(budget.memory)} at the same time`);
-    }
+    const cause = `may use ${megabytes(budget.withoutBuild)} together`;
+    if (total(processes) > budget.withoutBuild) return { suspects: processes, cause };
+    if (total(confined) > budget.withBuild) return { suspects: confined, cause };
+    if (!isStalled) return undefined;
+    return {
+      suspects: confined.filter(({ id, used }) => id === BUILD || used > fairShare),
+      cause: `were waiting for swap, because they share ${megabytes(budget.memory)} of real memory`,
+    };
   }
 
   #measure(workloads: readonly Workload[]): Measured[] {
@@ -86,11 +99,6 @@ export class MemoryGuard {
     );
     const ids = stalled.map(({ id }) => id);
     return this.#stalls.longerThan(STALLED.ms, ids).length > 0;
-  }
-
-  #killOneOf(candidates: readonly Measured[], cause: string): void {
-    const [worst] = candidates.toSorted((a, b) => blameOf(b) - blameOf(a));
-    if (worst !== undefined) this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and ${cause}. ${ADVICE}`);
   }
 
   #kill({ process, group, tracked }: Measured, detail: string): void {

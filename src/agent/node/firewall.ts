@@ -1,6 +1,7 @@
 import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
+import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../protocol';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
@@ -72,6 +73,7 @@ async function applyChain({ table, name, entry }: Chain, rules: readonly string[
 
 export async function applyFirewall(members: readonly string[]): Promise<void> {
   await applyChain(APPS, appRules(members));
+  await raiseConnectionLimit();
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
   await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>
     log(`Docker's downloads are not restricted: ${messageOf(error)}`),

@@ -1,8 +1,10 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
 import { ACME_HOOK } from '../https/uacme';
 import { GIT_FILES } from '../git/sshd';
-import { BUILD_SLICE } from '../images/builder';
 import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry';
+import { readNodeKind } from '../limits/budget';
+import { BUILD_SLICE } from '../limits/groups';
+import { limitFiles, RUNTIME_PATH } from '../limits/limitFiles';
 import { AGENT_PATH, UNITS } from '../protocol';
 import { HAPROXY_CONFIG, MASTER_SOCKET } from '../routing/haproxyConfig';
 import { STATE_FOLDER } from '../system/files';
@@ -32,7 +34,10 @@ export interface NodeSettings {
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 const dropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/deis.conf`;
 
-const daemonSettings = (address: string) => ({
+const daemonSettings = (address: string, docker: NodeSettings['docker']) => ({
+  runtimes: { ...(typeof docker['runtimes'] === 'object' && docker['runtimes']), deis: { path: RUNTIME_PATH } },
+  // A runtime that the user has chosen stays, although apps then run without the limits.
+  ...((docker['default-runtime'] ?? 'runc') === 'runc' && { 'default-runtime': 'deis' }),
   // Keeps the ports of processes off the public address.
   ip: address,
   'userland-proxy': false,
@@ -93,8 +98,7 @@ StartLimitIntervalSec=0
 ExecStartPre=/usr/bin/node ${AGENT_PATH} firewall
 # The firewall knows Docker's own connections by it.
 SupplementaryGroups=${REGISTRY_USER}
-# Build steps inherit it. With Debian's -500, the kernel would end an app to make room for a build.
-OOMScoreAdjust=0
+Environment=DOCKER_BUILDKIT_RUNC_COMMAND=${RUNTIME_PATH}
 ${SMALL_HEAP}
 `;
 
@@ -120,19 +124,12 @@ Restart=always
 RestartSec=1
 `;
 
-const BUILD_LIMITS = `[Unit]
-Description=Steps of builds
-
-[Slice]
-MemoryMax=65%
-CPUWeight=20
-TasksMax=2048
-`;
-
 export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings): NodeFile[] => [
+  // First, because Docker's settings name the runtime.
+  ...limitFiles(readNodeKind()),
   {
     path: DAEMON_JSON,
-    text: json({ ...(relaysNames && { dns: [address] }), ...docker, ...daemonSettings(address) }),
+    text: json({ ...(relaysNames && { dns: [address] }), ...docker, ...daemonSettings(address, docker) }),
     unit: UNITS.docker,
   },
   { path: dropIn(UNITS.docker), text: DOCKER_DROP_IN, unit: UNITS.docker },
@@ -142,7 +139,6 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   ACME_HOOK,
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
-  { path: `/etc/systemd/system/${BUILD_SLICE}`, text: BUILD_LIMITS },
   ...GIT_FILES,
   ...updateFiles(address),
   {

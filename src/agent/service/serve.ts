@@ -28,6 +28,7 @@ import { publishVersion } from '../cluster/versions';
 import { readReported } from '../cluster/reported';
 import { HealthWatch } from '../health/healthWatch';
 import { Incidents } from '../incidents';
+import { startLimits } from '../limits/guard';
 import { AddressMover } from '../address/addressMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
@@ -101,6 +102,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const guard = new SessionGuard(view, () => images.isFull());
   repeat('session', 5 * SECOND, () => guard.run());
   repeat('version', 5 * SECOND, () => publishVersion(agent));
+  startLimits(agent);
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);

@@ -240,6 +240,7 @@ const TEST_FOLDERS = {
   integration: ['test/integration'],
   base: ['test/base'],
   cluster: ['test/cluster'],
+  kernel: ['test/kernel'],
   practice: ['practice/test/unit', 'practice/test/integration'],
   clients: ['practice/test/clients'],
 };

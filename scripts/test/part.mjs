@@ -68,6 +68,7 @@ const PARTS = {
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
   cluster: async () => (await import('./cluster.mjs')).runClusterTests(selection, { isWanted, isBuilt: true }),
+  kernel: async () => (await import('./kernel.mjs')).runKernelTests(selection, { isBuilt: true }),
   'cluster-faults': async () =>
     (await import('./faults.mjs')).runFaults({ only: ['cluster'], short: true, isBuilt: true }),
 };

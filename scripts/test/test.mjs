@@ -3,7 +3,7 @@
  * Runs the tests and ends with the line `N passed, N failed`, whatever happens.
  *   npm test                    the extension and one whole create on the practice cloud
  *   npm run test:rest           everything else, with types, lint and format
- *   npm run test:all            both; only `npm run test:clients` is apart, for it needs programs that Debian does not package
+ *   npm run test:all            both, without test:clients (Debian lacks its programs) and test:kernel (emulation is slow)
  *   npm run test:unit -- parse  one part; a last word selects files (tests by name in `host`)
  *   npm test -- --retry         a failed file of the slow suites runs once more, alone
  * Each part is a process of its own (part.mjs), so that none can end the others.
@@ -29,15 +29,27 @@ const PARTS = [
   'cluster',
   'cluster-faults',
   'clients',
+  'kernel',
 ];
+const APART = ['clients', 'kernel'];
 /** What each of the words runs; part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
   quick: ['unit', 'host', 'integration'],
-  rest: PARTS.filter((name) => name !== 'unit' && name !== 'clients'),
-  all: PARTS.filter((name) => name !== 'clients'),
+  rest: PARTS.filter((name) => name !== 'unit' && !APART.includes(name)),
+  all: PARTS.filter((name) => !APART.includes(name)),
 };
 /** They run the bundles in dist/. */
-const NEED_BUILD = ['integration', 'practice', 'clients', 'faults', 'host', 'ui', 'cluster', 'cluster-faults'];
+const NEED_BUILD = [
+  'integration',
+  'practice',
+  'clients',
+  'faults',
+  'host',
+  'ui',
+  'cluster',
+  'cluster-faults',
+  'kernel',
+];
 /**
  * The parts of a group run side by side, because each waits for much of its time. They start in this order: the longest first, and at
  * the end the checks, which fill the time until the last test has ended.
@@ -48,6 +60,7 @@ const GROUPS = [
   ['clients'],
   ['cluster'],
   ['cluster-faults'],
+  ['kernel'],
 ];
 const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */

@@ -159,10 +159,9 @@ it(`A cluster of release ${RELEASE}`, { skip: process.env['CI'] !== 'true' && wh
       '-c',
       `sed -i 's/^ *//' ${DAEMON_JSON}; systemctl stop ${UNITS.agent}`,
     );
-    await underRequests(cluster, async (report) => {
-      await operator.repairs.restore(id, { signal, report });
-      await operator.clusters.resume(id, { signal, report });
-    });
+    // Repair Cluster also renews the proxy in front of a local cluster, which takes a moment.
+    await underRequests(cluster, (report) => operator.repairs.restore(id, { signal, report }), { onlyRouters: true });
+    await operator.clusters.resume(id, context);
     assert.deepEqual(await readPids(), pids);
     await assertUpkeep((name) => (name === first.name ? undefined : { areSettingsDue: true }));
   });

@@ -11,6 +11,7 @@ import { context, type OpenCluster } from '../rig/window';
 export async function underRequests(
   cluster: OpenCluster,
   work: (report: (message: string) => void) => Promise<unknown>,
+  { onlyRouters = false } = {},
 ): Promise<number> {
   const { domain = '', nodes } = await cluster.look();
   const local = await cluster.operator.apps.addresses.findLocal(cluster.id, 'site', context.signal);
@@ -33,7 +34,8 @@ export async function underRequests(
     .map(({ name, publicAddress = '' }) =>
       keepAsking(name, async () => (await visitRouter(publicAddress, `site.${domain}`)) !== undefined),
     );
-  if (local !== undefined) visitors.push(keepAsking(local, async () => (await visit(local)).startsWith('200 ')));
+  if (local !== undefined && !onlyRouters)
+    visitors.push(keepAsking(local, async () => (await visit(local)).startsWith('200 ')));
   try {
     await work((message) => (progress = message));
   } finally {

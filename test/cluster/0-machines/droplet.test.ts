@@ -67,13 +67,15 @@ describe("A droplet with a Swarm node's user data", () => {
     assert.match(await shell('cat /etc/fstab'), /^\/swapfile\s+none\s+swap/m);
   });
 
-  it('fails its setup if the swap is not on, and can repeat it', async () => {
+  it('fails its setup if the swap stays off, and makes the swap file if cloud-init has not', async () => {
     const setUp = 'sudo systemctl start deis-base.service; cat /run/deis/base';
     assert.equal(
       await shell(`sudo touch /run/no-swap; sudo rm /var/lib/deis-base-ready; ${setUp}`),
       'failed: the swap file /swapfile could not be turned on',
     );
-    assert.equal(await shell(`sudo rm /run/no-swap; ${setUp}`), 'ready');
+    await shell('sudo rm /run/no-swap /run/swapon.log /swapfile; sudo sed -i /swap/d /etc/fstab');
+    assert.equal(await shell(setUp), 'ready');
+    assert.equal(await shell('stat -c "%s %a" /swapfile; grep -c ^/swapfile /etc/fstab'), `${2 ** 30} 600\n1`);
   });
 
   it('has no open port but SSH before the agent is installed', async () => {

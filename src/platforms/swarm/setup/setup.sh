@@ -7,10 +7,15 @@ say() { echo "$*"; echo "$*" > /run/deis/base; }
 give_up() { trap - ERR; say "failed: $*"; exit 1; }
 trap 'give_up "$BASH_COMMAND (line $LINENO)"' ERR
 
-# cloud-init only logs a warning if it fails to make the swap file or to turn it on.
+# cloud-init only logs a warning if it fails to make the swap file, and a vendor's settings can skip that step.
 swap_is_on() { [[ $(swapon --show=NAME --noheadings) = *"$SWAP_FILE"* ]]; }
-if [ -n "${SWAP_FILE:-}" ] && ! swap_is_on; then
-  reason=$(swapon "$SWAP_FILE" 2>&1 | tail -n 1) || true
+make_swap() {
+  install -m 600 /dev/null "$SWAP_FILE" && fallocate -l "${SWAP_MB}M" "$SWAP_FILE" && mkswap -q "$SWAP_FILE" || return
+  grep -qs "^$SWAP_FILE\s" /etc/fstab || echo "$SWAP_FILE none swap sw 0 0" >> /etc/fstab
+  swapon "$SWAP_FILE"
+}
+if [ "${SWAP_MB:-0}" != 0 ] && ! swap_is_on; then
+  reason=$(make_swap 2>&1 | tail -n 1) || true
   swap_is_on || give_up "the swap file $SWAP_FILE could not be turned on${reason:+ ($reason)}"
 fi
 

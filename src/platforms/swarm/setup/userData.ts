@@ -15,7 +15,7 @@ const SETUP_UNIT = 'deis-base.service';
 const SWAP_FILE = '/swapfile';
 
 /** A unit and not a command of cloud-init, so that a setup that failed or was cut off can run again. */
-const setupUnit = (hasSwap: boolean): string => `[Unit]
+const setupUnit = (swapSizeMb: number): string => `[Unit]
 Description=Packages of a Swarm node
 ConditionPathExists=!/var/lib/deis-base-ready
 Wants=network-online.target
@@ -23,7 +23,7 @@ After=network-online.target
 
 [Service]
 Type=oneshot
-Environment=SWAP_FILE=${hasSwap ? SWAP_FILE : ''}
+Environment=SWAP_FILE=${SWAP_FILE} SWAP_MB=${swapSizeMb}
 ExecStart=/opt/deis/setup ${NODE_PACKAGES.join(' ')}
 
 [Install]
@@ -51,7 +51,7 @@ export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }:
     ...(swapSizeMb > 0 ? { swap: { filename: SWAP_FILE, size: swapSizeMb * 2 ** 20 } } : {}),
     write_files: [
       { path: '/opt/deis/setup', permissions: '0755', content: setup },
-      { path: `/etc/systemd/system/${SETUP_UNIT}`, content: setupUnit(swapSizeMb > 0) },
+      { path: `/etc/systemd/system/${SETUP_UNIT}`, content: setupUnit(swapSizeMb) },
     ],
     runcmd: [['systemctl', 'enable', '--now', '--no-block', SETUP_UNIT]],
   });

@@ -11,6 +11,12 @@ export interface Computer {
     cluster: { readonly tag: string; readonly nodeAddress: string; readonly port: number },
     signal?: AbortSignal,
   ): Promise<{ readonly host: string; readonly port: number }>;
+  /** The proxy at `appPort`. */
+  readonly front: {
+    /** False if it is gone, or has the configuration of another version. */
+    isCurrent(tag: string, signal?: AbortSignal): Promise<boolean>;
+    renew(tag: string, signal?: AbortSignal): Promise<void>;
+  };
   /** Whether anything with the cluster's tag is left. */
   has(tag: string, signal?: AbortSignal): Promise<boolean>;
   /** Removes all that has the tag, and nothing else. */

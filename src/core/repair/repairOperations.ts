@@ -18,6 +18,7 @@ import type { PlatformSetup } from '../ports/platformSetup';
 import type { Findings, Part } from '../ports/repairs';
 import type { OpenJournal, Run, Step } from '../ports/step';
 import { hostFirewallPart } from '../servers/hostFirewall';
+import { frontPart } from './frontPart';
 import { addressNamePart, reservedIpPart } from './reservedIpParts';
 
 const tagPart: Part = {
@@ -77,6 +78,7 @@ const partsOf = ({ repairs, settings }: Platform, { data }: OpenJournal): Part[]
   tagPart,
   firewallPart,
   hostFirewallPart,
+  frontPart,
   ...(mayHaveReservedIp(data) ? [reservedIpPart, ...repairs.parts, addressNamePart(settings)] : repairs.parts),
 ];
 

@@ -1,7 +1,7 @@
 import type { Computer } from '../../core/ports/computer';
 import { appPortAt } from './addresses';
 import { checkEngine, describeNeeds, memoryProblem } from './engine';
-import { ensureGitFront } from './front';
+import { ensureGitFront, isFrontCurrent, renewFront } from './front';
 import type { createLocal } from './local';
 
 /** The user's Docker as core knows it. */
@@ -13,6 +13,10 @@ export const createComputer = ({ docker, image, containers }: ReturnType<typeof 
   describe: describeNeeds,
   appPort: appPortAt,
   openGitPort: (cluster, signal) => ensureGitFront(docker, cluster, signal),
+  front: {
+    isCurrent: (tag, signal) => isFrontCurrent(docker, tag, signal),
+    renew: (tag, signal) => renewFront(docker, tag, signal),
+  },
   has: async (tag, signal) => (await containers.listTags(signal)).includes(tag),
   removeAll: (tag, signal) => containers.destroy(tag, signal),
   image,

@@ -6,6 +6,7 @@ import { JOINED_PATH } from '../../core/model/routers';
 import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
 import { ignoring, type Docker } from './docker';
 import { label, nameOf, withLabel } from './labels';
+import { ensureNetwork } from './network';
 
 /** Every node has this name in the cluster's network. Docker resolves it to those that run. */
 export const NODES_NAME = 'nodes.invalid';
@@ -83,18 +84,22 @@ export async function ensureGitFront(
   { tag, nodeAddress, port }: { readonly tag: string; readonly nodeAddress: string; readonly port: number },
   signal?: AbortSignal,
 ): Promise<{ host: string; port: number }> {
-  const block = blockOf(nodeAddress);
-  const [image] = await docker(['ps', '--all', '--format={{.Image}}', withLabel('cluster', tag)], { signal });
-  if (block === undefined || image === undefined)
-    throw new ClusterError('The containers of the cluster are gone. Create a new cluster.', { code: 'notFound' });
+  const { block, image } = await readPlace(docker, tag, blockOf(nodeAddress), signal);
   const published = gitPortOf(block);
   await ensure(docker, { tag, kind: GIT, image, published, config: gitConfig(port) }, signal);
   return { host: LOOPBACK, port: published };
 }
 
+/** A front runs the image that the cluster has already. */
+async function readPlace(docker: Docker, tag: string, block: number | undefined, signal?: AbortSignal) {
+  const [image] = await docker(['ps', '--all', '--format={{.Image}}', withLabel('cluster', tag)], { signal });
+  if (block === undefined || image === undefined)
+    throw new ClusterError('The containers of the cluster are gone. Create a new cluster.', { code: 'notFound' });
+  return { tag, block, image };
+}
+
 async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promise<void> {
   const { tag, kind, image, published, config } = front;
-  const isRenewed = await removeIfOutdated(docker, front, signal);
   if (await start(docker, tag, kind, signal)) return;
   const name = `${nameOf(tag)}-${kind === APPS ? 'front' : kind}`;
   const run = [
@@ -104,8 +109,7 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
     ...['--log-opt=max-size=1m', '--log-driver=local'],
     ...[image, 'sh', '-c', 'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg'],
   ];
-  // A cancel must not leave a running cluster without its front.
-  await docker(run, { signal: isRenewed ? undefined : signal, environment: { CONFIG: config } });
+  await docker(run, { signal, environment: { CONFIG: config } });
 }
 
 async function find(
@@ -117,14 +121,20 @@ async function find(
   return (await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front', kind)], { signal }))[0];
 }
 
-/** A container keeps the configuration with which it was made. True if it was removed. */
-async function removeIfOutdated(docker: Docker, { tag, kind, config }: Front, signal?: AbortSignal): Promise<boolean> {
-  const known = await find(docker, tag, kind, signal);
+/** A container keeps the configuration with which it was made. */
+export async function isFrontCurrent(docker: Docker, tag: string, signal?: AbortSignal): Promise<boolean> {
+  const known = await find(docker, tag, APPS, signal);
   if (known === undefined) return false;
   const [environment = ''] = await docker(['inspect', '--format={{json .Config.Env}}', known], { signal });
-  if (v.parse(v.array(v.string()), JSON.parse(environment)).includes(`CONFIG=${config}`)) return false;
-  await docker(['rm', '--force', '--volumes', known]);
-  return true;
+  return v.parse(v.array(v.string()), JSON.parse(environment)).includes(`CONFIG=${APPS_CONFIG}`);
+}
+
+export async function renewFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<void> {
+  const place = await readPlace(docker, tag, await ensureNetwork(docker, tag, signal), signal);
+  const known = await find(docker, tag, APPS, signal);
+  // From here on, a cancel would leave the cluster without a front.
+  if (known !== undefined) await docker(['rm', '--force', '--volumes', known]);
+  await ensureFront(docker, place);
 }
 
 /** False if the cluster has none. */

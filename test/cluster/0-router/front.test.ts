@@ -1,22 +1,21 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
+import { isFrontCurrent, renewFront } from '../../../src/providers/local/front';
 import { label, withLabel } from '../../../src/providers/local/labels';
-import { userData } from '../rig/login';
 import { containers, docker, image } from '../rig/nodes';
 import { soon } from './lab';
 
-it('The front that an earlier version made for a local cluster is renewed, once', async (t) => {
+it('The front that an earlier version made for a local cluster is renewed', async (t) => {
   const tag = clusterTag('front');
   t.after(() => containers.destroy(tag));
   await image.build();
   await docker(['create', label('cluster', tag), label('front', 1), '--env=CONFIG=old', image.name, 'true']);
-  const ensure = async (): Promise<string[]> => {
-    await containers.create({ tag, names: [], userData: userData() });
-    return await docker(['ps', '--all', '--quiet', withLabel('cluster', tag)]);
-  };
-  const [front = ''] = await ensure();
-  assert.deepEqual(await ensure(), [front]);
+  assert.equal(await isFrontCurrent(docker, tag), false);
+  await renewFront(docker, tag);
+  assert.equal(await isFrontCurrent(docker, tag), true);
+  const [front = '', ...others] = await docker(['ps', '--all', '--quiet', withLabel('cluster', tag)]);
+  assert.deepEqual(others, []);
   const [address] = await docker(['port', front, '8080']);
   // It has no node to pass the request to.
   await soon(async () =>

@@ -98,6 +98,7 @@ export class TinyWorld {
       describe: none,
       has: () => Promise.resolve(this.machines.size > 0),
       removeAll: () => Promise.resolve(),
+      front: { isCurrent: () => Promise.resolve(true), renew: () => Promise.resolve() },
       openGitPort: () => Promise.reject(new Error('The tiny platform has no git.')),
       appPort: () => APP_PORT,
       image: {

@@ -16,7 +16,7 @@ import { underRequests } from '../1-setup/underRequests';
 import { deploy } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { stage } from '../rig/stage';
-import { visitRouter } from '../rig/visitRouter';
+import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 import { buildNextAgent, buildRelease, RELEASE, whyNoRelease } from './builds';
 
@@ -91,8 +91,7 @@ it(`A cluster of release ${RELEASE}`, { skip: process.env['CI'] !== 'true' && wh
       for (const { name, upkeep } of (await cluster.look()).nodes) assert.deepEqual(upkeep, expected(name), name);
     }, SETTLE_MS);
   async function assertServes(page: string): Promise<void> {
-    for (const { name, publicAddress = '' } of nodes)
-      assert.equal(await visitRouter(publicAddress, DOMAIN), page, name);
+    for (const { name, publicAddress = '' } of nodes) assert.equal(await visitNode(publicAddress, DOMAIN), page, name);
   }
   async function putAgent(name: string, program: string): Promise<void> {
     const command = ['sudo', 'sh', '-c', `cat > ${AGENT_PATH} && systemctl restart ${UNITS.agent}`];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { visit } from '../2-apps/apps';
-import { visitRouter } from '../rig/visitRouter';
+import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 
 /**
@@ -32,7 +32,7 @@ export async function underRequests(
   const visitors = nodes
     .filter(({ state }) => state === 'ready')
     .map(({ name, publicAddress = '' }) =>
-      keepAsking(name, async () => (await visitRouter(publicAddress, `site.${domain}`)) !== undefined),
+      keepAsking(name, async () => (await visitNode(publicAddress, `site.${domain}`)) !== undefined),
     );
   if (local !== undefined && !onlyRouters)
     visitors.push(keepAsking(local, async () => (await visit(local)).startsWith('200 ')));

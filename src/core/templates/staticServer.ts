@@ -19,10 +19,8 @@ const TYPES = [
 const SINGLE_PAGE = [
   '    location @missing {',
   '      # A name with an extension is a missing file, unless a browser asks for a page.',
-  '      set $is_file 0;',
-  '      if ($uri ~* "[.][a-z][a-z0-9]*$") { set $is_file 1; }',
-  '      if ($http_accept ~ text/html) { set $is_file 0; }',
-  '      if ($is_file) { return 404; }',
+  '      set $asked "$http_accept $uri";',
+  '      if ($asked ~* "^(?!.*text/html).*[.][a-z][a-z0-9]*$") { return 404; }',
   '      try_files /200.html /__spa-fallback.html /index.csr.html /index.html =404;',
   '    }',
 ];

@@ -89,7 +89,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
       io: (address: string, options: object) => ChatClient;
     };
     // As a browser does, it takes every name below localhost for this computer, and keeps cookies.
-    const agent = new Agent({ family: 4, lookup: (_, __, found) => found(null, '127.0.0.1', 4) });
+    const agent = new Agent({ host: '127.0.0.1' });
     const clients = Array.from({ length: 10 }, () => io(address, { agent, forceNew: true, withCredentials: true }));
     t.after(() => clients.forEach((client) => client.close()));
     const errors: unknown[] = [];
@@ -97,7 +97,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     const say = async (words: string) => [
       ...new Set(await Promise.all(clients.map((client) => client.timeout(30_000).emitWithAck('say', words)))),
     ];
-    assert.deepEqual([await say('hello'), errors], [['first heard hello'], []]);
+    assert.deepEqual([await say('hello').catch(String), errors], [['first heard hello'], []]);
 
     const slow = await open(`${address}/slow`, {}, 'POST');
     const [answer] = await Promise.all([text(slow).catch(String), release('second')]);

@@ -206,7 +206,8 @@ ${stickySessions ? cookieRules('var(txn.id)', '{ srv_name -m str direct }') : ''
   use-server direct if { var(txn.target) -m found }
   use-server first if TRUE
   # tcp-ut gives up a reused connection to a dead node. A server that is added at run time can't have it, so this one stands for all.
-  server direct 0.0.0.0:0 weight 0 tcp-ut 2500ms pool-purge-delay 2s
+  # Without pool-low-conn, its pool would have room for the connections to only one busy process.
+  server direct 0.0.0.0:0 weight 0 tcp-ut 2500ms pool-purge-delay 2s pool-low-conn 200
   server first ${toInner('first', 'var(txn.choices)')} weight 0
   # Only these have a weight, so a retry goes to them. With a single one, HAProxy would pause first.
 ${times(2, (index) => `  server repeat${index} ${toInner('repeat', next)}`)}

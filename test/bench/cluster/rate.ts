@@ -31,8 +31,12 @@ export async function measureRates(nodes: readonly BenchNode[]): Promise<{ ours:
   await inNode(node, 'sh', '-c', START, 'sh', plainConfig(processes));
   try {
     // Node.js compiles the app during its first requests.
-    await requestsPerSecond(node, PLAIN_PORT, 3);
-    return { ours: await requestsPerSecond(node, 80, 3), plain: await requestsPerSecond(node, PLAIN_PORT, 3) };
+    for (const port of [80, PLAIN_PORT]) await requestsPerSecond(node, port, 2);
+    // In this order, a computer that gets faster or slower favours neither.
+    const rates = { ours: 0, plain: 0 };
+    for (const side of ['ours', 'plain', 'plain', 'ours'] as const)
+      rates[side] += (await requestsPerSecond(node, side === 'ours' ? 80 : PLAIN_PORT, 2)) / 2;
+    return rates;
   } finally {
     await inNode(node, 'sh', '-c', 'kill "$(cat /run/plain.pid)"');
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, type ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
@@ -44,6 +44,21 @@ describe("A router's connections to processes", () => {
     assert.ok(before < 150, `${before} connections`);
     for (let count = 0; count < 30; count++) await router.visit('shop.test', POST);
     assert.equal(countConnections(), before + 30);
+  });
+
+  it('are also reused when the load shifts from one process to another', async (t) => {
+    const waiting: ServerResponse[] = [];
+    const shop = await startProcesses(t, 3, (_, reply) => {
+      if (waiting.push(reply) === 30) for (const each of waiting.splice(0)) each.end();
+    });
+    const router = await startRouter(t);
+    await router.serve([routeOf('shop', shop, { stickySessions: true })]);
+    for (let round = 0; round < 30; round++) {
+      const headers = { cookie: `deis-process=${shop[round % 3]?.server.id}` };
+      await repeatedly(30, () => router.visit('shop.test', { headers }));
+    }
+    const { size } = new Set(requestsOf(shop).map(({ socket }) => socket));
+    assert.ok(size < 350, `${size} connections for 900 requests`);
   });
 
   for (const fault of ['lose power', 'crash'])

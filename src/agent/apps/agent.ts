@@ -2,7 +2,7 @@ import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import type { Builder } from '../images/builder';
 import type { ImageStore } from '../images/imageStore';
-import type { Incidents } from '../incidents';
+import type { Incidents } from '../cluster/incidents';
 import type { OwnContainers } from '../routing/ownContainers';
 import type { Router } from '../routing/router';
 import type { Changes } from '../system/timing';

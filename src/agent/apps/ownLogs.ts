@@ -4,7 +4,7 @@ import { describeIncident } from '../../core/model/incidents';
 import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
 import { readCheckOutput } from '../health/checkOutput';
-import type { Incidents } from '../incidents';
+import type { Incidents } from '../cluster/incidents';
 import { AppName, type Incident, type LogLine } from '../protocol';
 import { SECOND, sleep } from '../system/timing';
 

@@ -1,6 +1,6 @@
 /** Replaces the web processes of this node that fail their health check. */
 import type { Reported } from '../cluster/reported';
-import type { Incidents } from '../incidents';
+import type { Incidents } from '../cluster/incidents';
 import type { Container, Incident } from '../protocol';
 import { MINUTE, SECOND } from '../system/timing';
 

@@ -9,7 +9,7 @@ import {
   type ListedContainer,
 } from '../docker/containers';
 import { stopProcess } from '../health/stopProcess';
-import type { Incidents } from '../incidents';
+import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../protocol';
 import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';

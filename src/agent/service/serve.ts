@@ -27,7 +27,7 @@ import { SessionGuard } from '../cluster/sessionGuard';
 import { publishVersion } from '../cluster/versions';
 import { readReported } from '../cluster/reported';
 import { HealthWatch } from '../health/healthWatch';
-import { Incidents } from '../incidents';
+import { Incidents } from '../cluster/incidents';
 import { startLimits } from '../limits/guard';
 import { AddressMover } from '../address/addressMover';
 

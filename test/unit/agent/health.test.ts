@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { isUnderstood, parseState, withLastReadable } from '../../../src/agent/cluster/records';
 import { nextRestartSeconds } from '../../../src/agent/health/crashLoop';
 import { HealthWatch } from '../../../src/agent/health/healthWatch';
-import { Incidents } from '../../../src/agent/incidents';
+import { Incidents } from '../../../src/agent/cluster/incidents';
 import type { Container } from '../../../src/agent/protocol';
 
 /** `run` takes the failures in a row of each process by id, and gives the ids that were replaced. Ids with a star are starting. */

@@ -1,6 +1,6 @@
-import type { IncidentKind } from '../core/model/incidents';
-import type { Incident } from './protocol';
-import { log, MINUTE } from './system/timing';
+import type { IncidentKind } from '../../core/model/incidents';
+import type { Incident } from '../protocol';
+import { log, MINUTE } from '../system/timing';
 
 const KEEP_MS = 60 * MINUTE;
 /** Of one app and kind, so that a crash loop does not push out the incidents of other apps. */

@@ -364,7 +364,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
   storyStep('an app of a monorepo is offered the folder above and sticky sessions, then its build values', async () => {
     writeFolder('shop/chat', CHAT);
     await ui.openContainer(page, 'Explorer');
-    await ui.runWithoutNotifications(page, 'File: Refresh Explorer');
+    await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await ui.chooseFromContextMenu(page, explorerRow('chat'), 'Deploy App…');
     await ui.question(page, 'Line 2 of the Dockerfile needs files outside chat');
     await picture('monorepo');
@@ -392,6 +392,37 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await picture('error-500');
     await ui.runCommand(page, 'View: Hide Panel');
     await ui.openContainer(page, 'Deis');
+  });
+
+  storyStep('App Settings checks a health path, and a click in the tree changes a setting', async () => {
+    await ui.runWithoutNotifications(page, 'Deis: App Settings…');
+    await ui.question(page, 'Which app do you want to change the settings of?');
+    await ui.pick(page, /^chat/);
+    await ui.question(page, /^Settings of chat on/);
+    await picture('settings');
+    await ui.pick(page, /Health check/);
+    await ui.pick(page, /Request a path/);
+    await ui.inputMessage(page, 'from 200 to 399');
+    await page.locator('.quick-input-box input').fill('up');
+    await ui.inputMessage(page, 'begins with a slash');
+    await page.keyboard.press('Escape');
+
+    await ui.expand(page, VIEW, 'chat');
+    await ui.expand(page, VIEW, /^Settings\s*2 changed/);
+    await ui.clickRow(page, ui.treeRow(page, VIEW, 'Compression'), 'Compression for chat');
+    await ui.pick(page, /^On/);
+    await ui.notification(page, 'Changed the settings of chat');
+    await rowSays(/^Settings\s*\d/, '3 changed');
+  });
+
+  storyStep('the tree names an app whose process has crashed', async () => {
+    const first = '$(docker ps -q --filter label=deis.app=chat --filter label=deis.version=3 | head -1)';
+    const crash = `id=${first}; [ -z "$id" ] || { kill -9 "$(docker inspect -f '{{.State.Pid}}' "$id")"; echo killed; }`;
+    const nodes = docker('ps', '-q', '--filter=label=deis.node').filter((id) => !atStart[0].includes(id));
+    assert.ok(nodes.some((node) => docker('exec', node, 'sh', '-c', crash).length > 0));
+    await rowSays('chat', /crashed · /);
+    await rowSays('Crashed', /web\.\d/);
+    await pictureInAllThemes('settings-and-crash');
   });
 
   storyStep('Show Quorum splits the real network', async () => {

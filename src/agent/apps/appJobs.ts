@@ -1,4 +1,4 @@
-import { mayReachBuild } from '../../core/apps/buildValues';
+import { mayReachBuild } from '../../core/model/buildValues';
 import { joinNames } from '../../core/model/joinNames';
 import type { Agent } from './agent';
 import { readRelease, settingsOf, type AppRecord } from '../cluster/records';

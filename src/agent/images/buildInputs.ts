@@ -1,14 +1,7 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
-import {
-  ALL_PUBLIC,
-  findUses,
-  isPublicName,
-  mayReachBuild,
-  namesOf,
-  secretsOf,
-  type ValueUse,
-} from '../../core/apps/buildValues';
+import { findUses, namesOf, secretsOf } from '../../core/apps/buildValues';
+import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
 import { resolvePublicValues } from '../../core/apps/publicValues';
 import { joinNames } from '../../core/model/joinNames';

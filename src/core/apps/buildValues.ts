@@ -1,35 +1,7 @@
-/** Which values of an app reach its build. */
+/** Which values a Dockerfile asks for. */
 import path from 'node:path';
+import { ALL_PUBLIC, isPublicName, type ValueUse } from '../model/buildValues';
 import { mountOf, unquoted, wordsOf, type Instruction } from './dockerfile';
-
-/** Frameworks copy the values with these prefixes into the page, where every visitor can read them. */
-const PUBLIC_NAME = /^(?:VITE|GATSBY|STORYBOOK|PUBLIC|(?:NEXT|NUXT|EXPO)_PUBLIC|(?:REACT|VUE|NG|PREACT)_APP)_\w+$/;
-
-export const isPublicName = (name: string): boolean => PUBLIC_NAME.test(name);
-
-/** An ARG of this name stands for an ARG of every public name. Any other builder takes it for an unused ARG. */
-export const ALL_PUBLIC = 'DEIS_PUBLIC_VALUES';
-
-/** For a written Dockerfile, before the step that builds the page. */
-export const PUBLIC_VALUE_LINES: readonly string[] = [
-  "# On Docker Swarm, the next line declares the app's public values, such as VITE_* and NEXT_PUBLIC_*.",
-  `ARG ${ALL_PUBLIC}`,
-];
-
-/** `listed` is the app's setting. */
-export const mayReachBuild = (name: string, listed: readonly string[]): boolean =>
-  isPublicName(name) || listed.includes(name);
-
-/** A place where a Dockerfile takes a value. */
-export interface ValueUse {
-  readonly name: string;
-  readonly line: number;
-  /** `public` is the ARG that stands for all public names. */
-  readonly by: 'arg' | 'public' | 'secret';
-  /** The name of the ARG, or the id of the secret. */
-  readonly id: string;
-  readonly hasDefault?: boolean;
-}
 
 /** Where the Dockerfile takes any of `names`. */
 export const findUses = (instructions: readonly Instruction[], names: readonly string[]): ValueUse[] =>

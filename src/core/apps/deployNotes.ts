@@ -1,4 +1,5 @@
 /** What the window and git push say at the end of a deploy. */
+import type { Rotation } from '../ports/deployer';
 
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;
@@ -9,13 +10,6 @@ export const isGoodAnswer = (status: number | undefined): boolean => status !== 
 /** Follows the app's name in a sentence. */
 export const describeBadAnswer = (status: number | undefined): string =>
   status === undefined ? 'does not answer yet' : `answers with error ${status}`;
-
-/** Routers send each request to the next process. */
-export interface Rotation {
-  readonly processes: number;
-  /** A library of the app that needs sticky sessions. */
-  readonly library?: string;
-}
 
 /** Undefined if each visitor stays with one process. */
 export const rotationOf = (processes: number, isSticky: boolean, library: string | undefined): Rotation | undefined =>

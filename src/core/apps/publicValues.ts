@@ -2,7 +2,7 @@
 import { ClusterError } from '../model/errors';
 import { parseEnvFile } from '../parse/envFile';
 import type { FolderReader } from '../ports/deployTools';
-import { isPublicName } from './buildValues';
+import { isPublicName } from '../model/buildValues';
 
 type Values = Readonly<Record<string, string>>;
 

@@ -1,5 +1,4 @@
-import type { ValueUse } from '../apps/buildValues';
-import type { Rotation } from '../apps/deployNotes';
+import type { ValueUse } from '../model/buildValues';
 import type { OperationContext } from '../model/requests';
 import type { DeployTools } from './deployTools';
 import type { Run } from './step';
@@ -39,6 +38,13 @@ export interface Deploy extends DeployTools {
   readonly source: DeploySource;
   readonly context: DeployContext;
   readonly readOpenSsh: ((key: string) => string) | undefined;
+}
+
+/** Routers send each request to the next process. */
+export interface Rotation {
+  readonly processes: number;
+  /** A library of the app that needs sticky sessions. */
+  readonly library?: string;
 }
 
 export interface Released {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { PUBLIC_VALUE_LINES } from '../apps/buildValues';
+import { PUBLIC_VALUE_LINES } from '../model/buildValues';
 import { expandScripts, packagesOf, readManifest, type Manifest } from './manifest';
 import { ENTRIES, findNodeApp } from './nodeApp';
 import type { BuiltSite } from './nodeFrameworks';

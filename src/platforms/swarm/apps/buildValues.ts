@@ -1,7 +1,8 @@
 /** What the extension checks about an app's build values before it sends a folder. */
 import type { PreparedFolder } from '../../../agent/images/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus } from '../../../agent/protocol';
-import { findUses, isPublicName, mayReachBuild, namesOf } from '../../../core/apps/buildValues';
+import { findUses, namesOf } from '../../../core/apps/buildValues';
+import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/joinNames';
 import type { DeployContext } from '../../../core/ports/deployer';
 import { AgentFailure } from '../client';

@@ -115,7 +115,9 @@ async function reportResult(
 ): Promise<void> {
   const { app, address, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
-  if (deployed.warnings !== undefined) void vscode.window.showWarningMessage(`${what}: ${deployed.warnings.join(' ')}`);
+  // Without a button, VS Code shows only the first words of the warning.
+  if (deployed.warnings !== undefined)
+    void vscode.window.showWarningMessage(`${what}: ${deployed.warnings.join(' ')}`, 'OK');
   if (deployed.hasOnlyWorkers === true) {
     void vscode.window.showInformationMessage(`${what} is running. It has no web process, so it answers no requests.`);
     return;

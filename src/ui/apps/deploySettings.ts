@@ -38,7 +38,7 @@ export const offeringBuildValues =
     );
     const chosen = await vscode.window.showQuickPick(items, {
       title: `Which values of ${where.app} may the build read?`,
-      placeHolder: 'The Dockerfile asks for these. You can change the answer in App Settings',
+      placeHolder: 'You can change the answer in App Settings',
       canPickMany: true,
       ignoreFocusOut: true,
     });

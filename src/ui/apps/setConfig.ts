@@ -40,8 +40,9 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
   );
   if (call.by === 'program') return problem === undefined ? undefined : { warning: problem };
   const changed = `Changed ${names} in ${found.app}.`;
+  // Without a button, VS Code shows only the first words of the warning.
   if (problem === undefined) void vscode.window.showInformationMessage(changed);
-  else void vscode.window.showWarningMessage(`${changed} ${problem}`);
+  else void vscode.window.showWarningMessage(`${changed} ${problem}`, 'OK');
   return undefined;
 }
 

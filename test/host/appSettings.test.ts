@@ -4,7 +4,7 @@ import type { Operator } from '../../src/core/operator';
 import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
-import { appTarget, readCall } from '../../src/ui/target';
+import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { answerBoxes } from './window';
 
@@ -59,7 +59,7 @@ describe('App Settings and Trust Proxy', () => {
 
   it('a user may type the unit of a memory limit', async () => {
     boxes = answerBoxes('256 MB');
-    await run('deis.app.settings', appTarget(cluster, { name: 'shop', setting: 'memoryMb' }));
+    await run('deis.app.settings', new Target(cluster.id, undefined, undefined, { name: 'shop', setting: 'memoryMb' }));
     assert.equal(settings.memoryMb, 256);
   });
 

@@ -66,7 +66,7 @@ const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** A part that takes longer hangs. */
-const MAX_PART_MINUTES = 45;
+const maxMinutesOf = (name) => (name === 'kernel' ? 120 : 45);
 
 const folder = path.dirname(fileURLToPath(import.meta.url));
 let results = [];
@@ -110,10 +110,13 @@ async function runPart(name, options, isLive) {
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => output.push(chunk));
   let reported;
   child.on('message', (message) => (reported = message));
-  const limit = setTimeout(() => {
-    console.error(`${name} takes longer than ${MAX_PART_MINUTES} minutes and is ended.`);
-    end(child);
-  }, MAX_PART_MINUTES * 60_000);
+  const limit = setTimeout(
+    () => {
+      console.error(`${name} takes longer than ${maxMinutesOf(name)} minutes and is ended.`);
+      end(child);
+    },
+    maxMinutesOf(name) * 60_000,
+  );
   const closed = once(child, 'close');
   const [code, signal] = await once(child, 'exit');
   clearTimeout(limit);

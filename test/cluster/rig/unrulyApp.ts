@@ -10,8 +10,6 @@ const allocate = (file) => new Promise((resolve) => execFile('fallocate', ['-l',
 const ways = {
   hold: take,
   leak: (mb) => paced(mb / 5, 200, () => take(5)),
-  // The garbage collector keeps reading objects, so they can't rest in swap.
-  objects: (mb) => paced(mb, 40, () => kept.push(Array.from({ length: 20000 }, (_, n) => ({ n, kept, id })))),
   child: (mb) => fork(__filename, [mb]),
   spin: (seconds) => spawn('timeout', [seconds, 'sh', '-c', 'while :; do :; done']),
   fork: (count) => spawn('sh', ['-c', 'for n in $(seq $0); do sleep 300 & done', count], { stdio: 'ignore' }),

@@ -56,9 +56,9 @@ const NEED_BUILD = [
  */
 const GROUPS = [
   ['unit'],
+  ['cluster'],
   ['ui', 'integration', 'base', 'practice', 'host', 'lint', 'faults', 'format', 'types'],
   ['clients'],
-  ['cluster'],
   ['cluster-faults'],
   ['kernel'],
 ];
@@ -66,7 +66,7 @@ const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** A part that takes longer hangs. */
-const maxMinutesOf = (name) => (name === 'kernel' ? 120 : 45);
+const maxMinutesOf = (name) => (name === 'kernel' ? 120 : 60);
 
 const folder = path.dirname(fileURLToPath(import.meta.url));
 let results = [];

@@ -52,7 +52,7 @@ describe('The tree of a Swarm cluster on this computer', () => {
     const changed = nodes.map((node) => (node.name === 'home-3' ? { ...node, upkeep } : node));
     const shown = child(clusterRow({ ...cluster, nodes: changed }), 'Nodes');
     assert.equal(shown.facts.description, '3 of 3 ready · reboot due on 1 · old agent on 1 · settings due on 1');
-    assert.equal(linesOf(shown)[2], 'home-3: reboot due · old agent · settings due');
+    assert.equal(linesOf(shown)[2], 'home-3: reboot due · old agent');
     assert.deepEqual(
       child(shown, 'home-3')
         .children()

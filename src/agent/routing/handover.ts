@@ -3,7 +3,7 @@ import { allProcesses, type Route, type Routing, type Server } from './routes';
 
 /** Long enough for the other routers to learn of a process. */
 export const INTRODUCTION_MS = SECOND / 2;
-/** A node whose Swarm has stopped keeps the processes of an old release, whose files must not be served for ever. */
+/** A node whose Swarm has stopped keeps the processes of an old release, whose files must not be served indefinitely. */
 const SPARE_MS = 15 * SECOND;
 
 const releaseOf = ({ app }: Route, { version }: Server): string => `${app}/${version}`;

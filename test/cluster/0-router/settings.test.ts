@@ -7,7 +7,7 @@ import { createGunzip, gunzipSync } from 'node:zlib';
 import { CHALLENGE_PATH } from '../../../src/agent/routing/haproxyConfig';
 import { readStatus } from '../../../src/core/nodes/readStatus';
 import { INTERNET } from '../rig/stage';
-import { repeatedly, routeOf, startProcesses, startRouter, tlsFor } from './lab';
+import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 
 const cookieOf = (page: { headers: IncomingHttpHeaders }) => ({
   cookie: page.headers['set-cookie']?.[0]?.split(';')[0] ?? '',
@@ -56,7 +56,9 @@ describe('A running router', { timeout: 300_000 }, () => {
     assert.equal((await router.visit('shop.test', as('image/png'))).text, text);
     for (const type of ['text/event-stream', 'text/html']) {
       const [reply] = (await once(router.send('shop.test/stream', as(type)).end(), 'response')) as [IncomingMessage];
-      assert.equal(String(await once(type === 'text/html' ? reply.pipe(createGunzip()) : reply, 'data')), text);
+      let received = '';
+      (type === 'text/html' ? reply.pipe(createGunzip()) : reply).on('data', (chunk: Buffer) => (received += chunk));
+      await soon(() => assert.equal(received, text));
       reply.destroy();
     }
   });

@@ -408,7 +408,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await page.keyboard.press('Escape');
 
     await ui.expand(page, VIEW, 'chat');
-    await ui.expand(page, VIEW, /^Settings\s*2 changed/);
+    await ui.expand(page, VIEW, '2 changed');
     await ui.clickRow(page, ui.treeRow(page, VIEW, 'Compression'), 'Compression for chat');
     await ui.pick(page, /^On/);
     await ui.notification(page, 'Changed the settings of chat');

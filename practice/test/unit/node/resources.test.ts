@@ -58,8 +58,10 @@ describe('memory', () => {
     const during = await one.run(write);
     const elections = (): number => hosts.filter((host) => said(host, 'etcd2', 'starting a new election')).length;
     await untilTrue(one, () => elections() > 1);
-    await giveSwap(one);
-    const after = await one.run(write);
+    // A member without swap would keep starting elections, and the last one may still be under way.
+    await Promise.all(hosts.map(giveSwap));
+    let after = await one.run(write);
+    if (after.stdout.includes('timed out')) after = await one.run(write);
 
     assert.match(before.stdout, /^\{"action":"set"/);
     assert.match(during.stdout, /"errorCode":300.*request timed out/);

@@ -18,6 +18,28 @@ const BEHIND_PORTS = [...PLATFORMS, ...PROVIDERS, '**/adapters/**', ...AGENT];
 const NOT_IN_ENGINE = [...WINDOW, '../services', '../../services', '../../../services', ...PRACTICE_INSIDE];
 const CLIENTS = ['ssh2', 'digitalocean-js', 'axios'];
 
+/** VS Code renders command links in these texts, so each of them has to pass `breakLinks`. */
+const TEXTS_WITH_LINKS = [
+  {
+    selector: 'Identifier[name=/^show(Information|Warning|Error)Message$/]',
+    message: 'Use showInfo, showWarning or showError of ui/dialogs.ts.',
+  },
+  {
+    selector: 'MemberExpression[property.name=/^(showInputBox|withProgress)$/]',
+    message: 'Use showInputBox of ui/dialogs.ts, or withProgress of ui/progress.ts.',
+  },
+  {
+    selector:
+      'AssignmentExpression[left.property.name=/^(prompt|validationMessage|message)$/]' +
+      ':not([right.callee.name="breakLinks"], [right.name="undefined"], [right.type="Literal"])',
+    message: 'Pass the text through breakLinks.',
+  },
+  {
+    selector: 'AssignmentExpression[left.property.name="isTrusted"], Property[key.name="enableCommandUris"]',
+    message: 'Tooltips and pages show text from nodes and apps, so they must not allow command links.',
+  },
+];
+
 export default tseslint.config(
   { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**', '.cache/**'] },
   {
@@ -71,6 +93,11 @@ export default tseslint.config(
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],
     rules: forbid(CLIENTS, [...BEHIND_PORTS, ...PRACTICE_INSIDE]),
+  },
+  {
+    files: ['src/ui/**/*.ts', 'src/*.ts'],
+    ignores: ['src/ui/dialogs.ts', 'src/ui/progress.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...TEXTS_WITH_LINKS] },
   },
   { files: ['src/pages/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], [...BEHIND_PORTS, ...PRACTICE_INSIDE]) },
   {

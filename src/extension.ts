@@ -4,6 +4,7 @@ import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
 import { showDeployTo } from './ui/apps/lastDeploys';
 import type { Services } from './ui/calls/services';
+import { showError, showInfo } from './ui/dialogs';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { followSpeedSetting } from './ui/practice/speedSetting';
 import { migrateSettings } from './ui/settings';
@@ -24,7 +25,7 @@ export function activate(context: vscode.ExtensionContext): Api {
   } catch (error) {
     // VS Code shows no message when an activation fails.
     const reason = messageOf(error);
-    void vscode.window.showErrorMessage(`Deis: Cheap Cluster could not start: ${reason}`);
+    void showError(`Deis: Cheap Cluster could not start: ${reason}`);
     throw error;
   }
 }
@@ -57,7 +58,7 @@ function start(context: vscode.ExtensionContext): Api {
 
 /** Tells the user what happened while no window was open, such as the end of an interrupted fault drill. */
 function showNotices({ operator }: Services): void {
-  for (const notice of operator.loaded?.drills.takeNotices() ?? []) void vscode.window.showInformationMessage(notice);
+  for (const notice of operator.loaded?.drills.takeNotices() ?? []) void showInfo(notice);
 }
 
 /** Registers every command in package.json. Their code is loaded when the first one runs. */

@@ -1,12 +1,36 @@
 import * as vscode from 'vscode';
+import { breakLinks } from './breakLinks';
+
+type Show = typeof vscode.window.showInformationMessage;
+
+const showWith = (name: `show${'Information' | 'Warning' | 'Error'}Message`): Show =>
+  // The other arguments are passed on unchanged, so all of VS Code's overloads work.
+  ((message: string, ...rest: string[]) => vscode.window[name](breakLinks(message), ...rest)) as Show;
+
+/** All notifications and dialogs are shown through these three, so that no quoted text becomes a link. */
+export const showInfo = showWith('showInformationMessage');
+export const showWarning = showWith('showWarningMessage');
+export const showError = showWith('showErrorMessage');
+
+interface InputOptions extends Omit<vscode.InputBoxOptions, 'validateInput'> {
+  readonly validateInput?: (text: string) => string | undefined;
+}
+
+/** Asks for a text. VS Code renders links in the prompt and in the validation message too. */
+export const showInputBox = ({ prompt, validateInput, ...options }: InputOptions): Thenable<string | undefined> =>
+  vscode.window.showInputBox({
+    ...options,
+    ...(prompt !== undefined && { prompt: breakLinks(prompt) }),
+    ...(validateInput !== undefined && { validateInput: (text: string) => breakLinks(validateInput(text)) }),
+  });
 
 /** Asks in a modal dialog with one button. */
 export const confirm = async (question: string, detail: string, button: string): Promise<boolean> =>
-  (await vscode.window.showWarningMessage(question, { modal: true, detail }, button)) === button;
+  (await showWarning(question, { modal: true, detail }, button)) === button;
 
 /** Reports the result of a command to a user. A program gets no message. */
 export function tell(call: { readonly by: 'user' | 'program' }, message: string): void {
-  if (call.by === 'user') void vscode.window.showInformationMessage(message);
+  if (call.by === 'user') void showInfo(message);
 }
 
 type Options = Omit<vscode.QuickPickOptions, 'ignoreFocusOut' | 'canPickMany'>;

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { OperationContext } from '../core/model/requests';
+import { breakLinks } from './breakLinks';
 import { withoutRepetition } from './withoutRepetition';
 
 /**
@@ -26,14 +27,14 @@ export async function withProgress<T>(title: string, task: (context: OperationCo
     },
   });
   if (await endsWithin(DELAY_MS, work)) return await work;
-  const options = { location: vscode.ProgressLocation.Notification, cancellable: true, title };
+  const options = { location: vscode.ProgressLocation.Notification, cancellable: true, title: breakLinks(title) };
   return await vscode.window.withProgress(options, async (progress, token) => {
     const subscription = token.onCancellationRequested(() => controller.abort());
     let shown = 0;
     show = ({ message, fraction }) => {
       const increment = (fraction - shown) * 100;
       shown = fraction;
-      progress.report({ message, ...(increment > 0 ? { increment } : {}) });
+      progress.report({ message: breakLinks(message), ...(increment > 0 ? { increment } : {}) });
     };
     if (status !== undefined) show(status);
     try {

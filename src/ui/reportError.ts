@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { ClusterError, isCancelled, type Remedy } from '../core/model/errors';
 import type { Log } from '../core/ports/log';
+import { showError } from './dialogs';
 import type { Target } from './target';
 
 /** Further actions stay reachable in the tree and the palette: a notification with more buttons is hard to read. */
@@ -68,7 +69,7 @@ export async function reportError(
   const message = known?.message ?? 'An unexpected error occurred. See the log for details.';
   const all = new Set<Remedy>([known?.remedy ?? 'showLog', ...others, 'showLog']);
   const remedies = [...all].slice(0, MAX_BUTTONS);
-  const chosen = await vscode.window.showErrorMessage(message, ...remedies.map((each) => REMEDIES[each].title));
+  const chosen = await showError(message, ...remedies.map((each) => REMEDIES[each].title));
   const remedy = remedies.find((each) => REMEDIES[each].title === chosen);
   if (remedy !== undefined) {
     await runRemedy(remedy, remedy === 'showLog' ? undefined : target);

@@ -4,7 +4,7 @@ import { ClusterError, invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/joinNames';
 import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
-import { choose } from './dialogs';
+import { choose, showInfo } from './dialogs';
 import type { LazyOperator } from './lazyOperator';
 import { withProgress } from './progress';
 import { describeState, lastSeen, NODE_STATES, PROVIDER_NAMES } from './words';
@@ -257,7 +257,7 @@ async function pickCluster(operator: LazyOperator, options: TargetOptions): Prom
 /** An information, not an error: there is nothing to choose from. */
 async function showNoMatch(message: string, isEmpty: boolean): Promise<void> {
   const create = 'Create Cheap Cluster';
-  if ((await vscode.window.showInformationMessage(message, ...(isEmpty ? [create] : []))) === create) {
+  if ((await showInfo(message, ...(isEmpty ? [create] : []))) === create) {
     await vscode.commands.executeCommand('deis.cluster.create');
   }
 }

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { breakLinks } from './breakLinks';
 
 /** The result of one question. `undefined`: the user cancelled. */
 export type Outcome<T> = { readonly value: T } | 'back' | undefined;
@@ -77,14 +78,14 @@ export interface AskOptions<T> extends StepInfo {
 export async function ask<T>(options: AskOptions<T>): Promise<Outcome<T>> {
   const box = vscode.window.createInputBox();
   configure(box, options);
-  box.prompt = options.prompt;
+  box.prompt = breakLinks(options.prompt);
   box.placeholder = options.placeholder;
   box.value = options.value ?? '';
   box.password = options.isPassword ?? false;
-  box.validationMessage = options.problem;
+  box.validationMessage = breakLinks(options.problem);
   const read = (): { readonly value: T } | undefined => {
     const answer = options.read(box.value);
-    box.validationMessage = 'problem' in answer ? answer.problem : undefined;
+    box.validationMessage = breakLinks('problem' in answer ? answer.problem : undefined);
     return 'value' in answer ? answer : undefined;
   };
   return await showBox(box, (resolve) =>

@@ -3,6 +3,7 @@ import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/cr
 import type { Invitation, UserRequest } from '../../core/ports/users';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { ask, askFor, pick, runSteps, type Outcome } from '../wizard';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
@@ -95,7 +96,7 @@ export async function offerLogin(cluster: string, invitation: Invitation): Promi
   const copy = 'Copy Login';
   const message = `Added "${invitation.username}" to ${cluster}.`;
   const detail = 'Copy the login now and send it to your colleague: its password is not shown again.';
-  if ((await vscode.window.showInformationMessage(message, { modal: true, detail }, copy)) === copy) {
+  if ((await showInfo(message, { modal: true, detail }, copy)) === copy) {
     await vscode.env.clipboard.writeText(describeInvitation(invitation));
   }
 }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { resolveTarget } from '../target';
 import { withPlatform } from './withPlatform';
 
@@ -13,8 +14,6 @@ export const copyPassword: Command = async ({ operator }, call) => {
   const login = await (await operator.get()).admin.readAccount(id);
   if (call.by === 'program') return login;
   await vscode.env.clipboard.writeText(login.password);
-  void vscode.window.showInformationMessage(
-    `Copied the password of "${login.username}", the administrator of ${name}.`,
-  );
+  void showInfo(`Copied the password of "${login.username}", the administrator of ${name}.`);
   return undefined;
 };

@@ -1,5 +1,5 @@
-import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
+import { showInputBox } from '../dialogs';
 
 interface Options {
   readonly rules: AppRules;
@@ -11,7 +11,7 @@ interface Options {
 
 /** Asks for the name of a new app. Undefined: the user cancelled. */
 export async function askForAppName({ rules, title, value, taken = [] }: Options): Promise<string | undefined> {
-  const name = await vscode.window.showInputBox({
+  const name = await showInputBox({
     title,
     prompt: 'Name of the app. It is the first part of its address.',
     placeHolder: 'my-app',

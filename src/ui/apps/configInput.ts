@@ -1,6 +1,8 @@
 import * as vscode from 'vscode';
 import { parseConfigLines, type ParsedConfig } from '../../core/apps/configLines';
 import type { AppRules } from '../../core/model/appRules';
+import { breakLinks } from '../breakLinks';
+import { showInputBox } from '../dialogs';
 import { list } from '../words';
 
 const PROMPT = 'Type a name, or paste NAME=value, also several lines of an .env file.';
@@ -17,7 +19,7 @@ export async function askForConfigLines(
 ): Promise<string | Readonly<Record<string, string>> | undefined> {
   const box = vscode.window.createInputBox();
   box.title = `Configure ${app}`;
-  box.prompt = PROMPT;
+  box.prompt = breakLinks(PROMPT);
   box.placeholder = 'DATABASE_URL';
   box.ignoreFocusOut = true;
   let shown = 0;
@@ -26,16 +28,16 @@ export async function askForConfigLines(
     const turn = ++shown;
     const answer = readAnswer(rules, await restoreLines(value));
     if (turn !== shown) return; // Another change came first.
-    box.validationMessage = value === '' || !('problem' in answer) ? undefined : answer.problem;
+    box.validationMessage = breakLinks(value === '' || !('problem' in answer) ? undefined : answer.problem);
     const names = 'values' in answer ? Object.keys(answer.values) : [];
-    box.prompt = names.length === 0 ? PROMPT : `Press Enter to set ${list(names)}.`;
+    box.prompt = breakLinks(names.length === 0 ? PROMPT : `Press Enter to set ${list(names)}.`);
   };
   try {
     return await new Promise((resolve) => {
       box.onDidChangeValue((value) => void show(value));
       box.onDidAccept(async () => {
         const answer = readAnswer(rules, await restoreLines(box.value));
-        if ('problem' in answer) box.validationMessage = answer.problem;
+        if ('problem' in answer) box.validationMessage = breakLinks(answer.problem);
         else resolve('name' in answer ? answer.name : answer.values);
       });
       box.onDidHide(() => resolve(undefined));
@@ -62,7 +64,7 @@ function readAnswer(rules: AppRules, text: string): ParsedConfig | { readonly na
 }
 
 export const askForValue = (rules: AppRules, app: string, name: string): Thenable<string | undefined> =>
-  vscode.window.showInputBox({
+  showInputBox({
     title: `Configure ${app}`,
     prompt: `Value of ${name}. All processes of ${app} restart with it.`,
     password: true,

@@ -6,6 +6,7 @@ import type { AppRules } from '../../core/model/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { Services } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Call, type Target } from '../target';
 import { findApp, type FoundApp } from './findApp';
@@ -46,7 +47,7 @@ export async function confirmEnvFile(
       const { added, changed, kept } = comparison;
       const names = [...added, ...changed];
       const lists = [line('Added', added), line('Changed', changed), line('Kept', kept)];
-      const chosen = await vscode.window.showInformationMessage(
+      const chosen = await showInfo(
         names.length === 0
           ? `${app} on ${cluster.name} has all values of ${name} already.`
           : `Configure ${app} on ${cluster.name} with ${name}?`,

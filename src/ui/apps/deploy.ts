@@ -6,6 +6,7 @@ import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeployContext, DeploySource } from '../../core/ports/deployer';
 import type { Command, Services } from '../calls/services';
+import { showError, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { appTarget, type Target } from '../target';
@@ -116,16 +117,15 @@ async function reportResult(
   const { app, address, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   // Without a button, VS Code shows only the first words of the warning.
-  if (deployed.warnings !== undefined)
-    void vscode.window.showWarningMessage(`${what}: ${deployed.warnings.join(' ')}`, 'OK');
+  if (deployed.warnings !== undefined) void showWarning(`${what}: ${deployed.warnings.join(' ')}`, 'OK');
   if (deployed.hasOnlyWorkers === true) {
-    void vscode.window.showInformationMessage(`${what} is running. It has no web process, so it answers no requests.`);
+    void showInfo(`${what} is running. It has no web process, so it answers no requests.`);
     return;
   }
   if (isScaledToZero) {
     const scale = 'Scale App…';
     const message = `${what} is released, but scaled to 0. Run Scale App to start it.`;
-    if ((await vscode.window.showInformationMessage(message, scale)) === scale) {
+    if ((await showInfo(message, scale)) === scale) {
       await vscode.commands.executeCommand('deis.app.scale', target);
     }
     return;
@@ -133,7 +133,7 @@ async function reportResult(
   if (isAnswering) {
     const open = 'Open in Browser';
     const note = rotation === undefined ? '' : ` · ${describeRotation({ processes: rotation.processes })}`;
-    if ((await vscode.window.showInformationMessage(`${what} is running at ${address}${note}`, open)) === open) {
+    if ((await showInfo(`${what} is running at ${address}${note}`, open)) === open) {
       await vscode.commands.executeCommand('deis.app.open', target);
     }
     return;
@@ -145,7 +145,7 @@ async function reportResult(
   const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
   const advice = isAsked || errorStatus === undefined ? `Check its logs, and ${check}` : 'Check its logs';
   const message = `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. ${advice}.`;
-  const chosen = await vscode.window.showWarningMessage(message, logs, ...(isAsked ? [change] : []));
+  const chosen = await showWarning(message, logs, ...(isAsked ? [change] : []));
   if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
   if (chosen === change) await deployAgain(services, source, target, { port: true });
 }
@@ -180,7 +180,7 @@ async function reportFailedBuild(
     }
   }
   const [show, create, again] = ['Show Output', 'Create Cheap Cluster…', 'Deploy Again'];
-  const chosen = await vscode.window.showErrorMessage(error.message, 'needsDebian' in error ? create : show, again);
+  const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
   if (chosen === show) deployOutput(services).show();
   if (chosen === create) await vscode.commands.executeCommand('deis.cluster.create');
   if (chosen === again) await deployAgain(services, source, target);

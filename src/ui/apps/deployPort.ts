@@ -1,8 +1,8 @@
-import * as vscode from 'vscode';
 import type { ExposedPorts } from '../../core/apps/exposedPorts';
 import type { AppRules } from '../../core/model/appRules';
 import { portProblem } from '../../core/apps/portRules';
 import type { Services } from '../calls/services';
+import { showInputBox } from '../dialogs';
 import { list } from '../words';
 
 /** An answer holds while the Dockerfile exposes the same. */
@@ -38,7 +38,7 @@ export async function settlePort(
 
 async function ask({ exposed }: ExposedPorts, suggested: number | undefined): Promise<string | undefined> {
   const hasNone = exposed.length === 0;
-  const given = await vscode.window.showInputBox({
+  const given = await showInputBox({
     title: 'On which port does the app listen?',
     prompt: hasNone
       ? 'The Dockerfile has no EXPOSE. Leave this empty if its base image exposes the port. The answer is remembered.'

@@ -1,11 +1,10 @@
 import path from 'node:path';
-import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { DeploySource, RegistryLogin } from '../../core/ports/deployer';
 import type { Services } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { count, list } from '../words';
 import { askForAppName } from './askForAppName';
@@ -36,7 +35,7 @@ export async function askForSource(
     case 'git':
       return await askForChanges(await services.operator.get(), way.folder);
     case 'image': {
-      const image = await vscode.window.showInputBox({
+      const image = await showInputBox({
         title: 'Deploy an Image',
         prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'name its port by EXPOSE or PORT' : 'expose one port'}.`,
         placeHolder: 'nginx:1.17',
@@ -118,13 +117,13 @@ export const nameOf = (source: DeploySource): string =>
 /** Undefined: the user cancelled. */
 export async function askForLogin(registry: string, image: string): Promise<RegistryLogin | undefined> {
   const box = { title: `Log In to ${registry}`, ignoreFocusOut: true };
-  const username = await vscode.window.showInputBox({
+  const username = await showInputBox({
     ...box,
     prompt: `${registry} refused ${image}. If the image is private, enter your user name there.`,
     validateInput: (text) => (text.trim() === '' ? 'Enter a user name.' : undefined),
   });
   if (username === undefined) return undefined;
-  const password = await vscode.window.showInputBox({
+  const password = await showInputBox({
     ...box,
     prompt: "Password or access token. It stays in VS Code's secret storage until the cluster is destroyed.",
     password: true,

@@ -4,6 +4,7 @@ import { namesOf } from '../../core/apps/buildValues';
 import type { AppSettings } from '../../core/model/appSettings';
 import type { DeployContext } from '../../core/ports/deployer';
 import type { Services } from '../calls/services';
+import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
 interface Where {
@@ -51,7 +52,7 @@ export const offeringBuildValues =
 export async function offerStickySessions(services: Services, where: Where, library: string): Promise<void> {
   const turnOn = 'Turn On Sticky Sessions';
   const message = `${where.app} uses ${library}, whose connections fail when requests rotate between processes. Sticky sessions keep each visitor at one process.`;
-  if ((await vscode.window.showWarningMessage(message, turnOn)) !== turnOn) return;
+  if ((await showWarning(message, turnOn)) !== turnOn) return;
   await change(services, where, { stickySessions: true });
-  void vscode.window.showInformationMessage(`Sticky sessions are on for ${where.app}.`);
+  void showInfo(`Sticky sessions are on for ${where.app}.`);
 }

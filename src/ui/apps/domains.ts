@@ -3,7 +3,7 @@ import { cleanDomain, type AppRules } from '../../core/model/appRules';
 import { SHARED_QUOTA } from '../../core/model/certificates';
 import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';
-import { choose, confirm, tell } from '../dialogs';
+import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { findApp, type FoundApp } from './findApp';
@@ -29,12 +29,12 @@ async function offerHttps({ core, cluster, app }: FoundApp, domain: string, mess
   const isOn = state !== 'off' && state !== 'impossible';
   const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
   const buttons = state === 'off' ? ['Enable HTTPS…'] : [];
-  if ((await vscode.window.showInformationMessage([message, ...notes].join(' '), ...buttons)) !== undefined)
+  if ((await showInfo([message, ...notes].join(' '), ...buttons)) !== undefined)
     await vscode.commands.executeCommand('deis.https.enable', new Target(cluster.id));
 }
 
 const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
-  vscode.window.showInputBox({
+  showInputBox({
     title: `Add Domain to ${app}`,
     prompt: 'The full domain, in addition to the address below the domain of the platform.',
     placeHolder: 'www.example.com',
@@ -52,7 +52,7 @@ export const removeDomain: Command = async (services, call) => {
       core.apps.readDetails(cluster.id, app, signal),
     );
     if (domains.length === 0) {
-      void vscode.window.showInformationMessage(`${app} has no domains of its own.`);
+      void showInfo(`${app} has no domains of its own.`);
       return;
     }
     domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });

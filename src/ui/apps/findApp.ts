@@ -3,7 +3,7 @@ import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Services } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';
@@ -72,7 +72,7 @@ export function describeStructure(structure: Readonly<Record<string, number>>): 
 
 export async function offerDeploy(message: string, target: Target): Promise<void> {
   const button = 'Deploy App…';
-  if ((await vscode.window.showInformationMessage(message, button)) === button) {
+  if ((await showInfo(message, button)) === button) {
     await vscode.commands.executeCommand('deis.app.deploy', target);
   }
 }

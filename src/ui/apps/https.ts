@@ -9,7 +9,7 @@ import type { Arguments } from '../arguments';
 import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';
 import { describeCertificate } from '../describeCertificate';
-import { choose, confirm, tell } from '../dialogs';
+import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget } from '../target';
@@ -59,7 +59,7 @@ async function askForConsent(
   const { host } = new URL(directory);
   const title = host === 'acme-v02.api.letsencrypt.org' ? "Let's Encrypt" : host;
   const withEmail = (text: string): Authority => ({ directory, email: text.trim() === '' ? undefined : text.trim() });
-  const email = await vscode.window.showInputBox({
+  const email = await showInputBox({
     title: `Enable HTTPS on ${cluster.name}`,
     prompt: `An email address for notices from ${title}. It is optional: the cluster renews certificates by itself.`,
     placeHolder: 'No address',
@@ -78,7 +78,7 @@ async function askForConsent(
   const buttons = link === undefined ? [accept] : [accept, read];
   for (;;) {
     const question = `Accept the terms of ${title}?`;
-    const answer = await vscode.window.showInformationMessage(question, { modal: true, detail }, ...buttons);
+    const answer = await showInfo(question, { modal: true, detail }, ...buttons);
     if (answer !== read || link === undefined) return answer === accept ? withEmail(email) : undefined;
     await vscode.env.openExternal(vscode.Uri.parse(link));
   }

@@ -10,6 +10,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/log';
 import type { Command, Services } from '../calls/services';
+import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { findApp, type FoundApp } from './findApp';
@@ -39,7 +40,7 @@ export const openApp: Command = async (services, call) => {
 
 async function offerOpenPorts(message: string, clusterId: string): Promise<void> {
   const button = 'Open Router Ports…';
-  if ((await vscode.window.showWarningMessage(message, button)) === button) {
+  if ((await showWarning(message, button)) === button) {
     await vscode.commands.executeCommand('deis.admin.openPorts', new Target(clusterId));
   }
 }

@@ -1,7 +1,7 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { AppRelease } from '../../core/model/apps';
 import type { Command } from '../calls/services';
-import { choose, confirm, tell } from '../dialogs';
+import { choose, confirm, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { age } from '../words';
 import { findApp } from './findApp';
@@ -21,7 +21,7 @@ export const rollBack: Command = async (services, call) => {
     );
     const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
     if (earlier.length === 0) {
-      void vscode.window.showInformationMessage(`${app} has no earlier release with an image.`);
+      void showInfo(`${app} has no earlier release with an image.`);
       return;
     }
     const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
 import type { Command } from '../calls/services';
+import { showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { AppCommandTerminal } from './commandTerminal';
@@ -28,7 +29,7 @@ export const runInApp: Command = async (services, call) => {
 };
 
 const askForCommand = (rules: AppRules, app: string): Thenable<string | undefined> =>
-  vscode.window.showInputBox({
+  showInputBox({
     title: `Run Command in ${app}`,
     prompt: 'It runs in a new container with the image and the configuration of the app.',
     placeHolder: 'env',

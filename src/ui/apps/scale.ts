@@ -1,9 +1,8 @@
-import * as vscode from 'vscode';
 import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose, tell } from '../dialogs';
+import { choose, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Target } from '../target';
 import { list } from '../words';
@@ -58,7 +57,7 @@ async function askForProcesses(
       : (await choose(items, { title: `Which processes of ${app} do you want to scale?` }))?.label);
   if (type === undefined) return undefined;
   const now = structure[type] ?? 0;
-  const number = await vscode.window.showInputBox({
+  const number = await showInputBox({
     title: `Scale ${app}`,
     prompt: `Number of ${type} processes, 0 to ${MAX_PROCESSES}. Now: ${describeProcesses(now, type)}.`,
     value: String(now),

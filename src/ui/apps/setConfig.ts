@@ -1,9 +1,8 @@
-import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { count, list } from '../words';
@@ -41,8 +40,8 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
   if (call.by === 'program') return problem === undefined ? undefined : { warning: problem };
   const changed = `Changed ${names} in ${found.app}.`;
   // Without a button, VS Code shows only the first words of the warning.
-  if (problem === undefined) void vscode.window.showInformationMessage(changed);
-  else void vscode.window.showWarningMessage(`${changed} ${problem}`, 'OK');
+  if (problem === undefined) void showInfo(changed);
+  else void showWarning(`${changed} ${problem}`, 'OK');
   return undefined;
 }
 

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { healthCheckProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
-import { choose } from '../dialogs';
+import { choose, showInfo, showInputBox } from '../dialogs';
 
 export interface SettingsOfApp {
   readonly app: string;
@@ -28,7 +28,7 @@ export const SETTING_QUESTIONS: {
 } = {
   async memoryMb({ app, settings }) {
     const megabytes = (text: string): number => Number(text.replace(/MB?\s*$/i, ''));
-    const answer = await vscode.window.showInputBox({
+    const answer = await showInputBox({
       title: `Memory Limit of ${app}`,
       prompt:
         'Megabytes for each process. Leave it empty to share the memory of a node with the other apps. A change replaces the processes.',
@@ -49,7 +49,7 @@ export const SETTING_QUESTIONS: {
       { label: 'Off', detail: 'A process only has to listen on its port.', value: 'off' },
     ]);
     if (chosen !== path) return chosen;
-    const answer = await vscode.window.showInputBox({
+    const answer = await showInputBox({
       title,
       prompt: 'A path that answers with a status from 200 to 399, such as /up. A change replaces the web processes.',
       value: path,
@@ -62,9 +62,7 @@ export const SETTING_QUESTIONS: {
   async buildValues({ app, settings: { buildValues }, configNames }) {
     const names = [...new Set([...configNames, ...buildValues])].sort();
     if (names.length === 0) {
-      void vscode.window.showInformationMessage(
-        `${app} has no values to choose from. Run Set App Configuration first.`,
-      );
+      void showInfo(`${app} has no values to choose from. Run Set App Configuration first.`);
       return undefined;
     }
     const chosen = await vscode.window.showQuickPick(

@@ -1,7 +1,6 @@
-import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { Command } from '../calls/services';
-import { tell } from '../dialogs';
+import { showInputBox, tell } from '../dialogs';
 import { hasAppSettings } from '../needs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
@@ -28,10 +27,10 @@ export const trustProxy: Command = async ({ operator }, call) => {
   if (call.by === 'program')
     return { networks: await (call.args.has('networks') ? store(call.args.strings('networks')) : read()) };
 
-  const answer = await vscode.window.showInputBox({
+  const answer = await showInputBox({
     title: `Trust a Proxy in Front of ${name}`,
     prompt:
-      "Paste the proxy's networks, such as [Cloudflare's](https://www.cloudflare.com/ips/), so that apps see each visitor's own address. Leave it empty to trust no proxy.",
+      "Paste the proxy's networks, such as Cloudflare's from [https://www.cloudflare.com/ips/](https://www.cloudflare.com/ips/), so that apps see each visitor's own address. Leave it empty to trust no proxy.",
     placeHolder: '203.0.113.0/24 2001:db8::/32',
     value: (await read()).join(' '),
     ignoreFocusOut: true,

@@ -1,4 +1,3 @@
-import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
 import { ADDRESS_SCOPES } from '../../core/model/scopes';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -6,7 +5,7 @@ import { parseToken } from '../../core/parse/token';
 import { takesAddressToken } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
-import { confirm, tell } from '../dialogs';
+import { confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 
@@ -22,7 +21,7 @@ const WARNING =
 
 async function askForToken({ name }: ClusterSnapshot): Promise<string | undefined> {
   if (!(await confirm(`Give ${name} a token for its reserved IP?`, WARNING, 'Enter Token'))) return undefined;
-  return await vscode.window.showInputBox({
+  return await showInputBox({
     title: 'Give Reserved IP Token',
     prompt: `Create a token in the DigitalOcean control panel under API, with only these scopes: ${ADDRESS_SCOPES}.`,
     placeHolder: 'dop_v1_…',

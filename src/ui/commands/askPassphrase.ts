@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { breakLinks } from '../breakLinks';
 
 interface Question {
   readonly title: string;
@@ -23,7 +24,7 @@ export async function askPassphrase({ title, prompt, check }: Question): Promise
         box.busy = false;
         box.enabled = true;
         if (problem === undefined) resolve(value);
-        else box.validationMessage = problem;
+        else box.validationMessage = breakLinks(problem);
       };
       box.onDidAccept(() => void accept().catch(reject));
       box.onDidChangeValue(() => (box.validationMessage = undefined));

@@ -4,6 +4,7 @@ import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
 import { hasDroplet } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';
+import { showInfo } from '../dialogs';
 import {
   askForApiFault,
   askForDuration,
@@ -120,7 +121,7 @@ async function askForNetworkSplit({ operator }: Services, call: Call): Promise<F
 async function offerToEnd({ operator }: Services, active: SimulatedFailure): Promise<void> {
   const { label, explanation } = describeFault(active, nodeNamer(operator.snapshots(), active));
   const end = 'End Failure';
-  if ((await vscode.window.showInformationMessage(`${label}. ${explanation}`, end)) === end) {
+  if ((await showInfo(`${label}. ${explanation}`, end)) === end) {
     await vscode.commands.executeCommand('deis.practice.repair', { fault: active.id });
   }
 }

@@ -1,4 +1,3 @@
-import * as vscode from 'vscode';
 import type {
   MemberOperations,
   NodeChangeForecast,
@@ -9,7 +8,7 @@ import { canPowerOn, isBilled, isOnComputer, isSimulated } from '../../core/mode
 import { formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { confirm } from '../dialogs';
+import { confirm, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { Target } from '../target';
@@ -64,14 +63,14 @@ export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeFor
 
 /** Reports the change. Warns if the domain still points to the old address. */
 export async function reportChange(message: string, { cluster, advice, notes }: NodeChangeResult): Promise<void> {
-  if (notes !== undefined) void vscode.window.showWarningMessage(notes.join(' '));
+  if (notes !== undefined) void showWarning(notes.join(' '));
   if (advice === undefined) {
-    void vscode.window.showInformationMessage(message);
+    void showInfo(message);
     return;
   }
   const { title } = REMEDIES.configurePlatform;
   const buttons = advice.isDomainDead ? [title] : [];
-  if ((await vscode.window.showWarningMessage(`${message} ${advice.sentence}`, ...buttons)) === title) {
+  if ((await showWarning(`${message} ${advice.sentence}`, ...buttons)) === title) {
     await runRemedy('configurePlatform', new Target(cluster.id));
   }
 }

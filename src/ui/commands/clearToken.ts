@@ -7,7 +7,7 @@ import type { Billed } from '../../core/model/requests';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
-import { tell } from '../dialogs';
+import { showWarning, tell } from '../dialogs';
 import { Target } from '../target';
 import { count } from '../words';
 
@@ -74,7 +74,7 @@ async function isConfirmed(billed: BilledDroplets | undefined): Promise<boolean>
   const first = billed?.clusters[0];
   const buttons = first === undefined ? [REMOVE] : [DESTROY, REMOVE];
   const message = 'Remove the DigitalOcean token?';
-  const chosen = await vscode.window.showWarningMessage(message, { modal: true, detail }, ...buttons);
+  const chosen = await showWarning(message, { modal: true, detail }, ...buttons);
   if (chosen === DESTROY && first !== undefined) {
     await vscode.commands.executeCommand('deis.cluster.destroy', new Target(first.clusterId));
   }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { PowerOffForecast } from '../../core/model/requests';
+import { breakLinks } from '../breakLinks';
 import { confirm } from '../dialogs';
 
 interface Question {
@@ -34,11 +35,11 @@ export async function confirmByTyping(
 ): Promise<boolean> {
   const box = vscode.window.createInputBox();
   box.title = title;
-  box.prompt = prompt;
+  box.prompt = breakLinks(prompt);
   box.placeholder = name;
   box.ignoreFocusOut = true;
   const showProblem = (isWrong: boolean): void => {
-    box.validationMessage = isWrong ? `Type ${name} exactly, or press Escape to cancel.` : undefined;
+    box.validationMessage = breakLinks(isWrong ? `Type ${name} exactly, or press Escape to cancel.` : undefined);
   };
   try {
     return await new Promise<boolean>((resolve) => {

@@ -6,6 +6,7 @@ import { hasControlPanel } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { serverSshCommand } from '../servers/serverSshCommand';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../sshCommand';
 import { resolveTarget } from '../target';
@@ -71,7 +72,7 @@ async function askForKeyFile(defaultFile: string, access: NodeAccess, cluster: s
   if (state === 'saved') return defaultFile;
   const save = 'Save Key';
   const choose = 'Choose File…';
-  const chosen = await vscode.window.showInformationMessage(
+  const chosen = await showInfo(
     `Save the SSH key of ${cluster} to a file?`,
     {
       modal: true,

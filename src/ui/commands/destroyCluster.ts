@@ -1,11 +1,10 @@
-import * as vscode from 'vscode';
 import { isBilled, isOnComputer, isOnServers, isSimulated, machineWord } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo, showWarning } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
@@ -42,7 +41,7 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   const left = await destroy(core, cluster, isInteractive);
   if (isOnServers(cluster)) {
     const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;
-    if (isInteractive && left === undefined) void vscode.window.showInformationMessage(done);
+    if (isInteractive && left === undefined) void showInfo(done);
   } else if (!isOnComputer(cluster)) {
     if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
   } else if (isInteractive) {
@@ -66,7 +65,7 @@ async function destroy(
   try {
     await withProgress(`Destroying ${name}`, (context) => core.clusters.destroy(id, { ...context, onLeft }));
   } finally {
-    if (isInteractive && notes.length > 0) void vscode.window.showWarningMessage(notes.join(' '), 'OK');
+    if (isInteractive && notes.length > 0) void showWarning(notes.join(' '), 'OK');
   }
   return notes.length === 0 ? undefined : { notes };
 }
@@ -75,13 +74,13 @@ async function offerToRemoveImage(core: Operator, { name, provider }: ClusterSna
   const done = `${name} is destroyed. Its containers, volumes and network are removed.`;
   const images = await core.clusters.unusedImages(provider);
   if (images === undefined) {
-    void vscode.window.showInformationMessage(done);
+    void showInfo(done);
     return;
   }
   const kept = 'The image of the nodes is kept, so the next cluster starts faster.';
-  if ((await vscode.window.showInformationMessage(`${done} ${kept}`, 'Remove Image')) === undefined) return;
+  if ((await showInfo(`${done} ${kept}`, 'Remove Image')) === undefined) return;
   await withProgress('Removing the image of the nodes', ({ signal }) => images.remove(signal));
-  void vscode.window.showInformationMessage('The image of the nodes is removed.');
+  void showInfo('The image of the nodes is removed.');
 }
 
 /** Refreshes first: the account is not polled while the tree is hidden. */
@@ -128,7 +127,7 @@ async function destroyUnknown(core: Operator, id: string, isInteractive: boolean
 
 function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
   const droplets = wasBilled ? 'deleted and no longer billed' : 'deleted';
-  void vscode.window.showInformationMessage(`${name} is destroyed. All its droplets are ${droplets}.${leftovers}`);
+  void showInfo(`${name} is destroyed. All its droplets are ${droplets}.${leftovers}`);
 }
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {

@@ -3,6 +3,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { isOnComputer, isOnServers, isPublic } from '../../core/model/cluster';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
@@ -39,7 +40,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   const text = await withProgress(`Exporting access to ${name}`, ({ signal }) => access.export(id, passphrase, signal));
   await saveText(file, text);
   log.info(`Exported access to ${id}`);
-  void vscode.window.showInformationMessage(
+  void showInfo(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +
       (isOnServers(found.cluster)
         ? 'Your SSH keys are not in the file: that computer needs one at the same path, or in its agent.'

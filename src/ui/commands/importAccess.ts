@@ -4,6 +4,7 @@ import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command, Services } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';
 import { FILTERS, passphraseOf, readAccess } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
@@ -56,10 +57,10 @@ async function importByHand(access: AccessOperations, text: string): Promise<Clu
 
 async function showNextSteps({ secrets }: Services, { name, provider }: ClusterSnapshot): Promise<void> {
   if (isOnServers({ provider }) || (await secrets.get(tokenSecret('digitalocean'))) !== undefined) {
-    void vscode.window.showInformationMessage(`Imported access to ${name}.`);
+    void showInfo(`Imported access to ${name}.`);
     return;
   }
   const { title } = REMEDIES.setToken;
   const message = `Imported access to ${name}. To monitor and destroy its droplets, set a DigitalOcean token of its team.`;
-  if ((await vscode.window.showInformationMessage(message, title)) === title) await runRemedy('setToken');
+  if ((await showInfo(message, title)) === title) await runRemedy('setToken');
 }

@@ -1,4 +1,3 @@
-import * as vscode from 'vscode';
 import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
@@ -6,7 +5,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled, unitWords } from '../../core/model/units';
 import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 import type { Command } from '../calls/services';
-import { tell } from '../dialogs';
+import { showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
@@ -120,7 +119,7 @@ async function offerNextNode(cluster: ClusterSnapshot | undefined, nodeName: str
   const remedy = existing < quorum.needed ? 'recoverQuorum' : 'powerOnNode';
   const { title } = REMEDIES[remedy];
   const message = `${nodeName} is on. ${cluster.software.consensus} needs ${more} for its quorum.`;
-  if ((await vscode.window.showInformationMessage(message, title)) === title) {
+  if ((await showInfo(message, title)) === title) {
     await runRemedy(remedy, new Target(cluster.id));
   }
 }

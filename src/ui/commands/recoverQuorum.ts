@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/members/recoverQuorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
-import { confirm } from '../dialogs';
+import { confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
 import { confirmByTyping } from './confirmLoss';
@@ -36,7 +36,7 @@ export const recoverQuorum: Command = async ({ operator }, call) => {
   );
   if (call.by === 'program') return recovered;
   const message = `${cluster.name} has quorum again. Replace the lost nodes one by one.`;
-  void vscode.window.showInformationMessage(message, REPLACE).then((chosen) => {
+  void showInfo(message, REPLACE).then((chosen) => {
     if (chosen === REPLACE) void vscode.commands.executeCommand('deis.node.replace', new Target(cluster.id));
   });
   return undefined;

@@ -1,8 +1,7 @@
-import * as vscode from 'vscode';
 import type { ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo } from '../dialogs';
 import { describeFault } from '../faults/faultWords';
 import type { LazyOperator } from '../lazyOperator';
 import { nodeNamer } from '../tree/faultRows';
@@ -34,7 +33,7 @@ function findProviders(faults: readonly SimulatedFailure[], id: string | undefin
 async function ask(operator: LazyOperator): Promise<{ readonly id: string | undefined } | undefined> {
   const faults = operator.faults();
   if (faults.length === 0) {
-    void vscode.window.showInformationMessage('There are no simulated failures.');
+    void showInfo('There are no simulated failures.');
     return undefined;
   }
   const items = faults.map((active) => {

@@ -1,10 +1,10 @@
-import * as vscode from 'vscode';
 import { hasDroplets, machineWord } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Findings } from '../../core/ports/repairs';
 import type { RepairOperations } from '../../core/repair/repairOperations';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
+import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
@@ -36,7 +36,7 @@ export const repairCluster: Command = async ({ operator }, call) => {
   if (call.by === 'program') {
     return { restored: restored.missing, left: restored.left };
   }
-  void vscode.window.showInformationMessage(
+  void showInfo(
     restored.missing.length === 0
       ? describeNothing(name, restored)
       : [`Restored on ${name}: ${restored.missing.join('; ')}.`, ...restored.left].join(' '),
@@ -53,7 +53,7 @@ async function askToRepair(repairs: RepairOperations, cluster: ClusterSnapshot):
   for (;;) {
     const findings = await withProgress(`Checking ${name}`, (context) => repairs.find(id, context));
     if (findings.missing.length === 0) {
-      void vscode.window.showInformationMessage(describeNothing(name, findings));
+      void showInfo(describeNothing(name, findings));
       return false;
     }
     const answer = await ask(cluster, findings);
@@ -77,12 +77,7 @@ async function ask(
       ? 'Existing firewall rules are not changed, and no droplets are deleted.'
       : `No ${machineWord(cluster)}s are deleted.`,
   ].join('\n');
-  const button = await vscode.window.showWarningMessage(
-    `Repair ${cluster.name}?`,
-    { modal: true, detail },
-    BUTTON,
-    ...keep,
-  );
+  const button = await showWarning(`Repair ${cluster.name}?`, { modal: true, detail }, BUTTON, ...keep);
   if (button === undefined) return undefined;
   return button === BUTTON ? 'repair' : 'keepRouters';
 }

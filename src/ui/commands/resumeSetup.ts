@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import { showWarning } from '../dialogs';
 import { isResumable } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
@@ -20,7 +20,7 @@ export const resumeSetup: Command = async (services, call) => {
   }
   const { id, name } = found.cluster;
   const operator = await services.operator.get();
-  const onLeft = (note: string): void => void vscode.window.showWarningMessage(note);
+  const onLeft = (note: string): void => void showWarning(note);
   return await runSetup(services, {
     title: `Resuming the setup of ${name}`,
     isInteractive: call.by === 'user',

@@ -7,7 +7,9 @@ import { tokenSecret } from '../../core/model/secretKeys';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
 import type { Log } from '../../core/ports/log';
+import { breakLinks } from '../breakLinks';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 
 /** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {
@@ -27,7 +29,7 @@ export const setToken: Command = async ({ operator, secrets, log }, call) => {
   }
   await secrets.store(key, answer.token);
   log.info('DigitalOcean token stored');
-  void vscode.window.showInformationMessage(`Token stored. ${describe(answer)}`);
+  void showInfo(`Token stored. ${describe(answer)}`);
 };
 
 /** @throws ClusterError if DigitalOcean rejects the token. If DigitalOcean is unreachable, the token is stored unchecked. */
@@ -61,10 +63,9 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
   const controller = new AbortController();
   const box = vscode.window.createInputBox();
   box.title = 'Set DigitalOcean Token';
-  box.prompt =
-    'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
+  box.prompt = breakLinks(    'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
     `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all). The token is stored only in VS Code's secret storage.`;
-  box.placeholder = 'dop_v1_…';
+  box.placeholder = 'dop_v1_…');
   box.password = true;
   box.ignoreFocusOut = true;
   try {
@@ -74,7 +75,7 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
         if (box.busy) return; // Ignore Enter while the token is being checked.
         const parsed = parseToken(box.value);
         if ('problem' in parsed) {
-          box.validationMessage = parsed.problem;
+          box.validationMessage = breakLinks(parsed.problem);
           return;
         }
         const { token } = parsed;
@@ -84,7 +85,7 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
         }
         const { account, problem, isUnreachable } = await checkToken(core, token, box, controller.signal);
         unreachable = isUnreachable ? token : undefined;
-        box.validationMessage = problem;
+        box.validationMessage = breakLinks(problem);
         if (account !== undefined) resolve({ token, account });
       });
       box.onDidChangeValue(() => (box.validationMessage = undefined));

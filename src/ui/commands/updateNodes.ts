@@ -1,8 +1,7 @@
-import * as vscode from 'vscode';
 import { describeMisfits, type Misfit } from '../../core/model/misfits';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
-import { confirm, tell } from '../dialogs';
+import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 
@@ -38,7 +37,7 @@ export const updateNodes: Command = async ({ operator }, call) => {
   );
   if (result.skipped.length === 0) tell(call, `The nodes of ${name} are updated.`);
   else if (call.by === 'user')
-    void vscode.window.showWarningMessage(
+    void showWarning(
       `Not updated, because down: ${result.skipped.join(', ')}. The other nodes of ${name} are updated.`,
     );
   return result;

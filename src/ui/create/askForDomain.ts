@@ -4,6 +4,7 @@ import { ClusterError, isCancelled } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
 import { hasControlPanel, isOnServers, isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
+import { showError } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
 import { ask, pick, type Choice, type Outcome, type StepInfo } from '../wizard';
@@ -134,7 +135,7 @@ async function askForAccountDomain(question: DomainQuestion, info: StepInfo): Pr
     if (!ClusterError.is(error)) throw error;
     const { title } = REMEDIES[error.remedy];
     // Modal, because the next question waits for it.
-    const chosen = await vscode.window.showErrorMessage(error.message, { modal: true }, title);
+    const chosen = await showError(error.message, { modal: true }, title);
     if (chosen === title) await runRemedy(error.remedy);
     return 'back';
   }

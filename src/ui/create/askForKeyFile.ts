@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
+import { showWarning } from '../dialogs';
 import { readKeyFile } from './readKeyFile';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
@@ -60,7 +61,7 @@ export async function askForKeyFile(operator: Operator, info: StepInfo): Promise
       if (!ClusterError.is(error, 'keyUnusable')) throw error;
       const message = `Can't use ${path.basename(file.fsPath)}`;
       const options = { modal: true, detail: error.message };
-      const chosen = await vscode.window.showWarningMessage(message, options, CHOOSE_ANOTHER);
+      const chosen = await showWarning(message, options, CHOOSE_ANOTHER);
       if (chosen !== CHOOSE_ANOTHER) return 'back';
     }
   }

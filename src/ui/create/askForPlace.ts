@@ -3,6 +3,7 @@ import { isOnComputer, platformNameOf, type PlatformName, type ProviderName } fr
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Choices } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
+import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { PLATFORM_ITEMS, platformsOf, providerItems, toPlace, type Place } from './places';
@@ -33,7 +34,7 @@ export async function askForPlace(operator: Operator, before: Place, isGiven = f
     }
     // The list cuts off a long text. The user may start Docker and choose it again.
     const options = { modal: true, detail: dockerProblem };
-    await vscode.window.showWarningMessage("Can't create a cluster on this computer", options);
+    await showWarning("Can't create a cluster on this computer", options);
     place = await askWhere(place, dockerProblem);
   }
   return undefined;

@@ -5,7 +5,7 @@ import type { Remedy } from '../../core/model/errors';
 import type { Obstacle } from '../../core/model/obstacles';
 import type { PlanPreview } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
-import { choose } from '../dialogs';
+import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
@@ -47,7 +47,7 @@ async function showObstacles(
   const specific = obstacles.flatMap(({ remedy }) => remedy ?? []).filter((each) => each !== 'showLog');
   const remedies = [...new Set<Remedy>([...specific, ...(isBilled(spec) ? (['tryPractice'] as const) : [])])];
   const titles = [...(offersSwarm ? [SWARM] : []), ...remedies.map((remedy) => REMEDIES[remedy].title)];
-  const chosen = await vscode.window.showWarningMessage(title, { modal: true, detail }, ...titles, PLAN);
+  const chosen = await showWarning(title, { modal: true, detail }, ...titles, PLAN);
   const remedy = remedies.find((each) => REMEDIES[each].title === chosen);
   if (remedy !== undefined) await runRemedy(remedy);
   return chosen;

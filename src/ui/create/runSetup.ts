@@ -4,6 +4,7 @@ import { hasFinished } from '../../core/cluster/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
 import type { Services } from '../calls/services';
+import { showInfo, showWarning } from '../dialogs';
 import { MAX_BUTTONS, reportError } from '../reportError';
 import { withProgress } from '../progress';
 import { Target } from '../target';
@@ -92,7 +93,7 @@ function revealWhenCreated({ operator, tree, log }: Services, find: FindCluster)
 }
 
 async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): Promise<void> {
-  const show = cluster.problem === undefined ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
+  const show = cluster.problem === undefined ? showInfo : showWarning;
   const hasNoBuilder = cluster.units.some(({ unavailable }) => unavailable !== undefined);
   const builder = hasNoBuilder
     ? "deis-builder can't start, so git push does not work. Deploy apps from Docker images instead."
@@ -132,7 +133,7 @@ function describeNext(cluster: ClusterSnapshot): string {
 async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   const { id } = cluster;
   const buttons = hasFinished(cluster) ? [RESUME] : [RESUME, DESTROY];
-  const chosen = await vscode.window.showInformationMessage(describeCancelled(cluster), ...buttons);
+  const chosen = await showInfo(describeCancelled(cluster), ...buttons);
   if (chosen === RESUME) {
     await vscode.commands.executeCommand('deis.cluster.resume', new Target(id));
   } else if (chosen === DESTROY) {

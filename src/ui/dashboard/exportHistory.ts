@@ -3,6 +3,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { toCsv } from '../../core/history/csv';
 import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 
@@ -14,9 +15,7 @@ export const exportHistory: Command = async ({ operator }, call) => {
   const { id, name } = found.cluster;
   const samples = await (await operator.get()).history.read(id);
   if (samples.length === 0 && call.by === 'user') {
-    void vscode.window.showInformationMessage(
-      `${name} has no history yet. The first values come within a minute while the dashboard is open.`,
-    );
+    void showInfo(`${name} has no history yet. The first values come within a minute while the dashboard is open.`);
     return;
   }
   const file = call.by === 'program' ? vscode.Uri.file(call.args.absolutePath('file')) : await askWhere(id);
@@ -25,7 +24,7 @@ export const exportHistory: Command = async ({ operator }, call) => {
   if (call.by === 'program') return;
   const button = 'Open File';
   const message = `History of ${name} saved to ${file.fsPath}.`;
-  void vscode.window.showInformationMessage(message, button).then(async (chosen) => {
+  void showInfo(message, button).then(async (chosen) => {
     if (chosen === button) await vscode.window.showTextDocument(file);
   });
 };

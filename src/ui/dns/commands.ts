@@ -4,6 +4,7 @@ import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
+import { showError, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { MAX_BUTTONS, REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target, type Call } from '../target';
@@ -37,9 +38,9 @@ async function showReport(core: Operator, { id }: ClusterSnapshot, report: DnsRe
   const { state, message, localUrl, remedy = 'configurePlatform' } = report;
   const { title } = REMEDIES[remedy];
   const show = {
-    working: vscode.window.showInformationMessage,
-    limited: vscode.window.showWarningMessage,
-    failed: vscode.window.showErrorMessage,
+    working: showInfo,
+    limited: showWarning,
+    failed: showError,
   }[state];
   const copies = core.dns.choiceOf(id)?.kind === 'own' ? [COPY] : [];
   const buttons = [...(localUrl === undefined ? [] : [OPEN]), ...(state === 'working' ? [] : [...copies, title])];
@@ -67,7 +68,7 @@ const copyText =
     );
     if (call.by === 'program') return text;
     await vscode.env.clipboard.writeText(text);
-    void vscode.window.showInformationMessage(what.done);
+    void showInfo(what.done);
     return undefined;
   };
 

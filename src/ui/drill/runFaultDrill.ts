@@ -9,7 +9,7 @@ import { unitWords } from '../../core/model/units';
 import type { Speed } from '../../core/ports/speed';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { saveText } from '../saveText';
@@ -42,7 +42,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
     );
   } catch (error) {
     if (call.by === 'program' || !isCancelledDrill(error)) throw error;
-    void vscode.window.showInformationMessage(error.message);
+    void showInfo(error.message);
     return undefined;
   }
   await documents.show(`Fault drill on ${cluster.name}`, report.markdown);
@@ -88,7 +88,7 @@ async function askForRequest(
   const button = plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway';
   const options = { modal: true, detail: inDrillWords(cluster, describePlan(cluster, plan, speed())) };
   const message = inDrillWords(cluster, `Power off ${list(plan.nodes)} for a fault drill?`);
-  if ((await vscode.window.showWarningMessage(message, options, button)) !== button) return undefined;
+  if ((await showWarning(message, options, button)) !== button) return undefined;
   return { ...chosen, nodes: plan.nodes, allowDegraded: plan.weakness !== undefined };
 }
 
@@ -146,7 +146,7 @@ function describeDuration({ minutes: [least, most] }: DrillPlan, speed: Speed = 
 
 async function offerToSave(cluster: ClusterSnapshot, report: DrillReport): Promise<void> {
   const save = 'Save Report…';
-  const show = report.keptAnswering ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
+  const show = report.keptAnswering ? showInfo : showWarning;
   if ((await show(`${report.summary}${isSimulated(cluster) ? ' The times are simulated.' : ''}`, save)) !== save)
     return;
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file(os.homedir());

@@ -3,7 +3,7 @@ import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
 import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { hasDroplet } from '../calls/nodes';
-import { choose } from '../dialogs';
+import { choose, showWarning } from '../dialogs';
 import { count, list } from '../words';
 import { API_LIE_TEXTS } from './faultWords';
 
@@ -140,7 +140,7 @@ export async function askForSplit(cluster: ClusterSnapshot): Promise<NetworkSpli
     chosen.map(({ dropletId }) => dropletId),
   );
   if (split === undefined) {
-    void vscode.window.showWarningMessage(`The network was not split. Choose some nodes of ${name}, but not all.`);
+    void showWarning(`The network was not split. Choose some nodes of ${name}, but not all.`);
   }
   return split;
 }

@@ -10,7 +10,7 @@ import { askForAppName } from '../apps/askForAppName';
 import { requireTrust } from '../apps/deployArguments';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
@@ -62,9 +62,9 @@ async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: stri
     if (plan.replaces === undefined) return plan;
     const [other, replace] = ['Use Another Name', 'Replace'];
     const options = { modal: true, detail: `It leads to ${plan.replaces}.\nThe new one would lead to ${plan.url}.` };
-    const answer = await vscode.window.showWarningMessage(`The remote ${name} exists.`, options, other, replace);
+    const answer = await showWarning(`The remote ${name} exists.`, options, other, replace);
     if (answer !== other) return answer === replace ? plan : undefined;
-    name = await vscode.window.showInputBox({
+    name = await showInputBox({
       title: 'Name of the Remote',
       value: `${DEFAULT_REMOTE}-${app}`,
       ignoreFocusOut: true,
@@ -115,12 +115,11 @@ async function showNextStep(
   const next = `To deploy ${app}, commit and run "${command}".${unusual}`;
   if (isPortOpen) {
     const copy = 'Copy Command';
-    if ((await vscode.window.showInformationMessage(`The remote is set. ${next}`, copy)) === copy)
-      await vscode.env.clipboard.writeText(command);
+    if ((await showInfo(`The remote is set. ${next}`, copy)) === copy) await vscode.env.clipboard.writeText(command);
     return;
   }
   const buttons = cluster.exposure === undefined ? [] : ['Open Router Ports'];
   const message = `The remote is set, but no node answers at its port. Open that in the firewall. ${next}`;
-  if ((await vscode.window.showWarningMessage(message, ...buttons)) !== undefined)
+  if ((await showWarning(message, ...buttons)) !== undefined)
     await vscode.commands.executeCommand('deis.admin.openPorts', new Target(cluster.id));
 }

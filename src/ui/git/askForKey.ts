@@ -5,7 +5,7 @@ import { invalidInput, messageOf } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { OwnKey } from '../../core/ports/userTools';
 import type { Arguments } from '../arguments';
-import { choose } from '../dialogs';
+import { choose, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { GIT_KEY_POWER, keyName } from '../words';
 
@@ -52,7 +52,7 @@ export async function askForKey({ git }: Operator, added: readonly PublicKey[]):
 }
 
 async function askForText(): Promise<PublicKey | undefined> {
-  const text = await vscode.window.showInputBox({
+  const text = await showInputBox({
     title: 'Paste a Public Key',
     prompt: GIT_KEY_POWER,
     placeHolder: 'ssh-ed25519 AAAA… ann@laptop',

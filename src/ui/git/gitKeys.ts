@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command, Services } from '../calls/services';
-import { choose, confirm, tell } from '../dialogs';
+import { choose, confirm, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { GIT_KEY_POWER, keyName } from '../words';
@@ -38,8 +38,7 @@ export const addGitKey: Command = async (services, call) => {
 /** The key's owner needs them to verify the cluster. */
 async function offerHostKey(message: string, knownHosts: readonly string[]): Promise<void> {
   const button = 'Copy Lines for known_hosts';
-  if ((await vscode.window.showInformationMessage(message, button)) === button)
-    await vscode.env.clipboard.writeText(`${knownHosts.join('\n')}\n`);
+  if ((await showInfo(message, button)) === button) await vscode.env.clipboard.writeText(`${knownHosts.join('\n')}\n`);
 }
 
 export const removeGitKey: Command = async (services, call) => {

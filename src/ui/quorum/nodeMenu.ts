@@ -4,7 +4,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { isAlone } from '../../core/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';
 import type { Services } from '../calls/services';
-import { choose } from '../dialogs';
+import { choose, showInfo } from '../dialogs';
 import { Target } from '../target';
 import { NODE_STATES } from '../words';
 import { cutOff, findCutOff } from './cutOff';
@@ -18,7 +18,7 @@ export async function showNodeMenu(services: Services, cluster: ClusterSnapshot,
   const title = `${node.name}: ${NODE_STATES[node.state]}`;
   const items = itemsFor(services, cluster, node);
   if (items.length === 0) {
-    void vscode.window.showInformationMessage(`Nothing can be done with ${node.name} now: ${NODE_STATES[node.state]}.`);
+    void showInfo(`Nothing can be done with ${node.name} now: ${NODE_STATES[node.state]}.`);
     return;
   }
   await (await choose(items, { title, placeHolder: 'What do you want to do?' }))?.run();

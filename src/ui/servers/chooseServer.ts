@@ -1,11 +1,10 @@
-import * as vscode from 'vscode';
 import { isOnServers } from '../../core/model/cluster';
 import { invalidInput } from '../../core/model/errors';
 import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
-import { choose } from '../dialogs';
+import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';
 import { withProgress } from '../progress';
 import { count } from '../words';
@@ -82,7 +81,7 @@ async function review(question: ServerQuestion, server: ServerLogin): Promise<'u
   const problems = obstacles.filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) {
     const [again, other] = ['Check Again', 'Choose Another Server'];
-    const chosen = await vscode.window.showWarningMessage(
+    const chosen = await showWarning(
       `Can't use ${server.name}: ${count(problems.length, 'problem')}`,
       { modal: true, detail: problems.map(({ message }) => `•  ${message}`).join('\n\n') },
       again,

@@ -5,7 +5,7 @@ import type { NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers, UnknownHostKey } from '../../core/ports/serverLogins';
 import type { Purpose } from '../../core/servers/serverOperations';
-import { confirm } from '../dialogs';
+import { confirm, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
 
@@ -39,7 +39,7 @@ export async function logInForUser(question: LoginQuestion, servers: readonly Na
   const { logins, problems } = result;
   if (problems.length === 0) return { servers, logins };
   const rejected = problems.filter(({ code }) => code === 'sshAuthFailed').map(({ server }) => server);
-  const chosen = await vscode.window.showWarningMessage(
+  const chosen = await showWarning(
     `Can't use ${servers.length === 1 ? 'the server' : 'the servers'}: ${count(problems.length, 'problem')}`,
     { modal: true, detail: problems.map(({ message }) => `•  ${message}`).join('\n\n') },
     ...[AGAIN, CHANGE, ...(rejected.length > 0 ? [KEY] : [])],
@@ -62,7 +62,7 @@ const asking = (confirmed: string[]): LoginAnswers => ({
     confirmed.push(key.fingerprint);
   },
   async askPassphrase(keyFile, attempt) {
-    const passphrase = await vscode.window.showInputBox({
+    const passphrase = await showInputBox({
       title: `Passphrase of ${keyFile}`,
       prompt:
         attempt === 1 ? "It is kept in VS Code's secret storage until the cluster is removed." : 'Wrong passphrase.',

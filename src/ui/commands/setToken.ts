@@ -63,9 +63,11 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
   const controller = new AbortController();
   const box = vscode.window.createInputBox();
   box.title = 'Set DigitalOcean Token';
-  box.prompt = breakLinks(    'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
-    `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all). The token is stored only in VS Code's secret storage.`;
-  box.placeholder = 'dop_v1_…');
+  box.prompt = breakLinks(
+    'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
+      `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all). The token is stored only in VS Code's secret storage.`,
+  );
+  box.placeholder = 'dop_v1_…';
   box.password = true;
   box.ignoreFocusOut = true;
   try {

@@ -12,6 +12,9 @@ const SILENT_MS = 5 * SECOND;
 const Report = v.object({
   count: v.number(),
   containers: v.array(Container),
+  /** The start of Docker that `containers` belong to, and the starts that the node's router has its ports from. See `portFence.ts`. */
+  dockerStart: v.optional(v.string()),
+  routedStarts: v.optional(v.array(v.string())),
   /** The ids of the changes of apps that the node is working on. */
   changes: v.array(v.string()),
   freeBytes: v.number(),
@@ -111,8 +114,8 @@ export class Peers {
   }
 
   /**
-   * Call it every second. A node that is cut off from most members does not learn that one of them has rebooted, and that other apps now
-   * have the ports of its processes. So it forgets these processes until the next report.
+   * Call it every second. A node that is cut off from most members forgets their processes until their next report, because a member
+   * with an older agent does not fence off outdated routers after a reboot.
    */
   forgetIfCutOff(): void {
     const isCutOff = this.living.length <= this.#peers.size / 2;

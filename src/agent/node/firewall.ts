@@ -3,6 +3,7 @@ import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../protocol';
+import { fenceRules } from '../routing/portFence';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
 
@@ -72,7 +73,13 @@ async function applyChain({ table, name, entry }: Chain, rules: readonly string[
 }
 
 export async function applyFirewall(members: readonly string[]): Promise<void> {
-  await applyChain(APPS, appRules(members));
+  // Docker's unit may close the fence while the agent applies an open one.
+  for (let applied: string[] | undefined; ;) {
+    const fence = await fenceRules(members);
+    if (fence.join() === applied?.join()) break;
+    await applyChain(APPS, [...fence, ...appRules(members)]);
+    applied = fence;
+  }
   await raiseConnectionLimit();
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
   await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>

@@ -13,6 +13,7 @@ import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../protocol';
 import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
+import { readDockerStart } from './portFence';
 
 /** From Swarm's stop signal, which does nothing, to the real one. Swarm does not wait for routers. */
 const DRAIN_MS = 10 * SECOND;
@@ -48,6 +49,8 @@ export function toContainer(listed: ListedContainer, stoppingMs: number | undefi
 /** The processes on this node. They come from the local Docker: in Swarm's list, tasks lose their ports at every election. */
 export class OwnContainers {
   list: Container[] = [];
+  /** No port in `list` is from before this start of Docker. */
+  dockerStart: string | undefined;
   dockerAnswers = false;
   /** The ids of the last processes that were ended because they had no port. */
   replaced: string[] = [];
@@ -91,6 +94,7 @@ export class OwnContainers {
   }
 
   async refresh(): Promise<void> {
+    const dockerStart = await readDockerStart();
     const listed = await listContainers([LABEL.type]).catch((error: unknown) => {
       this.dockerAnswers = false;
       throw error;
@@ -102,7 +106,8 @@ export class OwnContainers {
       const since = this.#stopping.get(container.Id);
       return toContainer(container, since === undefined ? undefined : Date.now() - since, this.failures(container.Id));
     });
-    if (JSON.stringify(list) !== JSON.stringify(this.list)) {
+    if (JSON.stringify(list) !== JSON.stringify(this.list) || dockerStart !== this.dockerStart) {
+      this.dockerStart = dockerStart;
       this.list = list;
       this.#onChange();
     }

@@ -42,6 +42,8 @@ const ON_THIS_NODE: Installation = { root: '', restart: () => mustRun(['systemct
 export class Router {
   /** What the running HAProxy has accepted. */
   served: Routing | undefined;
+  /** The starts of the nodes' Dockers that the running HAProxy has its ports from. */
+  dockerStarts: string[] = [];
   readonly #address: string;
   readonly #haproxy: Installation;
   readonly #handover = new Handover();

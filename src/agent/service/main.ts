@@ -9,6 +9,7 @@ import { findMisfits } from '../limits/misfits';
 import { applyFirewall } from '../node/firewall';
 import { install } from '../node/install';
 import { Address, AppName, Command, JOB_PATH, SOCKET_PATH, VERSION, type JobEvent } from '../protocol';
+import { closeFence } from '../routing/portFence';
 import { parseInput } from './requests';
 import { serve } from './serve';
 import { open } from '../system/http';
@@ -38,6 +39,12 @@ async function relayJob(): Promise<void> {
   await new Promise((resolve) => process.stdout.write('', resolve));
 }
 
+async function prepareDockerStart(): Promise<void> {
+  const members = addressesOf((await readKnown()).members);
+  await closeFence(members);
+  await applyFirewall(members);
+}
+
 /** Resolves with the exit code, or with undefined if the process goes on. */
 async function run([program = '', command = '', ...words]: readonly string[]): Promise<number | undefined> {
   try {
@@ -62,7 +69,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         await uninstall();
         return 0;
       case 'firewall':
-        await applyFirewall(addressesOf((await readKnown()).members));
+        await prepareDockerStart();
         return 0;
       case 'update':
         await installUpdates(...parseInput(v.tuple([Address]), words));

@@ -19,6 +19,8 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
   return {
     count: agent.news.count,
     containers: agent.containers.list,
+    dockerStart: agent.containers.dockerStart,
+    routedStarts: agent.router.dockerStarts,
     changes: [...agent.changes],
     freeBytes,
     isFull: await agent.images.isFull(),

@@ -17,6 +17,7 @@ import { applyFirewall } from '../node/firewall';
 import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
 import { OwnContainers } from '../routing/ownContainers';
+import { fenceRules, openFence, readDockerStart } from '../routing/portFence';
 import { Router } from '../routing/router';
 import { allHosts, planRoutes } from '../routing/routes';
 import { createSocketServer } from './socketServer';
@@ -32,7 +33,7 @@ import { startLimits } from '../limits/startLimits';
 import { AddressMover } from '../address/addressMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
-async function route({ view, peers, router }: Agent, certificates: OwnCertificates): Promise<void> {
+async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
   if (router.served === undefined && !peers.hasAskedAll) return;
   peers.forgetIfCutOff();
   const { members, state } = view.known;
@@ -41,7 +42,11 @@ async function route({ view, peers, router }: Agent, certificates: OwnCertificat
     address,
     containers: peers.lastReport(address)?.containers ?? [],
   }));
+  const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
   await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
+  if (dockerStarts.join() === router.dockerStarts.join()) return;
+  router.dockerStarts = dockerStarts;
+  news.announce();
 }
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
@@ -106,10 +111,12 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);
-    if (members.join() !== walledOff) await applyFirewall(members);
-    walledOff = members.join();
+    await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
+    const wanted = JSON.stringify([members, await readDockerStart(), await fenceRules(members)]);
+    if (wanted !== walledOff) await applyFirewall(members);
+    walledOff = wanted;
   };
-  repeat('firewall', 5 * SECOND, wallOffMembers, memberHints);
+  repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
   serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });

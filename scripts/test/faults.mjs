@@ -5,6 +5,7 @@
  *   --short       a few of each kind, in about half a minute
  *   --only TEXT   only what has this text in its name, such as "destroy" or "POST /v2/droplets / 500"; repeatable
  *   --only cluster   instead: breaks a Swarm cluster of real nodes for 30 minutes, or twice with --short; needs root
+ *   --only drills    instead: the test files that are too long for CI (drills.mjs)
  *   --seed N      other random moments (default 1)
  *   --lanes N     how many run at once (default: one more than there are cores)
  *   --table FILE  write the result there, as Markdown
@@ -14,6 +15,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { runToEnd } from '../shared/child.mjs';
 import { ROOT } from '../shared/root.mjs';
 
 /** Resolves with {passed, failed, skipped, failures}. */
@@ -50,10 +52,12 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
     options: { short: { type: 'boolean' }, only: { ...text, multiple: true }, seed: text, lanes: text, table: text },
   });
   const [seed, lanes] = [readNumber('seed', values.seed), readNumber('lanes', values.lanes)];
-  if (values.only?.includes('cluster') && (values.only.length > 1 || values.table !== undefined)) {
-    console.error('"--only cluster" runs alone, and prints its figures. Leave out --table and any other --only.');
+  const alone = values.only?.find((word) => word === 'cluster' || word === 'drills');
+  if (alone !== undefined && (values.only.length > 1 || values.table !== undefined)) {
+    console.error(`"--only ${alone}" runs alone, and prints its figures. Leave out --table and any other --only.`);
     process.exit(2);
   }
+  if (alone === 'drills') process.exit(await runToEnd(process.execPath, ['scripts/test/test.mjs', 'drills']));
   const { failed } = await runFaults({ ...values, seed, lanes });
   process.exit(failed > 0 ? 1 : 0);
 }

@@ -4,6 +4,7 @@ import '../shared/dependencies.mjs';
 import path from 'node:path';
 import { findBrowser, NO_BROWSER } from '../serve/browser.mjs';
 import { runToEnd } from '../shared/child.mjs';
+import { isDrill } from './drills.mjs';
 import { addUp, FAILED } from './results.mjs';
 import { ROOT } from '../shared/root.mjs';
 
@@ -18,12 +19,12 @@ const QUICK_FILES = {
 const [name, json] = process.argv.slice(2);
 const { share = 'all', selection = '', lanes = 2, files } = JSON.parse(json);
 
-/** Every file is in exactly one of the shares `quick` and `rest`. A second try names its `files`. */
+/** Every file is in exactly one of the shares `quick`, `rest` and `drills`. A second try names its `files`. */
 function isWanted(file) {
   if (files !== undefined) return files.some((wanted) => file.endsWith(`/${wanted}`));
   if (share === 'all') return true;
-  const isQuick = QUICK_FILES[name]?.(file) ?? false;
-  return isQuick === (share === 'quick');
+  if (isDrill(file)) return share === 'drills';
+  return share === (QUICK_FILES[name]?.(file) ? 'quick' : 'rest');
 }
 
 /** One check that passes or fails as a whole. */

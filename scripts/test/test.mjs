@@ -2,8 +2,9 @@
 /**
  * Runs the tests and ends with the line `N passed, N failed`, whatever happens.
  *   npm test                    the extension and one whole create on the practice cloud
- *   npm run test:rest           everything else, with types, lint and format
- *   npm run test:all            both, without test:clients (Debian lacks its programs) and test:kernel (emulation is slow)
+ *   npm run test:rest           everything else that CI runs, with types, lint and format
+ *   npm test -- drills          the long drills of drills.mjs
+ *   npm run test:all            all three, without test:clients (Debian lacks its programs) and test:kernel (emulation is slow)
  *   npm run test:unit -- parse  one part; a last word selects files (tests by name in `host`)
  *   npm test -- --retry         a failed file of the slow suites runs once more, alone
  * Each part is a process of its own (part.mjs), so that none can end the others.
@@ -36,6 +37,7 @@ const APART = ['clients', 'kernel'];
 const SETS = {
   quick: ['unit', 'host', 'integration'],
   rest: PARTS.filter((name) => name !== 'unit' && !APART.includes(name)),
+  drills: ['cluster', 'integration', 'practice'],
   all: PARTS.filter((name) => !APART.includes(name)),
 };
 /** They run the bundles in dist/. */
@@ -62,7 +64,7 @@ const GROUPS = [
   ['cluster-faults'],
   ['kernel'],
 ];
-const PARTS_AT_ONCE = { quick: 2, rest: 3, all: 3 };
+const PARTS_AT_ONCE = { quick: 2, rest: 3, drills: 2, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** A part that takes longer hangs. */

@@ -32,6 +32,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   updateNodes: { title: 'Update Nodes', command: 'deis.cluster.updateNodes' },
   recoverQuorum: { title: 'Recover Quorum', command: 'deis.cluster.recoverQuorum' },
   openRouterPorts: { title: 'Open Router Ports', command: 'deis.admin.openPorts' },
+  importAccess: { title: 'Import Access', command: 'deis.cluster.importAccess' },
   logIn: { title: 'Log In as Administrator', command: 'deis.admin.logIn' },
   // The practice cloud is preselected in its first question.
   tryPractice: { title: 'Try the Practice Cloud', command: 'deis.cluster.create' },

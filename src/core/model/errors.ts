@@ -62,6 +62,7 @@ export type Remedy =
   | 'recoverQuorum'
   | 'openRouterPorts'
   | 'tryPractice'
+  | 'importAccess'
   | 'logIn';
 
 /** A command other than Resume Setup that runs steps. Running it again after a failure continues the work. */

@@ -24,6 +24,9 @@ export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
 /** A request passes three frontends at most. The rest is for copies of images, which visitors can't take away. */
 const ALL_CONNECTIONS = 3 * MOST_CONNECTIONS + 200;
 
+/** A proxy announces itself with one of these. */
+const PROXY_HEADERS = ['via', 'cdn-loop', 'cf-visitor'];
+
 const fixedPart = (address: string): string => `global
   user haproxy
   group haproxy
@@ -89,6 +92,9 @@ frontend apps
   ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
   http-request set-var(txn.app) var(txn.host),map(${HOST_MAP})
   acl https req.hdr(x-forwarded-proto) -m str https
+  # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
+  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if ${PROXY_HEADERS.map((name) => `{ req.hdr(${name}) -m found }`).join(' || ')}
+  acl https var(txn.proxyProto) -m str https
   acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
   acl plain path ${HEALTH_PATH}`;
 

@@ -110,6 +110,11 @@ describe('A running router', { timeout: 300_000 }, () => {
     await router.serve(routes, { trustedProxies, tls: tlsFor('shop.test') });
     assert.equal(await seen('192.0.2.66, 192.0.2.1, 198.51.100.1', 'https'), '192.0.2.1 https shop.test 443');
     assert.equal(await seen('192.0.2.1', 'http'), 'https://shop.test/');
+    // An untrusted proxy is spared the endless redirect, and is still not believed.
+    await router.serve(routes, { tls: tlsFor('shop.test') });
+    assert.equal(await seen('192.0.2.1', 'https'), 'https://shop.test/');
+    const headers = { 'x-forwarded-proto': 'https', 'cdn-loop': 'cloudflare' };
+    assert.equal((await router.visit('shop.test', { headers })).text, direct);
   });
 
   it('passes 32 KB of headers in both directions', async (t) => {

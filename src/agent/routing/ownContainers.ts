@@ -125,7 +125,8 @@ export class OwnContainers {
   async #removeEnded(listed: readonly ListedContainer[]): Promise<void> {
     for (const [id, time] of this.#ended) {
       if (Date.now() - time < LISTED_MS) continue;
-      if (listed.some(({ Id }) => Id === id)) await removeFromDocker(`/containers/${id}`).catch(() => undefined);
+      if (listed.some(({ Id }) => Id === id))
+        await removeFromDocker(`/containers/${id}`, { v: true }).catch(() => undefined);
       else this.#ended.delete(id);
     }
   }

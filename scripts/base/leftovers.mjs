@@ -52,7 +52,7 @@ export async function removeLeftovers(folder) {
 /** Its process id may have gone to another program since. */
 export function isRunning(name) {
   try {
-    return /scripts\/(test|bench)|lab\.mjs/.test(fs.readFileSync(`/proc/${name.slice(PREFIX.length)}/cmdline`, 'utf8'));
+    return path.basename(fs.readlinkSync(`/proc/${name.slice(PREFIX.length)}/exe`)).startsWith('node');
   } catch {
     return false;
   }

@@ -25,6 +25,7 @@ const UNIT_SHARDS = 4;
  */
 export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
   if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
+  options.hasOwnHome = kind === 'unit' || kind === 'integration';
   const isSelected = (name) => relativePath(name).includes(part) && isWanted(name);
   const tests = await findBundles(kind, isSelected);
   if (tests.length === 0) {
@@ -67,7 +68,7 @@ async function findBundles(kind, isSelected) {
 }
 
 /** Without `isLive` the output comes when the runner has ended. */
-async function runBundles(tests, { within = [], env = {}, lanes, isLive }) {
+async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnHome }) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-count-'));
   const [result, report] = [path.join(folder, 'count.json'), path.join(folder, 'report')];
   const [program, ...args] = [
@@ -85,7 +86,8 @@ async function runBundles(tests, { within = [], env = {}, lanes, isLive }) {
     `--test-reporter-destination=${result}`,
     ...tests.map(({ bundle }) => bundle),
   ];
-  const code = await runToEnd(program, args, { cwd: ROOT, env: { ...process.env, ...env } });
+  const home = hasOwnHome && { HOME: folder, USERPROFILE: folder };
+  const code = await runToEnd(program, args, { cwd: ROOT, env: { ...process.env, ...home, ...env } });
   try {
     if (!isLive) process.stdout.write(readFileSync(report));
     const counts = JSON.parse(readFileSync(result, 'utf8'));

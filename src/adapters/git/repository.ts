@@ -8,6 +8,7 @@ const MIN_VERSION = [2, 3] as const;
 export interface GitFolder {
   /** Empty for the whole repository, else `folder/in/it/`. */
   readonly prefix: string;
+  /** The last commit contains the folder. */
   readonly hasCommits: boolean;
   /** The commits can be pushed as they are: the folder is a whole repository, with its whole history. */
   readonly isWhole: boolean;
@@ -25,7 +26,7 @@ export async function checkVersion(run: GitRun): Promise<void> {
   }
 }
 
-/** Undefined if the folder is in no repository. */
+/** Undefined if the folder is in no repository, or its repository ignores all of it, as it may `dist`. */
 export async function readGitFolder(run: GitRun): Promise<GitFolder | undefined> {
   const found = await runGit(['rev-parse', '--show-prefix'], { ...run, environment: { LC_ALL: 'C' } });
   if (found.exitCode !== 0) {
@@ -33,9 +34,9 @@ export async function readGitFolder(run: GitRun): Promise<GitFolder | undefined>
     if (/not a git repository/i.test(found.stderr)) return undefined;
     throw gitFailed(found);
   }
-  const head = await runGit(['rev-parse', '--verify', '--quiet', 'HEAD^{commit}'], run);
-  const prefix = found.stdout.trim();
-  const hasCommits = head.exitCode === 0;
+  const prefix = found.stdout.replace(/\r?\n$/, '');
+  const hasCommits = (await runGit(['rev-parse', '--verify', '--quiet', `HEAD:${prefix}`], run)).exitCode === 0;
+  if (!hasCommits && prefix !== '' && (await listFiles(run)).length === 0) return undefined;
   return { prefix, hasCommits, isWhole: hasCommits && prefix === '' && !(await lacksHistory(run)) };
 }
 
@@ -48,6 +49,12 @@ async function lacksHistory(run: GitRun): Promise<boolean> {
   if (stdout.trim() === 'true') return true;
   const names = String.raw`^(extensions\.partialclone|remote\..*\.promisor)$`;
   return (await runGit(['config', '--get-regexp', names], run)).exitCode === 0;
+}
+
+/** The files of the folder that git does not ignore. */
+export async function listFiles(run: GitRun): Promise<string[]> {
+  const listed = await runGitOrThrow(['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', '.'], run);
+  return listed.stdout.split('\0').filter((name) => name !== '');
 }
 
 /** Runs a command that must succeed. @throws ClusterError invalidInput with what git says */

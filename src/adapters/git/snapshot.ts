@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
 import { checkLimits } from '../folder/folderLimits';
-import { runGitOrThrow, type GitFolder } from './repository';
+import { listFiles, runGitOrThrow, type GitFolder } from './repository';
 import type { GitRun } from './runGit';
 
 const AUTHOR = { NAME: 'Deis: Cheap Cluster', EMAIL: 'vscode@localhost' };
@@ -65,8 +65,7 @@ async function writeTree(run: GitRun, gitFolder: GitFolder | undefined): Promise
 }
 
 async function checkSize(run: GitRun): Promise<void> {
-  const listed = await runGitOrThrow(['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', '.'], run);
-  const names = listed.stdout.split('\0').filter((name) => name !== '');
+  const names = await listFiles(run);
   if (names.length === 0) {
     throw invalidInput(`${run.folder} has no files to deploy.`);
   }

@@ -133,6 +133,22 @@ describe("deploying with the user's own git", SUITE_LIMIT, () => {
     assert.deepEqual(received(), ['changed.js', 'index.js']);
   });
 
+  for (const pattern of ['dist/', 'dist/*', 'other']) {
+    it(`A folder that is not in the last commit is pushed as it is, with ${pattern} in .gitignore`, async () => {
+      git(root, 'init', folder);
+      write('.gitignore', pattern);
+      commit();
+      write('dist/web/index.js', '');
+      for (const [name, withChanges, file] of [
+        ['dist', false, 'web/index.js'],
+        ['dist/web', true, 'index.js'],
+      ] as const) {
+        assert.equal((await push(path.join(folder, name), withChanges)).code, 0);
+        assert.deepEqual(received(), [file]);
+      }
+    });
+  }
+
   for (const [kind, option] of [
     ['shallow', '--depth=1'],
     ['partial', '--filter=blob:none'],

@@ -1,5 +1,4 @@
-import type { Dirent } from 'node:fs';
-import { readdir, readFile, readlink, realpath, stat } from 'node:fs/promises';
+import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
@@ -9,6 +8,7 @@ import { findDatabases } from './databases';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { checkLimits } from './folderLimits';
 import { translateGitignore } from './gitignore';
+import { isOutside, listEntries, resolveInside, type FolderEntry } from './links';
 
 const MAX_BYTES = 1024 * 1024;
 
@@ -21,10 +21,10 @@ interface TextFile {
   readonly content: Buffer;
 }
 
-/** Follows a link. Like Docker, it takes `dockerfile` for a missing `Dockerfile`. Undefined if the folder has no such file. */
+/** Like Docker, it takes `dockerfile` for a missing `Dockerfile`. Undefined if the folder has no such file. */
 async function readTextFile(folder: string, wanted: string): Promise<TextFile | undefined> {
   for (const name of wanted === DOCKERFILE ? await listDockerfiles(folder) : [wanted]) {
-    const content = await read(path.join(folder, name));
+    const content = await read(folder, name);
     if (content !== undefined) return { name, content: withoutUtf16(content) };
   }
   return undefined;
@@ -37,23 +37,27 @@ async function listDockerfiles(folder: string): Promise<string[]> {
     .sort((a, b) => Number(b === DOCKERFILE) - Number(a === DOCKERFILE));
 }
 
-async function listNames(folder: string): Promise<string[]> {
-  const names = await readdir(folder).catch((error: unknown) => {
-    if (isMissing(error)) return [];
-    throw unreadable(folder, error);
-  });
+async function listNames(folder: string, name = '.'): Promise<string[]> {
+  const names = await resolveInside(folder, name)
+    .then((real) => readdir(real))
+    .catch((error: unknown) => {
+      if (isMissing(error)) return [];
+      throw unreadable(path.join(folder, name), error);
+    });
   return names.sort();
 }
 
-async function read(file: string): Promise<Buffer | undefined> {
+async function read(folder: string, name: string): Promise<Buffer | undefined> {
+  const file = path.join(folder, name);
   try {
-    const found = await stat(file);
+    const real = await resolveInside(folder, name);
+    const found = await stat(real);
     if (!found.isFile()) return undefined;
     if (found.size > MAX_BYTES) throw invalidInput(`${file} is larger than 1 MB.`);
-    return await readFile(file);
+    return await readFile(real);
   } catch (error) {
     if (isMissing(error)) return undefined;
-    throw ClusterError.is(error) ? error : unreadable(file, error);
+    throw unreadable(file, error);
   }
 }
 
@@ -73,7 +77,8 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     readText: (folder, name) => readText(folder, nameOf(name)),
     locate: (folder, name) => locate(folder, nameOf(name)),
     pack: (folder, signal) => pack(folder, dockerfile, signal),
-    list: (folder, name) => listNames(path.join(folder, name)),
+    list: listNames,
+    convertLineEnds,
     translateGitignore: (folder) => translateGitignore(folder, readText),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);
@@ -87,6 +92,17 @@ export const folderReader = createReader();
 
 async function readText(folder: string, name: string): Promise<string | undefined> {
   return (await readTextFile(folder, name))?.content.toString();
+}
+
+async function convertLineEnds(folder: string, name: string): Promise<void> {
+  try {
+    const file = await resolveInside(folder, name);
+    // latin1 keeps all other bytes as they are.
+    await writeFile(file, (await readFile(file, 'latin1')).replaceAll('\r\n', '\n'), 'latin1');
+  } catch (error) {
+    if (ClusterError.is(error)) throw error;
+    throw invalidInput(`Can't change ${name} (${codeOf(error)}). Check that it exists, and its permissions.`);
+  }
 }
 
 async function locate(folder: string, name: string): Promise<string | undefined> {
@@ -141,12 +157,12 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
       const file = path.join(folder, name);
       if (!verdict.isIgnored) {
         // Sockets and pipes have no content to send.
-        if (found.isDirectory()) entries.push({ name, type: 'directory', file });
-        else if (found.isFile()) entries.push({ name, type: 'file', file });
-        else if (found.isSymbolicLink())
+        if (found.type.isDirectory()) entries.push({ name, type: 'directory', file });
+        else if (found.type.isFile()) entries.push({ name, type: 'file', file });
+        else if (found.type.isSymbolicLink())
           entries.push({ name, type: 'symlink', file, target: await readTarget(folder, name) });
       }
-      if (found.isDirectory() && verdict.maySendBelow()) await add(name, verdict);
+      if (found.type.isDirectory() && verdict.maySendBelow()) await add(name, verdict);
     }
   }
 
@@ -174,9 +190,9 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
   };
 }
 
-async function list(folder: string): Promise<Dirent[]> {
+async function list(folder: string): Promise<FolderEntry[]> {
   try {
-    return (await readdir(folder, { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
+    return (await listEntries(folder)).sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch (error) {
     throw unreadable(folder, error);
   }
@@ -184,7 +200,9 @@ async function list(folder: string): Promise<Dirent[]> {
 
 /** @throws ClusterError invalidInput if the link leaves the folder: on the node, its target would be another file or none */
 async function readTarget(folder: string, name: string): Promise<string> {
-  const target = await readlink(path.join(folder, name));
+  const target = await readlink(path.join(folder, name)).catch((error: unknown) => {
+    throw unreadable(path.join(folder, name), error);
+  });
   const parent = path.resolve(folder, path.dirname(name));
   const linked = path.resolve(parent, target);
   if (isOutside(path.relative(folder, linked))) {
@@ -197,12 +215,12 @@ async function readTarget(folder: string, name: string): Promise<string> {
   return relative.replaceAll(path.sep, '/');
 }
 
-const isOutside = (relative: string): boolean => path.isAbsolute(relative) || relative.split(path.sep)[0] === '..';
-
 const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : '');
 const isMissing = (error: unknown): boolean => ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
 
 const unreadable = (file: string, error: unknown): ClusterError =>
-  invalidInput(
-    `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
-  );
+  ClusterError.is(error)
+    ? error
+    : invalidInput(
+        `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
+      );

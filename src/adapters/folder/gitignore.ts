@@ -2,13 +2,12 @@
  * Translates .gitignore files into lines of a .dockerignore. Docker can't say all that git can: it has no pattern for folders only, and
  * its exceptions reach into excluded folders. So the result is compared with the files that exist, and corrected by name.
  */
-import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
 import type { FolderReader, GitIgnored } from '../../core/ports/deployTools';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { compilePattern } from './ignorePattern';
+import { findRepository, listEntries } from './links';
 
 const MAX_ENTRIES = 200_000;
 const MAX_LINE = 400;
@@ -66,15 +65,8 @@ function parseGitignore(text: string, base: string): Rule[] {
 const findRule = (rules: readonly Rule[], name: string, isFolder: boolean): Rule | undefined =>
   rules.findLast((rule) => (isFolder || !rule.isForFolders) && rule.matches(name));
 
-/** The folder itself if it is in no repository. */
-function findTop(folder: string): string {
-  for (let top = folder; top !== path.dirname(top); top = path.dirname(top))
-    if (existsSync(path.join(top, '.git'))) return top;
-  return folder;
-}
-
 export async function translateGitignore(folder: string, readText: FolderReader['readText']): Promise<GitIgnored> {
-  const top = findTop(path.resolve(folder));
+  const top = findRepository(path.resolve(folder)) ?? path.resolve(folder);
   const readRules = async (base: string): Promise<Rule[]> =>
     parseGitignore((await readText(top, `${base}.gitignore`)) ?? '', base);
   let prefix = '';
@@ -92,7 +84,7 @@ export async function translateGitignore(folder: string, readText: FolderReader[
   let count = 0;
   async function walk(base: string, inherited: readonly Rule[]): Promise<Entry[]> {
     // The deploy reports a folder that can't be read.
-    const found = await readdir(path.join(top, base), { withFileTypes: true }).catch(() => []);
+    const found = await listEntries(path.join(top, base)).catch(() => []);
     if ((count += found.length) > MAX_ENTRIES)
       throw invalidInput(`${folder} has more than ${MAX_ENTRIES} files and folders. Choose the folder of one app.`);
     const own = found.some(({ name }) => name === '.gitignore') ? await readRules(base) : [];
@@ -100,7 +92,7 @@ export async function translateGitignore(folder: string, readText: FolderReader[
     const rules = [...inherited, ...own];
     const entries: Entry[] = [];
     for (const one of found.filter(({ name }) => name !== '.git' && name !== 'node_modules')) {
-      const [name, isFolder] = [base + one.name, one.isDirectory()];
+      const [name, isFolder] = [base + one.name, one.type.isDirectory()];
       const rule = findRule(rules, name, isFolder);
       const isIgnored = rule?.isException === false;
       if (isIgnored) names.push(name.slice(prefix.length));

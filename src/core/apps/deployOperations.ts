@@ -5,13 +5,14 @@ import { readDomain } from '../nodes/readDomain';
 import type { PlatformRun } from '../ports/platform';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/deployer';
-import type { GitState } from '../ports/deployTools';
+import type { FolderReader, GitState } from '../ports/deployTools';
 import { localAddressOf, publicAddressOf } from './appAddresses';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
 import { findContext, fromContext, type NeededContext } from './buildContext';
 import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
+import { describeWindowsScripts, findWindowsScripts, type WindowsScripts } from './windowsScripts';
 
 export interface Deployed extends Released {
   readonly app: string;
@@ -37,6 +38,7 @@ export interface DeployOperations {
   readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined>;
   /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
   findContext(folder: string, name?: string, known?: string): Promise<NeededContext | undefined>;
+  convertLineEnds(scripts: WindowsScripts): Promise<void>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
@@ -55,7 +57,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       const run = await jobs.open(clusterId, signal);
       return await run.platform.deployer.canPush?.(run);
     },
-    hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile')) !== undefined,
+    // One that can't be read is reported when the user chooses its folder.
+    hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile').catch(() => '')) !== undefined,
     locateDockerfile: (folder, name) => tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
     explainNoDraft: (folder) => explainNoDraft(tools.folders, folder),
     draftDockerfiles: (folder) => draftDockerfiles(tools.folders, folder),
@@ -64,6 +67,9 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
     findContext: (folder, name, known) => findContext(tools.folders.withDockerfile(name), folder, known),
+    async convertLineEnds({ folder, names }) {
+      for (const name of names) await tools.folders.convertLineEnds(folder, name);
+    },
     readGit: (folder, signal) => tools.git.read(folder, signal),
     async deploy(clusterId, app, given, context) {
       const key = `${clusterId}/${app}`;
@@ -81,7 +87,10 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const source = await fromContext(tools.folders, given);
           const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
           const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
-          const deployed = await findAnswer(run, app, await deployer.deploy(run, deploy), context);
+          const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
+            throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;
+          });
+          const deployed = await findAnswer(run, app, released, context);
           parts.changed();
           return deployed;
         });
@@ -90,6 +99,25 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       }
     },
   };
+}
+
+/** Makes a `DeployFailure` of an error of the build or the processes. The error keeps its class and its line. */
+async function withWindowsScripts(
+  error: unknown,
+  folders: FolderReader,
+  folder: string,
+  signal: AbortSignal,
+): Promise<unknown> {
+  if (!ClusterError.is(error, 'buildFailed', 'unitFailed', 'commandFailed')) return error;
+  // These have a known cause.
+  if (error.remedy !== undefined || 'needsDebian' in error) return error;
+  const sent = (await folders.pack(folder, signal).catch(() => undefined))?.names ?? [];
+  const names = await findWindowsScripts(folders, folder, sent);
+  if (names.length === 0) return error;
+  const cause = describeWindowsScripts(names);
+  // A build may have failed before it came to the script.
+  const message = error.code === 'buildFailed' ? `${error.message} ${cause}` : `${cause} ${error.message}`;
+  return Object.assign(error, { message, windowsScripts: { folder, names } });
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */

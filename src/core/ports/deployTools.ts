@@ -23,7 +23,7 @@ export interface GitIgnored {
 }
 
 export interface FolderReader {
-  /** Undefined if the folder has no such file. */
+  /** Undefined if the folder has no such file. @throws ClusterError invalidInput if a link leads out of the folder */
   readText(folder: string, name: string): Promise<string | undefined>;
   /** The path of the file that `readText` reads. */
   locate(folder: string, name: string): Promise<string | undefined>;
@@ -34,6 +34,8 @@ export interface FolderReader {
   pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
   /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
   list(folder: string, name: string): Promise<string[]>;
+  /** Changes a file's line ends from CRLF to LF. */
+  convertLineEnds(folder: string, name: string): Promise<void>;
   translateGitignore(folder: string): Promise<GitIgnored>;
   /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
   selectSent(folder: string, names: readonly string[]): Promise<string[]>;
@@ -43,7 +45,7 @@ export interface FolderReader {
 
 /** What `git push` would send from a folder. */
 export interface GitState {
-  /** False: the folder is in no repository, or the repository has no commit yet. All files are pushed then. */
+  /** False: the folder is in no repository, or has not been committed. All files are pushed then. */
   readonly hasCommits: boolean;
   /** Paths with changes that are not committed. */
   readonly changes: readonly string[];

@@ -10,6 +10,8 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
+import fs from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
@@ -152,6 +154,58 @@ describe('the archive of a folder', () => {
     symlinkSync('../Dockerfile', path.join(app, 'dockerfile'));
     assert.equal((await folderReader.pack(app, signal)).files, 1);
     assert.equal(await folderReader.locate(app, 'Dockerfile'), realpathSync(path.join(folder, 'Dockerfile')));
+  });
+
+  for (const name of [
+    '.dockerignore',
+    'Dockerfile.dockerignore',
+    'Dockerfile',
+    'Procfile',
+    'package.json',
+    '.env',
+    '.gitignore',
+  ]) {
+    it(`${name} is not read through a link that leaves the folder`, async () => {
+      const app = path.join(folder, 'app');
+      for (const file of ['key', `other/${name}`, 'app/.git/config']) write(file, 'secret');
+      symlinkSync('..', path.join(app, 'up'));
+      for (const target of ['../key', 'up/key', `../other/${name}`, '../Dockerfile', '.git/config']) {
+        symlinkSync(target, path.join(app, name));
+        await assert.rejects(folderReader.readText(app, name), /leads (out of the folder|into \.git)/, target);
+        if (/docker/i.test(name))
+          await assert.rejects(folderReader.pack(app, signal), { message: new RegExp(`^The link ${name} `) });
+        rmSync(path.join(app, name));
+      }
+      await assert.rejects(folderReader.readText(app, `up/other/${name}`), /leads out of the folder/);
+      await assert.rejects(folderReader.list(app, 'up'), /leads out of the folder/);
+    });
+  }
+
+  it('The apps of a repository may share a Dockerfile and a .dockerignore, and no other file', async () => {
+    for (const file of ['.git/config', '.dockerignore', '.env', 'apps/web/index.js']) write(file, '');
+    const app = path.join(folder, 'apps/web');
+    for (const name of ['Dockerfile', '.dockerignore']) symlinkSync(`../../${name}`, path.join(app, name));
+    assert.equal((await folderReader.pack(app, signal)).files, 3);
+    symlinkSync('../../.env', path.join(app, 'Dockerfile.dockerignore'));
+    await assert.rejects(folderReader.pack(app, signal), /leads out of the folder/);
+  });
+
+  it('Files and folders in OneDrive, which Windows lists as links, are sent as what they are', async (t) => {
+    write('src/app.js', 'code');
+    write('src/.gitignore', 'app.js');
+    const { readdir } = fs;
+    const asLink = { isFile: () => false, isDirectory: () => false, isSymbolicLink: () => true };
+    t.mock.method(fs, 'readdir', async (name: string, options?: object) =>
+      (await readdir(name)).map((each) => (options === undefined ? each : { name: each, ...asLink })),
+    );
+    syncBuiltinESMExports();
+    try {
+      assert.equal((await unpack()).get('src/app.js')?.text, 'code');
+      assert.deepEqual((await folderReader.translateGitignore(folder)).names, ['src/app.js']);
+    } finally {
+      t.mock.restoreAll();
+      syncBuiltinESMExports();
+    }
   });
 
   it('Files are counted, not folders, and the folder with the most files is named', async () => {

@@ -7,6 +7,7 @@ import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { packFolder } from '../../../src/agent/images/packFolder';
 import type { NodeStatus } from '../../../src/agent/protocol';
 import { findContext, fromContext } from '../../../src/core/apps/buildContext';
+import { findWindowsScripts } from '../../../src/core/apps/windowsScripts';
 import { checkBuilder } from '../../../src/platforms/swarm/apps/buildValues';
 
 type Files = Record<string, string | Buffer>;
@@ -34,6 +35,31 @@ describe('A folder that is deployed', () => {
       ...(await packFolder(reader, { folder, dockerfile, place }, signal, (text) => warnings.push(text))),
     };
   }
+
+  it('has the scripts named that fail because of Windows line ends', async () => {
+    const scripts = {
+      'start.sh': '#!/bin/sh\r\nhttpd\r\n',
+      'outer.sh': '#!/bin/sh\nexec bin/entry\n',
+      'bin/entry': '#!/usr/bin/env bash\r\n',
+      'manage.py': '#!/usr/bin/env python\r\n',
+    };
+    const find = (Dockerfile: string, more = {}) => {
+      const files = { ...scripts, Dockerfile, ...more };
+      return findWindowsScripts(folderReader, write(files), Object.keys(files));
+    };
+    for (const line of ['CMD ["./start.sh"]', 'RUN sh start.sh\r\n', 'COPY start.sh /run'])
+      assert.deepEqual(await find(line), ['start.sh'], line);
+    assert.deepEqual(await find('ENTRYPOINT ["/app/outer.sh"]'), ['bin/entry']);
+    assert.deepEqual(await find('', { Procfile: 'release: ./manage.py migrate' }), ['manage.py']);
+    assert.deepEqual(await find('', { 'package.json': '{"scripts":{"start":"./start.sh"}}' }), ['start.sh']);
+    for (const line of [
+      'CMD ["python", "./manage.py"]',
+      '# start.sh',
+      'RUN dos2unix start.sh',
+      "RUN sed -i 's/\\r$//' start.sh",
+    ])
+      assert.deepEqual(await find(line), [], line);
+  });
 
   it('gives the public values of its ignored .env files, and nothing else of them', async () => {
     const { publicValues, packed, warnings } = await pack({

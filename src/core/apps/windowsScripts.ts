@@ -1,0 +1,65 @@
+/** Git on Windows checks scripts out with CRLF line ends. Linux then looks for `/bin/sh\r`, and only says "No such file or directory". */
+import path from 'node:path';
+import type { ClusterError } from '../model/errors';
+import { joinNames } from '../model/joinNames';
+import type { FolderReader } from '../ports/deployTools';
+
+export interface WindowsScripts {
+  readonly folder: string;
+  readonly names: readonly string[];
+}
+
+/** A failed deploy, with the scripts that may have caused it. */
+export type DeployFailure = ClusterError & { readonly windowsScripts?: WindowsScripts };
+
+const MAX_READ = 200;
+const WORD = /[\p{L}\w./-]+/gu;
+/** A word in the place of a command's program. */
+const PROGRAM = /(?:^|[;&|:]|--|\b(?:RUN|CMD|ENTRYPOINT|exec)\b)[ \t["',]{0,40}([\p{L}\w.-]{0,200}\/[\p{L}\w./-]+)/gimu;
+
+/** The scripts with CRLF that the Dockerfile, the Procfile or package.json uses, also through other scripts. `sent` are the archive's names. */
+export async function findWindowsScripts(
+  folders: FolderReader,
+  folder: string,
+  sent: readonly string[],
+): Promise<string[]> {
+  const read = async (name: string): Promise<string> => (await folders.readText(folder, name).catch(() => '')) ?? '';
+  const dockerfile = await read('Dockerfile');
+  // The build converts them itself.
+  if (/dos2unix|\b(?:sed|tr) .{0,40}\\r/.test(dockerfile)) return [];
+
+  const [mentioned, executed] = [new Set(['Procfile', 'package.json']), new Set<string>()];
+  function noteCommands(text: string): void {
+    const commands = text.replaceAll(/^[ \t]*#.*/gm, '');
+    for (const [word] of commands.matchAll(WORD)) mentioned.add(path.posix.basename(word));
+    for (const [, word = ''] of commands.matchAll(PROGRAM)) executed.add(path.posix.basename(word));
+  }
+  noteCommands(dockerfile);
+
+  const own = sent.filter((name) => !/(?:^|\/)(?:node_modules|site-packages|vendor)\//.test(name));
+  const texts = new Map<string, string>();
+  while (texts.size < MAX_READ) {
+    const name = own.find((each) => !texts.has(each) && mentioned.has(path.posix.basename(each)));
+    if (name === undefined) break;
+    const text = await read(name);
+    texts.set(name, text);
+    if (name.endsWith('package.json')) noteCommands(npmScripts(text));
+    else if (name.endsWith('Procfile') || isShellScript(name, text)) noteCommands(text);
+  }
+  // Python, Node and Ruby accept CRLF, so their scripts fail only when they are started through their first line.
+  const fails = (name: string, text: string): boolean =>
+    isShellScript(name, text)
+      ? text.includes('\r\n')
+      : /^#!.*\r\n/.test(text) && executed.has(path.posix.basename(name));
+  return [...texts].flatMap(([name, text]) => (fails(name, text) ? name : []));
+}
+
+const npmScripts = (packageJson: string): string =>
+  (packageJson.match(/"(?:pre|post|)(?:start|build|install)[\w:]*"\s*:.*/g) ?? []).join('\n');
+
+/** A script that has binary data after it, such as an installer, must not be converted. */
+const isShellScript = (name: string, text: string): boolean =>
+  !/[\0\uFFFD]{2}/.test(text) && (name.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|a|z|)sh\b/.test(text));
+
+export const describeWindowsScripts = (names: readonly string[]): string =>
+  `${joinNames(names, 3)} ${names.length === 1 ? 'has' : 'have'} Windows line ends (CRLF), with which a script can't run on Linux. Convert them to LF.`;

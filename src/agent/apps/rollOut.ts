@@ -2,7 +2,7 @@ import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
-import { AgentError } from '../errors';
+import { AgentError, hasCode } from '../errors';
 import type { Job } from '../job';
 import type { LogLine } from '../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
@@ -13,6 +13,8 @@ import { applyServices, listTasks, serviceTargets, type Task } from './services'
 const LAST_LINES = 30;
 /** More processes than these lack their port only by a lasting fault. */
 const MOST_REPLACED = 10;
+/** A list that takes longer has waited for a leader. */
+const ELECTION_MS = 5 * SECOND;
 
 export const tasksOf = (app: AppRecord): Promise<Task[]> => {
   const service = serviceTargets(app).map(({ name }) => name);
@@ -22,34 +24,54 @@ export const tasksOf = (app: AppRecord): Promise<Task[]> => {
 const belongsTo = (task: Task, { type, generation }: ServiceTarget): boolean =>
   task.type === type && task.generation === generation;
 
-/** A node that has yet to copy the image, or whose disk has just run full, is no fault of the release. */
-const hasFailed = ({ state, error }: Task): boolean =>
-  ['failed', 'complete', 'rejected'].includes(state) && !/No such image|no space left on device/i.test(error);
+const hasEnded = ({ state }: Task): boolean => ['failed', 'complete', 'rejected'].includes(state);
 
 const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
   view.known.members.find(({ id }) => id === nodeId)?.address;
 
-/**
- * Gives the tasks whose node has not been away since they were made. Call it with each list. A node that returns from a loss of
- * power reports its tasks as failed with exit code 255, and Swarm replaces them.
- */
-function watchNodes(agent: Agent): (tasks: readonly Task[]) => Task[] {
+/** Returns a function that finds a task that ended through the release's fault. Call it with each list. Swarm replaces the other tasks. */
+function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly Task[]) => Promise<Task | undefined> {
   const madeAfter = new Map<string, number>();
-  let listedAt = now();
-  return (tasks) => {
+  const excused = new Set(earlier.filter(hasEnded).map(({ id }) => id));
+  let [listedAt, replaced] = [now(), 0];
+
+  async function isClusterFault(task: Task): Promise<boolean> {
+    // The node has yet to copy the image, or its disk has just run full.
+    if (/No such image|no space left on device/i.test(task.error)) return true;
+    const address = addressOf(agent, task);
+    if (address === undefined) return false;
+    // A node that returns from a loss of power reports its tasks as failed with exit code 255.
+    if (agent.peers.wasAwaySince(address, madeAfter.get(task.id) ?? listedAt)) return true;
+    // A process that was made during an election may lack its port, and its node then ends it.
+    return (
+      ++replaced <= MOST_REPLACED && (await readProgress(address, ''))?.replaced?.includes(task.containerId) === true
+    );
+  }
+
+  return async (tasks) => {
     for (const { id } of tasks) if (!madeAfter.has(id)) madeAfter.set(id, listedAt);
     listedAt = now();
-    return tasks.filter(
-      (task) => !agent.peers.wasAwaySince(addressOf(agent, task) ?? '', madeAfter.get(task.id) ?? listedAt),
-    );
+    for (const task of tasks.filter((each) => hasEnded(each) && !excused.has(each.id))) {
+      if (!(await isClusterFault(task))) return task;
+      excused.add(task.id);
+    }
+    return undefined;
   };
 }
 
-/** A process that was made during an election may lack its port. Its node then ends it, and Swarm starts another. */
-async function wasReplaced(agent: Agent, task: Task): Promise<boolean> {
-  const address = addressOf(agent, task);
-  return address !== undefined && (await readProgress(address, ''))?.replaced?.includes(task.containerId) === true;
+/** Swarm lists a healthy task as starting until its node reaches a leader again, so the node itself has to confirm that state. */
+function isStarting(agent: Agent, task: Task): boolean {
+  const address = addressOf(agent, task) ?? '';
+  const own = agent.peers.lastReport(address)?.containers.find(({ id }) => id === task.containerId);
+  return task.isWanted && task.state === 'starting' && agent.peers.answers(address) && own?.state === 'starting';
 }
+
+/** The services of an app may be missing. */
+const earlierTasks = (old: AppRecord): Promise<Task[]> =>
+  tasksOf(old).catch((error: unknown) => {
+    if (hasCode(error, 'noQuorum')) throw error;
+    return [];
+  });
 
 /** How many of the wanted processes run, and whether nothing else does. */
 export function countReady(targets: readonly ServiceTarget[], tasks: readonly Task[]) {
@@ -93,10 +115,6 @@ export async function rollOut(
       !before.some((was) => was.name === name && was.generation === generation && was.count >= count),
   );
   const apply = () => patiently(() => checkLock().then(() => applyServices(app, data)), signal);
-  // Tasks that have failed before, or by no fault of the release.
-  const excused = new Set(
-    (await patiently(() => tasksOf(old).catch(() => []), signal)).filter(hasFailed).map(({ id }) => id),
-  );
   const unhealthy = async (reason: string, task?: Task, checkOutput: LogLine[] = []): Promise<AgentError> => {
     const lines =
       task === undefined || task.containerId === ''
@@ -111,25 +129,20 @@ export async function rollOut(
     );
   };
 
-  const undisturbed = watchNodes(agent);
+  const findFailure = watchFailures(agent, await patiently(() => earlierTasks(old), signal));
   await apply();
   const starting = new Durations();
-  let [shown, changedAt, busyAt, replaced] = [-1, now(), now(), 0];
+  let [shown, changedAt, busyAt] = [-1, now(), now()];
   while (targets.length > 0) {
+    const askedAt = now();
     const tasks = await patiently(() => tasksOf(app), signal);
-    const fresh = tasks.filter((task) => !excused.has(task.id) && targets.some((target) => belongsTo(task, target)));
-    const failed = undisturbed(fresh).find(hasFailed);
-    if (failed !== undefined) {
-      if (++replaced > MOST_REPLACED || !(await wasReplaced(agent, failed)))
-        throw await unhealthy(explainEnd(failed), failed);
-      excused.add(failed.id);
-      continue;
-    }
+    // The wait for a leader does not count against the release.
+    if (now() - askedAt > ELECTION_MS) changedAt += now() - askedAt;
+    const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));
+    const failed = await findFailure(fresh);
+    if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
 
-    // The task of a dead node is listed as starting until the leader has noticed.
-    const ids = fresh
-      .filter((task) => task.isWanted && task.state === 'starting' && agent.peers.answers(addressOf(agent, task) ?? ''))
-      .map(({ id }) => id);
+    const ids = fresh.filter((task) => isStarting(agent, task)).map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
     const slow = fresh.find(({ id, type }) => id === slowId && type === 'web');
     if (slow !== undefined && data.build !== undefined) {

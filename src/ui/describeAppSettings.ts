@@ -51,6 +51,12 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       description: primaryDomain ?? 'none',
       detail: "The app's other domains redirect to this one.",
     },
+    {
+      name: 'refuseStalePushes',
+      label: 'Refuse stale pushes',
+      description: onOrOff(settings.refuseStalePushes),
+      detail: 'A git push that lacks the last pushed commit needs -o force.',
+    },
   ];
   return all.map((each) => ({
     ...each,

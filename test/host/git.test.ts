@@ -32,6 +32,12 @@ describe('The commands for git push', () => {
   const operator = partOf<Operator>({
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
+    apps: partOf<Operator['apps']>({
+      setSettings: (_, app, settings) =>
+        app === 'old'
+          ? Promise.reject(new Error('Run Update Nodes.'))
+          : Promise.resolve(void done.push(JSON.stringify(settings))),
+    }),
     git: partOf<Operator['git']>({
       keysOf: () => [KEY],
       ownKeys: partOf<Operator['git']['ownKeys']>({
@@ -83,9 +89,16 @@ describe('The commands for git push', () => {
     assert.match(await answering([], () => addGitRemote(services, onApp())), /The remote deis exists[^]*leads to old/);
     assert.deepEqual(done, []);
     const shown = await answering(['Use Another Name', 'staging'], () => addGitRemote(services, onApp()));
-    assert.deepEqual(done, ['staging shop SHA256:ann']);
-    assert.match(shown, /git push staging main/);
+    assert.deepEqual(done, ['staging shop SHA256:ann', '{"refuseStalePushes":true}']);
+    assert.match(shown, /git push staging main.*is now refused unless it has "-o force"/);
     assert.match(hints.join(), /replace any app, and so read that app's configuration/);
+  });
+
+  it('Add Git Remote works with older agents, and says that stale pushes are not refused', async () => {
+    const shown = await answering(['Replace'], () =>
+      addGitRemote(services, readCall(appTarget(cluster, { name: 'old' }))),
+    );
+    assert.match(shown, /The remote is set.*A stale branch can replace.*Run Update Nodes/);
   });
 
   it('A program must confirm a key, name one that exists, and ask for a remote to be replaced', async () => {

@@ -9,20 +9,28 @@ import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
 import type { Input, Result } from '../protocol';
 import { changeApp, type Change } from './change';
+import { forAllAgents } from './healthOfRelease';
 import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
 
 type Released = Promise<Result<'deployArchive'>>;
+
+interface PushedCommit {
+  readonly commit: string;
+  /** Runs once the app is locked, so that no other push can come between. Throws to refuse the push. */
+  readonly check: (app: AppRecord) => void;
+}
 
 /** `make` leaves the image under `stagedName(id)`. */
 function deploy(
   agent: Agent,
   job: Job,
-  input: Input<'deployArchive'>,
+  { push, ...input }: Input<'deployArchive'> & { readonly push?: PushedCommit | undefined },
   make: (change: Change) => Promise<Source>,
 ): Released {
   return changeApp(agent, job, { ...input, what: 'deploy' }, async (change) => {
     const { id, old, edit } = change;
     const warn = (text: string): void => job.send({ event: 'warning', text });
+    push?.check(old);
     try {
       await agent.builder.makeRoom();
       checkRoom(agent, 0);
@@ -38,8 +46,8 @@ function deploy(
       await agent.images.add(stagedName(id), tag, claim, job.signal);
       await waitForCopies(agent, job, old.name, tag);
 
-      const data = { config: change.data.config, build };
-      const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data);
+      const data = forAllAgents(agent, job, { config: change.data.config, build });
+      const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data, push?.commit);
       warnOfTypes(old.scale, app.scale).forEach(warn);
       return { app, data };
     } finally {
@@ -49,8 +57,8 @@ function deploy(
   });
 }
 
-export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>): Released =>
-  deploy(agent, job, input, ({ id, old, data: { config } }) =>
+export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>, push?: PushedCommit): Released =>
+  deploy(agent, job, { ...input, push }, ({ id, old, data: { config } }) =>
     agent.builder.build(job, id, input, {
       config,
       listed: settingsOf(old).buildValues,

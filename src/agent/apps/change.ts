@@ -18,8 +18,9 @@ import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Job } from '../job';
 import { waitForRouters } from '../routing/waitForRouters';
+import { LIMITS } from '../rules';
 import { log, now, SECOND, sleep } from '../system/timing';
-import { forAllAgents, withCheckHost } from './healthOfRelease';
+import { withCheckHost } from './healthOfRelease';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
@@ -48,16 +49,24 @@ const lockLost = (app: string): AgentError =>
     `This node lost touch with the cluster, which has undone the change of ${app}. Try again.`,
   );
 
-async function lock(name: string, change: NonNullable<AppRecord['change']>, signal: AbortSignal): Promise<AppRecord> {
+function describeBusy({ view }: Agent, { name, change }: AppRecord): string {
+  const busy = `Another change of ${name} is under way (${change?.job ?? ''}).`;
+  if (change?.container === undefined) return `${busy} Try again when it has ended.`;
+  const node = view.known.members.find(({ address }) => address === change.node)?.hostname ?? change.node;
+  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has ended. If it hangs, run "sudo docker kill ${change.container}" on ${node}.`;
+}
+
+async function lock(
+  agent: Agent,
+  name: string,
+  change: NonNullable<AppRecord['change']>,
+  signal: AbortSignal,
+): Promise<AppRecord> {
   const end = now() + LOCK_WAIT_MS;
   for (;;) {
     const app = await updateApp(name, (record) => (record.change === undefined ? { ...record, change } : record));
     if (app.change?.id === change.id) return app;
-    if (now() > end)
-      throw new AgentError(
-        'busy',
-        `Another change of ${name} is under way (${app.change?.job ?? ''}). Try again when it has ended.`,
-      );
+    if (now() > end) throw new AgentError('busy', describeBusy(agent, app));
     await sleep(250, signal);
   }
 }
@@ -72,7 +81,7 @@ export async function withLock<T>(
   agent.changes.add(id);
   agent.news.announce();
   try {
-    const old = await lock(app, { id, node: agent.address, job: what }, signal);
+    const old = await lock(agent, app, { id, node: agent.address, job: what }, signal);
     try {
       return await work(id, old);
     } finally {
@@ -107,11 +116,13 @@ export async function changeApp(
     if (wanted === undefined) return old;
 
     const app = withCheckHost(agent.view.known.state, old, wanted.app);
-    const data = what === 'deploy' ? forAllAgents(agent, job, wanted.data) : wanted.data;
+    const { data } = wanted;
     const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
-      await runReleaseCommand(job, data);
+      await runReleaseCommand(job, data, (container) =>
+        edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+      );
       await patiently(() => storeRelease(name, id, data), job.signal);
     }
     try {

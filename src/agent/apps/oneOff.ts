@@ -12,9 +12,10 @@ import { imageName } from '../images/registry';
 import { outputTo, type Job } from '../job';
 import { LIMITS } from '../rules';
 import { runProgram } from '../system/program';
-import { MINUTE, SECOND, within } from '../system/timing';
+import { log, MINUTE, SECOND, within } from '../system/timing';
 import { BUSYBOX_MOUNT, environment, shellCommand } from './serviceSpec';
 
+const STALLED_MS = 5 * SECOND;
 const KILLED = 137;
 const describeEnd = (code: number): string =>
   `ended with exit code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
@@ -51,38 +52,75 @@ async function withContainer<T>(
 
 const currentRelease = async (app: string): Promise<ReleaseData> => readRelease((await readApp(app)).releases[0]);
 
-function runAttached(
-  job: Job,
-  data: ReleaseData,
-  command: string,
-  signal: AbortSignal,
-  onLine: (text: string) => void,
-) {
+function runAttached(id: string, job: Job, onLine: (text: string) => void): Promise<number> {
   const paced = (text: string): Promise<void> => {
     onLine(text);
     return job.drained();
   };
-  return withContainer(data, command, false, (id) =>
-    runProgram(['docker', 'start', '--attach', id], { signal, onLine: paced }),
-  );
+  return runProgram(['docker', 'start', '--attach', id], { signal: job.signal, onLine: paced });
 }
 
 export async function runCommand(job: Job, app: string, command: string): Promise<{ exitCode: number }> {
-  return { exitCode: await runAttached(job, await currentRelease(app), command, job.signal, outputTo(job).onLine) };
+  const data = await currentRelease(app);
+  return { exitCode: await withContainer(data, command, false, (id) => runAttached(id, job, outputTo(job).onLine)) };
 }
 
-/** Runs the Procfile's `release`, if there is one. */
-export async function runReleaseCommand(job: Job, data: ReleaseData): Promise<void> {
+/** A job that its client can neither cancel nor block. A dead connection may stay open for minutes, so output is dropped while it is not read. */
+function detach(job: Job): Job {
+  let isStalled = false;
+  return {
+    ...job,
+    signal: new AbortController().signal,
+    send(event) {
+      if (!isStalled) job.send(event);
+    },
+    async drained() {
+      if (isStalled) return;
+      await new Promise<void>((resolve) => {
+        const goOn = (stalled: boolean): void => {
+          clearTimeout(timer);
+          isStalled = stalled;
+          resolve();
+        };
+        const timer = setTimeout(() => goOn(true), STALLED_MS);
+        void job.drained().then(() => goOn(false));
+      });
+    },
+  };
+}
+
+/**
+ * Runs the Procfile's `release`, if there is one. A migration that is killed halfway can damage the database, so a cancelled job ends
+ * only after the command. `noteContainer` gets its container's id before the start, and undefined after a success.
+ */
+export async function runReleaseCommand(
+  job: Job,
+  data: ReleaseData,
+  noteContainer: (id: string | undefined) => Promise<unknown>,
+): Promise<void> {
   const command = data.build?.releaseCommand;
   if (command === undefined) return;
   job.send({ event: 'step', step: 'releaseCommand', text: 'Running the release command' });
-  const { last, onLine } = outputTo(job);
+  job.send({
+    event: 'output',
+    text: 'The release command runs to its end, even if you cancel or lose the connection.',
+  });
+  const detached = detach(job);
+  const { last, onLine } = outputTo(detached);
   const failed = (how: string) =>
     new AgentError('releaseCommandFailed', `The release command ${how}. Nothing was released.`, last);
   const minutes = LIMITS.releaseCommandMinutes;
-  const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: job.signal };
-  const code = await within(limit, (signal) => runAttached(job, data, command, signal, onLine));
+  const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: detached.signal };
+  const code = await withContainer(data, command, false, async (id) => {
+    await noteContainer(id.slice(0, 12));
+    job.signal.throwIfAborted();
+    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine));
+  });
+  if (job.signal.aborted)
+    log(`A release command ${describeEnd(code)} after its client had left. Nothing was released.`);
   if (code !== 0) throw failed(describeEnd(code));
+  job.signal.throwIfAborted();
+  await noteContainer(undefined);
 }
 
 /** Runs in the process that has the terminal, not in the agent's service. */

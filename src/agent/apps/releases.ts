@@ -7,6 +7,7 @@ import { imageCheck } from '../health/checkSpec';
 import type { Source } from '../images/builder';
 import { tagOf } from '../images/registry';
 import { configValueProblem, DEFAULT_PORT, FIRST_WEB_PROCESSES, LIMITS } from '../rules';
+import { lastPushOf, pushOfImage } from './pushedCommits';
 
 function findPort({ Config }: Image, exposedPort: number | undefined): number | undefined {
   const named = Config.Env.find((entry) => entry.startsWith('PORT='))?.slice('PORT='.length);
@@ -68,10 +69,24 @@ export function warnOfTypes(old: AppRecord['scale'], scale: AppRecord['scale']):
   ];
 }
 
-/** The record of `app` once `data` is its current release. */
-export function withRelease(app: AppRecord, id: string, summary: string, { config, build }: ReleaseData): AppRecord {
+/** The record of `app` once `data` is its current release. `commit` is given for a git push. */
+export function withRelease(
+  app: AppRecord,
+  id: string,
+  summary: string,
+  { config, build }: ReleaseData,
+  commit?: string,
+): AppRecord {
   const version = (app.releases[0]?.version ?? 0) + 1;
-  const added: ReleaseEntry = { id, version, summary, createdAt: Date.now(), tag: build?.tag };
+  const push = commit === undefined ? undefined : { commit, version };
+  const added: ReleaseEntry = {
+    id,
+    version,
+    summary,
+    createdAt: Date.now(),
+    tag: build?.tag,
+    push: push ?? pushOfImage(app, build?.tag),
+  };
   const releases = [added, ...app.releases].slice(0, LIMITS.keptReleases);
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
   const counts = { ...app.formerScale, ...app.scale };
@@ -86,6 +101,7 @@ export function withRelease(app: AppRecord, id: string, summary: string, { confi
     scale,
     formerScale: Object.fromEntries(former.slice(-LIMITS.types)),
     restarts: {},
+    lastPush: push ?? lastPushOf(app),
   };
 }
 

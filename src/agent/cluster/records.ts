@@ -17,6 +17,10 @@ const RECORD = 'deis.record';
 const RELEASE = 'deis.release';
 
 // The objects are loose, so that an agent keeps what a newer one has written.
+/** A git push, with the release that it made. */
+const Push = v.looseObject({ commit: v.string(), version: v.number() });
+export type Push = v.InferOutput<typeof Push>;
+
 const ReleaseEntry = v.looseObject({
   id: v.string(),
   version: v.number(),
@@ -24,6 +28,8 @@ const ReleaseEntry = v.looseObject({
   createdAt: v.number(),
   /** Of its image, while that is kept. */
   tag: v.optional(v.string()),
+  /** The push from which its image was built. */
+  push: v.optional(Push),
 });
 export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
 
@@ -40,8 +46,18 @@ const AppRecord = v.looseObject({
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),
-  /** The lock. `id` is also that of the release being made, `tag` its new image. */
-  change: v.optional(v.looseObject({ id: v.string(), node: v.string(), job: v.string(), tag: v.optional(v.string()) })),
+  /** The last git push that was released. */
+  lastPush: v.optional(Push),
+  /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
+  change: v.optional(
+    v.looseObject({
+      id: v.string(),
+      node: v.string(),
+      job: v.string(),
+      tag: v.optional(v.string()),
+      container: v.optional(v.string()),
+    }),
+  ),
 });
 export type AppRecord = v.InferOutput<typeof AppRecord>;
 

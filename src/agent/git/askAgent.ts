@@ -13,8 +13,8 @@ export function say(text: string): void {
   process.stderr.write(`${text.replaceAll(/\u001b\[[\d;]*[A-Za-z]/g, '').replaceAll(/[^\P{Cc}\t]/gu, ' ')}\n`);
 }
 
-/** Shows the agent's progress. Resolves with the lines that end the push. */
-export async function askAgent(request: PushRequest, archive: AsyncIterable<Buffer> | [] = []): Promise<string[]> {
+/** Shows the agent's progress. */
+export async function askAgent(request: PushRequest, archive: AsyncIterable<Buffer> | [] = []): Promise<PushResult> {
   let failure: unknown;
   async function* chunks(): AsyncGenerator<Buffer> {
     yield Buffer.from(`${JSON.stringify(request)}\n`);
@@ -27,7 +27,7 @@ export async function askAgent(request: PushRequest, archive: AsyncIterable<Buff
   try {
     for await (const line of jsonLines(await open({ socketPath: GIT_SOCKET }, JOB_PATH, ask))) {
       const event = v.parse(JobEvent, line);
-      if (event.event === 'done') return v.parse(PushResult, event.result).lines;
+      if (event.event === 'done') return v.parse(PushResult, event.result);
       if (event.event === 'output') say(event.text);
       if (event.event === 'warning') say(`Warning: ${event.text}`);
       if (event.event === 'step' && event.text !== step) say(`-----> ${(step = event.text)}`);

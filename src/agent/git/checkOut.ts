@@ -1,17 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
-import { folderReader } from '../../adapters/folder/folderReader';
-import type { FolderReader } from '../../core/ports/deployTools';
+import { lstat, mkdir, readFile } from 'node:fs/promises';
 import { AgentError } from '../errors';
-import { readUnpacked } from '../images/archive';
 import { LIMITS } from '../rules';
 import { megabytes } from '../system/files';
 import { lines } from '../system/lines';
 import { mustRun, runProgram } from '../system/program';
 
-/** What packing a folder reads, also through a link. */
-const READ_FILES = /^(?:dockerfile|dockerfile\.dockerignore|\.dockerignore|procfile)$/i;
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 const LFS_POINTER_BYTES = { least: 120, most: 1_024 };
 
@@ -62,21 +57,8 @@ export async function checkOut(
   const submodules = await measure(repository, commit, freeBytes);
   await mkdir(folder);
   await mustRun(['git', `--git-dir=${repository}`, `--work-tree=${folder}`, 'read-tree', '--reset', '-u', commit]);
-  // It refuses a link to a file of the node.
-  for (const entry of await readdir(folder, { withFileTypes: true }))
-    if (entry.isSymbolicLink() && READ_FILES.test(entry.name)) await readUnpacked(folder, entry.name);
   return submodules;
 }
-
-/** Reads a commit's folder, but follows no link to a file of the node. */
-export const commitReader: FolderReader = {
-  ...folderReader,
-  async readText(folder, name) {
-    const stats = await lstat(`${folder}/${name}`).catch(() => undefined);
-    if (stats?.isSymbolicLink() === true) await readUnpacked(folder, name);
-    return await folderReader.readText(folder, name);
-  },
-};
 
 /** An app without these files could start and still be broken. `names` are those that .dockerignore lets through. */
 export async function refuseMissingFiles(

@@ -1,14 +1,20 @@
 /** git's pre-receive hook. It makes a folder of the commit and deploys that as the editor does. A failure rejects the push. */
 import { text } from 'node:stream/consumers';
+import { folderReader } from '../../adapters/folder/folderReader';
+import { describeWindowsScripts, findWindowsScripts } from '../../core/apps/windowsScripts';
 import { AgentError } from '../errors';
 import { packFolder, type PreparedFolder } from '../images/packFolder';
 import { readDisk } from '../system/files';
 import { askAgent, say } from './askAgent';
-import { checkOut, commitReader, refuseMissingFiles } from './checkOut';
+import { checkOut, refuseMissingFiles } from './checkOut';
+import { isShallowPush, readHistory } from './history';
 import { APP_VARIABLE } from './session';
 import { KEY_VARIABLE } from './sshd';
 
 const BRANCHES = ['refs/heads/main', 'refs/heads/master'];
+const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
+
+const filesOf = (repository: string): string => `${repository}/files`;
 
 /** `updates` has a line `OLD NEW REF` for each ref. Others may come along, as with push.followTags. */
 export function chooseCommit(updates: string, isShallow: boolean, warn: (text: string) => void): string {
@@ -39,26 +45,35 @@ export async function packCommit(
   commit: string,
   { freeBytes, warn }: { readonly freeBytes: number; readonly warn: (text: string) => void },
 ): Promise<PreparedFolder> {
-  const folder = `${repository}/files`;
+  const folder = filesOf(repository);
   const submodules = await checkOut(repository, commit, folder, freeBytes);
-  const dockerfile = await commitReader.readText(folder, 'Dockerfile');
+  const dockerfile = await folderReader.readText(folder, 'Dockerfile');
   if (dockerfile === undefined)
     throw new AgentError('invalidInput', 'The commit has no Dockerfile at its top. Commit one, then push again.');
-  const prepared = await packFolder(commitReader, { folder, dockerfile }, new AbortController().signal, warn);
+  const prepared = await packFolder(folderReader, { folder, dockerfile }, new AbortController().signal, warn);
   await refuseMissingFiles(folder, prepared.packed.names, submodules);
   return prepared;
 }
 
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
-  const commit = chooseCommit(await text(process.stdin), 'GIT_SHALLOW_FILE' in process.env, warn);
+  const commit = chooseCommit(await text(process.stdin), isShallowPush(), warn);
   const { packed, port, publicValues, stickyLibrary } = await packCommit(process.cwd(), commit, {
     ...(await readDisk('.')),
     warn,
   });
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
   const deploy = { source: commit.slice(0, 7), port, publicValues };
-  const ending = await askAgent({ ...request, deploy, stickyLibrary }, packed.open());
-  for (const [index, line] of ending.entries()) say(index === 0 ? `-----> ${line}` : line);
+  const history = await readHistory(commit, (await askAgent(request)).expected ?? []);
+  const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(
+    async (error: unknown) => {
+      if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;
+      const scripts = await findWindowsScripts(folderReader, filesOf(process.cwd()), packed.names);
+      throw scripts.length === 0
+        ? error
+        : new AgentError(error.code, `${error.message} ${describeWindowsScripts(scripts)}`);
+    },
+  );
+  for (const [index, line] of lines.entries()) say(index === 0 ? `-----> ${line}` : line);
   return 0;
 }

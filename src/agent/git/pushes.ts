@@ -3,14 +3,17 @@ import * as v from 'valibot';
 import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/apps/deployNotes';
 import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appJobs';
+import { expectedPushes } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
-import { readState, settingsOf, type State } from '../cluster/records';
+import { readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import { addressOf } from '../https/schedule';
 import type { Job } from '../job';
 import { AppName, JOBS } from '../protocol';
 import { defaultHost } from '../routing/routes';
+import { checkPush } from './checkPush';
+import { CommitId, PushHistory } from './history';
 
 const { source, port, publicValues } = JOBS.deployArchive.input.entries;
 
@@ -19,12 +22,14 @@ export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
   deploy: v.optional(v.object({ source, port, publicValues })),
+  history: v.optional(PushHistory),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });
 export type PushRequest = v.InferOutput<typeof PushRequest>;
 
-/** What the push ends with. */
-export const PushResult = v.object({ lines: v.array(v.string()) });
+/** `lines` end the push. A request without `deploy` gets the commits that the push is `expected` to contain. */
+export const PushResult = v.object({ lines: v.array(v.string()), expected: v.optional(v.array(CommitId)) });
+export type PushResult = v.InferOutput<typeof PushResult>;
 
 /** Waits out an election, unless too few nodes live for one. */
 async function readCurrentState({ view, peers }: Agent, job: Job): Promise<State> {
@@ -53,8 +58,8 @@ export function describeRelease(state: State, app: string, version: number, stat
 export async function handlePush(
   agent: Agent,
   job: Job,
-  { app, fingerprint, deploy, stickyLibrary }: PushRequest,
-): Promise<v.InferOutput<typeof PushResult>> {
+  { app, fingerprint, deploy, history, stickyLibrary }: PushRequest,
+): Promise<PushResult> {
   const state = await readCurrentState(agent, job);
   // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
   if (state.git?.keys.some((key) => key.fingerprint === fingerprint) !== true)
@@ -62,8 +67,21 @@ export async function handlePush(
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
-  if (deploy === undefined) return { lines: [] };
-  const { version } = await deployArchive(agent, job, { app, ...deploy });
+  if (deploy === undefined) return { lines: [], expected: expectedPushes(old).map(({ commit }) => commit) };
+  let warning: string | undefined;
+  const warn = (): void => {
+    if (warning !== undefined) job.send({ event: 'warning', text: warning });
+  };
+  const push = history && {
+    commit: history.commit,
+    check(locked: AppRecord): void {
+      warning = checkPush(locked, history);
+      warn();
+    },
+  };
+  const { version } = await deployArchive(agent, job, { app, ...deploy }, push);
+  // The build has scrolled the first warning out of sight.
+  warn();
   // The app is released: nothing may reject the push now.
   const current = await readState().catch(() => agent.view.known.state);
   const processes = current.apps.find(({ name }) => name === app)?.scale['web'] ?? 0;

@@ -71,6 +71,8 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     'receive.maxInputSize': mostBytes,
     // CI systems clone without the history.
     'receive.shallowUpdate': true,
+    // For `-o force`.
+    'receive.advertisePushOptions': true,
     'receive.keepAlive': 1,
     'receive.autoGC': false,
     'receive.unpackLimit': 1,

@@ -11,6 +11,8 @@ export interface AppSettings {
   readonly compression: boolean;
   /** The domain to which the app's other domains redirect. */
   readonly primaryDomain: string | null;
+  /** Whether a git push that lacks the last pushed commit needs `-o force`. Otherwise it only gets a warning. */
+  readonly refuseStalePushes: boolean;
 }
 
 export const DEFAULT_SETTINGS: AppSettings = {
@@ -20,6 +22,7 @@ export const DEFAULT_SETTINGS: AppSettings = {
   stickySessions: false,
   compression: false,
   primaryDomain: null,
+  refuseStalePushes: false,
 };
 
 export const SETTING_LIMITS = {

@@ -34,7 +34,7 @@ export const appSettings: Command = async (services, call) => {
 };
 
 const change = ({ core, cluster, app }: FoundApp, changes: Partial<AppSettings>): Promise<void> =>
-  withProgress(`Changing the settings of ${app}`, (context) =>
+  withProgress(`Changing the settings of ${app} on ${cluster.name}`, (context) =>
     core.apps.setSettings(cluster.id, app, changes, context),
   );
 
@@ -57,6 +57,7 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     stickySessions: (name) => args.boolean(name, false),
     compression: (name) => args.boolean(name, false),
     primaryDomain: (name) => cleanDomain(args.string(name)),
+    refuseStalePushes: (name) => args.boolean(name, false),
   };
   const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
   return Object.fromEntries(

@@ -79,6 +79,8 @@ export const SETTING_QUESTIONS: {
 
   stickySessions: ({ app, settings }) => chooseValue(`Sticky Sessions of ${app}`, settings.stickySessions, ON_OR_OFF),
   compression: ({ app, settings }) => chooseValue(`Compression for ${app}`, settings.compression, ON_OR_OFF),
+  refuseStalePushes: ({ app, settings }) =>
+    chooseValue(`Refuse Stale Pushes to ${app}`, settings.refuseStalePushes, ON_OR_OFF),
 
   primaryDomain: ({ app, settings, hosts }) =>
     chooseValue(`To which domain should the other domains of ${app} redirect?`, settings.primaryDomain, [

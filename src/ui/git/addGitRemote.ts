@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
 import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/remoteName';
 import { suggestAppName } from '../../core/model/appRules';
-import { invalidInput } from '../../core/model/errors';
+import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { askForAppName } from '../apps/askForAppName';
@@ -37,7 +37,7 @@ export const addGitRemote: Command = async (services, call) => {
     core.git.addRemote(cluster.id, plan, key, context),
   );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
-  void showNextStep(cluster, plan, key, added);
+  void showNextStep(cluster, plan, key, added, await refuseStalePushes(core, cluster, plan));
   return undefined;
 };
 
@@ -102,17 +102,35 @@ async function askForApp(
   return await askForAppName({ rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken });
 }
 
+/** Resolves with what to tell the user. The remote works without the setting, which older agents lack. */
+async function refuseStalePushes(
+  { apps }: Operator,
+  { id, name }: ClusterSnapshot,
+  { app }: RemotePlan,
+): Promise<string> {
+  try {
+    await withProgress(`Changing the settings of ${app} on ${name}`, (context) =>
+      apps.setSettings(id, app, { refuseStalePushes: true }, context),
+    );
+    return 'A push that lacks the last pushed commit is now refused unless it has "-o force". You can turn that off in App Settings.';
+  } catch (error) {
+    const cause = isCancelled(error) ? '' : ` ${messageOf(error)}`;
+    return `A stale branch can replace a newer release until you turn on "Refuse stale pushes" in App Settings.${cause}`;
+  }
+}
+
 async function showNextStep(
   cluster: ClusterSnapshot,
   { app }: RemotePlan,
   { file, isOffered }: ChosenKey,
   { command, isPortOpen }: AddedRemote,
+  settingNote: string,
 ): Promise<void> {
   const unusual =
     isOffered === false && file !== undefined
       ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
       : '';
-  const next = `To deploy ${app}, commit and run "${command}".${unusual}`;
+  const next = `To deploy ${app} to ${cluster.name}, commit and run "${command}".${unusual} ${settingNote}`;
   if (isPortOpen) {
     const copy = 'Copy Command';
     if ((await showInfo(`The remote is set. ${next}`, copy)) === copy) await vscode.env.clipboard.writeText(command);

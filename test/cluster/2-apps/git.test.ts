@@ -1,52 +1,13 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { it } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
-import { stage } from '../rig/stage';
 import { context, sharedCluster } from '../rig/window';
 import { destroyApps, visit } from './apps';
-
-const home = mkdtempSync(path.join(stage.folder, 'home-'));
-const folder = path.join(home, 'pushed');
-Object.assign(process.env, { HOME: home, SSH_AUTH_SOCK: path.join(home, 'no-agent') });
-
-/** ssh takes its home from the system, not from HOME. */
-const SSH_OPTIONS = [
-  ...[`IdentityFile=${home}/.ssh/id_ed25519`, 'IdentitiesOnly=yes', 'BatchMode=yes'],
-  ...[`UserKnownHostsFile=${home}/.ssh/known_hosts`, 'GlobalKnownHostsFile=/dev/null', 'StrictHostKeyChecking=yes'],
-].flatMap((option) => ['-o', option]);
-const SSH = ['ssh', '-F', '/dev/null', ...SSH_OPTIONS];
-
-/** Gives the output, then the exit code. Interrupts the program, as Ctrl-C does, once its output has `stopAt`. */
-async function run([program = '', ...words]: readonly string[], stopAt?: string): Promise<string> {
-  const env = { ...process.env, GIT_SSH_COMMAND: SSH.join(' ') };
-  const child = spawn(program, words, { cwd: home, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
-  let output = '';
-  const add = (chunk: Buffer): void => {
-    const hasStopped = stopAt === undefined || output.includes(stopAt);
-    output += chunk.toString();
-    if (!hasStopped && output.includes(stopAt) && child.pid !== undefined) process.kill(-child.pid, 'SIGINT');
-  };
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', add);
-  const [code] = (await once(child, 'close')) as [number | null];
-  return `${output}exit ${code}`;
-}
-
-const git = (...words: string[]): Promise<string> =>
-  run(['git', '-C', folder, '-c', 'user.name=Ann', '-c', 'user.email=ann@example.com', ...words]);
-
-async function commit(page: string, more = ''): Promise<void> {
-  const dockerfile = `FROM busybox\nCOPY index.html /www/\nEXPOSE 8080\nCMD ["httpd", "-f", "-p", "8080", "-h", "/www"]\n${more}`;
-  writeFileSync(path.join(folder, 'Dockerfile'), dockerfile);
-  writeFileSync(path.join(folder, 'index.html'), page);
-  await git('add', '--all');
-  await git('commit', '--message', page);
-}
+import { commit, folder, git, run, SSH } from './userGit';
 
 it('git push to Docker Swarm', async (story) => {
   const cluster = await sharedCluster();
@@ -88,6 +49,12 @@ it('git push to Docker Swarm', async (story) => {
     assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*Requests rotate.*streamlit/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');
+  });
+
+  await story.test('is refused if it lacks the last pushed commit, once the app has that setting', async () => {
+    await operator.apps.setSettings(id, 'pushed', { refuseStalePushes: true }, context);
+    const [other = ''] = (await git('commit-tree', '-m', 'other', 'HEAD^{tree}')).split('\n');
+    assert.match(await git('push', remoteAt(first), `${other}:refs/heads/main`), /pushed as v2.*-o force[^]*exit 1$/);
   });
 
   await story.test('lets the key do nothing else', async () => {

@@ -49,7 +49,7 @@ describe('The refs of a push', () => {
   });
 });
 
-describe('A pushed commit', () => {
+describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POSIX system' }, () => {
   const root = mkdtempSync(path.join(os.tmpdir(), 'deis-commit-'));
   after(() => rmSync(root, { recursive: true }));
   const Dockerfile = 'FROM busybox\nARG P=8080\nEXPOSE $P\n';
@@ -111,7 +111,7 @@ describe('A pushed commit', () => {
     writeFileSync(path.join(root, 'outside'), Dockerfile);
     assert.equal((await pack({ Dockerfile: '->ops/image', 'ops/image': Dockerfile })).port, 8080);
     for (const name of ['Dockerfile', '.dockerignore'])
-      await assert.rejects(pack({ Dockerfile, [name]: `->${root}/outside` }), /is not a file inside the folder/);
+      await assert.rejects(pack({ Dockerfile, [name]: `->${root}/outside` }), /leads out of the folder/);
   });
 
   it('gives no values of an ignored .env file that is a link out of the commit', async () => {

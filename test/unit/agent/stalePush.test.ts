@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { withRelease } from '../../../src/agent/apps/releases';
+import type { AppRecord } from '../../../src/agent/cluster/records';
+import { checkPush } from '../../../src/agent/git/checkPush';
+
+const [A, B] = ['a'.repeat(40), 'b'.repeat(40)];
+const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
+
+const release = (app: AppRecord, summary: string, tag: string, commit?: string): AppRecord =>
+  withRelease(app, 'id', summary, { config: {}, build: { tag, port: 80, stopSignal: '', commands: {} } }, commit);
+const pushed = (app: AppRecord, commit: string) => release(app, `Deploy ${commit.slice(0, 7)}`, `0${commit}`, commit);
+const byOldAgent = (app: AppRecord, summary: string, tag: string): AppRecord => ({
+  ...app,
+  releases: [{ id: '', version: app.releases.length + 1, summary, tag, createdAt: 0 }, ...app.releases],
+});
+const check = (app: AppRecord, ancestors: string[], more = {}): string =>
+  checkPush(app, { commit: '', ancestors, isShallow: false, isForced: false, ...more }) ?? 'fine';
+
+describe('A push that lacks the last pushed commit', () => {
+  it('is warned of, and with the setting needs -o force, unless it is shallow', () => {
+    const app = pushed(NEW, A);
+    const strict = { ...app, settings: { refuseStalePushes: true } };
+    assert.match(check(app, []), /lacks commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
+    assert.throws(() => check(strict, []), /-o force/);
+    assert.equal(check(strict, [], { isForced: true }), check(app, []));
+    assert.deepEqual(
+      [check(NEW, []), check(strict, [A]), check(strict, [], { isShallow: true })],
+      ['fine', 'fine', 'fine'],
+    );
+  });
+
+  it('is noticed after more releases of other kinds than are kept', () => {
+    let app = release(pushed(NEW, A), 'Deploy 1234567', '12345678');
+    for (let count = 0; count < 30; count++) app = release(app, 'Set A', '12345678');
+    assert.match(check(app, []), /pushed as v1.*replaces v32/);
+    assert.equal(check(app, [A]), 'fine');
+  });
+
+  it('is noticed again after it has been rolled back', () => {
+    const app = release(pushed(pushed(NEW, B), A), 'Roll back to v1', `0${B}`);
+    assert.match(check(app, [A]), /lacks commit bbbbbbb.*replaces v3/);
+    assert.match(check(app, [B]), /lacks commit aaaaaaa/);
+  });
+
+  it('is noticed if an old agent made the release, but a deploy of a folder is not taken for a push', () => {
+    const app = byOldAgent(byOldAgent(pushed(NEW, A), 'Deploy bbbbbbb', '0b'), 'Deploy 1234567', '12345678');
+    assert.match(check(app, [A]), /lacks commit bbbbbbb, which was pushed as v2/);
+    assert.equal(check(app, ['bbbbbbb']), 'fine');
+  });
+});

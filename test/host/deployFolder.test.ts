@@ -14,7 +14,7 @@ import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import { deployApp, deployAppTo } from '../../src/ui/apps/deploy';
 import { setConfig } from '../../src/ui/apps/setConfig';
 import type { Command, Services } from '../../src/ui/calls/services';
-import { readCall } from '../../src/ui/target';
+import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 
@@ -137,14 +137,64 @@ describe('From the Explorer', () => {
     assert.deepEqual(done, [...once, ...once]);
   });
 
-  it('each Dockerfile of a folder has its own app, and Deploy App Elsewhere changes it', async () => {
+  it('each Dockerfile of a folder has its own app, and Deploy App Elsewhere changes it if the user agrees', async () => {
     for (const name of ['dockerfile', 'Dockerfile.prod']) write(name, DOCKERFILE);
     await click(deployApp, 'dockerfile', [], ['test']);
     await click(deployApp, 'Dockerfile.prod', ['New app'], ['live']);
     clusters['two'] = [];
-    await click(deployAppTo, 'Dockerfile.prod', ['two'], ['live']);
+    await click(deployAppTo, 'Dockerfile.prod', ['two'], ['live', '', 'Always Deploy to two']);
     for (const name of ['.', 'Dockerfile.prod']) assert.deepEqual(await click(deployApp, name), []);
     assert.deepEqual(done.slice(-2), ['Dockerfile as test on one', 'Dockerfile.prod as live on two']);
+  });
+
+  it('a deploy elsewhere leaves the one-click target alone, whether it succeeds, fails or is cancelled', async () => {
+    write('Dockerfile', DOCKERFILE);
+    await click(deployApp, '.', [], ['shop']);
+    clusters['live'] = ['shop'];
+    const onRow: Command = (_, call) =>
+      deployApp(services, Object.assign(call, { target: new Target('live', undefined, undefined, { name: 'shop' }) }));
+    for (const command of [deployAppTo, onRow]) {
+      for (const outcome of [undefined, new BuildFailure('Failed'), new vscode.CancellationError()]) {
+        failure = outcome;
+        const shown = await click(command, '.', ['live', 'shop']).catch(() => []);
+        failure = undefined;
+        assert.deepEqual(await click(deployApp, '.'), []);
+        assert.equal(done.at(-1), 'Dockerfile as shop on one');
+        if (outcome === undefined) assert.match(shown.join(), /shop on live this time.*goes to shop on one/);
+      }
+    }
+  });
+
+  it('a first deploy that is cancelled sets no target', async () => {
+    write('Dockerfile', DOCKERFILE);
+    failure = new vscode.CancellationError();
+    await assert.rejects(click(deployApp, '.', [], ['live']));
+    failure = undefined;
+    assert.match((await click(deployApp, '.')).join(), /New App/);
+  });
+
+  it('a folder with two deployed Dockerfiles asks which one is meant', async () => {
+    for (const name of ['test', 'prod']) {
+      write(`Dockerfile.${name}`, DOCKERFILE);
+      await click(deployApp, `Dockerfile.${name}`, ['New app'], [name]);
+    }
+    assert.match((await click(deployApp, '.')).join(), /Use Dockerfile\.prod.*Use Dockerfile\.test/);
+  });
+
+  it('a script with Windows line ends is converted only if the user agrees', async () => {
+    write('Dockerfile', DOCKERFILE);
+    write('start.sh', 'echo ä\r\n');
+    failure = Object.assign(new ClusterError('CRLF', { code: 'unitFailed' }), {
+      windowsScripts: { folder, names: ['start.sh'] },
+    });
+    await click(deployApp, '.', [], ['shop']);
+    assert.equal(readFileSync(file('start.sh'), 'utf8'), 'echo ä\r\n');
+    await click(deployApp, '.', [], ['Convert and Deploy Again']);
+    const { deploys } = await services.operator.get();
+    await new Promise<void>((resolve) => {
+      deploys.deploy = () => (resolve(), Promise.reject(new vscode.CancellationError()));
+    });
+    assert.equal(readFileSync(file('start.sh'), 'utf8'), 'echo ä\n');
   });
 
   it('a remembered app or cluster that is gone is asked for again', async () => {

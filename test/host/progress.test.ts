@@ -47,7 +47,7 @@ describe('Progress notifications', () => {
       context.report('second', 0.2);
       await opened;
       context.report('third', 0.5);
-      context.report('fourth');
+      context.report('[fourth](command:a)');
       await new Promise((resolve) => context.signal.addEventListener('abort', resolve, { once: true }));
       return 'cancelled';
     });
@@ -60,7 +60,7 @@ describe('Progress notifications', () => {
     assert.deepEqual(reports, [
       { message: 'second', increment: 20 },
       { message: 'third', increment: 30 },
-      { message: 'fourth' },
+      { message: '[fourth] (command:a)' },
     ]);
   });
 

@@ -16,6 +16,13 @@ describe('The notification of an error', () => {
     }
   }
 
+  it('a line of a build makes no link, and a web address may', async () => {
+    const boxes = answerBoxes();
+    const message = '[a](command:b) [https://c](COMMAND:b) [d](file:///e) [f](https://g) [https://h](https://h)';
+    await reportError(new ClusterError(message, { code: 'buildFailed' }), log).finally(() => boxes.restore());
+    assert.deepEqual(boxes.shown[0]?.text.match(/\[[^\]]+\]\(\S+/g), ['[https://h](https://h)']);
+  });
+
   it('an error has two buttons at most, the most useful first', async () => {
     const rejected = new ClusterError('The token was rejected.', { code: 'tokenRejected', remedy: 'setToken' });
 

@@ -1,4 +1,4 @@
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, readlink, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { parseConfigLines } from '../../core/apps/configLines';
@@ -31,6 +31,10 @@ export async function confirmEnvFile(
 ): Promise<Confirmed | undefined> {
   const name = path.basename(file);
   const text = await readText(file);
+  // The user has chosen this file, but may not know that it stands for another one.
+  const linkNote = await readlink(file)
+    .then(async () => [`${name} is a link to ${await realpath(file)}.`])
+    .catch(() => []);
   let remembered = await findRemembered(services, file);
   for (;;) {
     if (remembered === undefined) delete call.target;
@@ -46,7 +50,7 @@ export async function confirmEnvFile(
     if (comparison !== undefined) {
       const { added, changed, kept } = comparison;
       const names = [...added, ...changed];
-      const lists = [line('Added', added), line('Changed', changed), line('Kept', kept)];
+      const lists = [...linkNote, line('Added', added), line('Changed', changed), line('Kept', kept)];
       const chosen = await showInfo(
         names.length === 0
           ? `${app} on ${cluster.name} has all values of ${name} already.`

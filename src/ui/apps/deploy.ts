@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { describeBadAnswer, describeRotation } from '../../core/apps/deployNotes';
 import type { Deployed } from '../../core/apps/deployOperations';
+import type { DeployFailure, WindowsScripts } from '../../core/apps/windowsScripts';
 import { isSimulated } from '../../core/model/cluster';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -16,9 +17,9 @@ import { findCluster } from './deployCluster';
 import { deployOutput } from './deployOutput';
 import { askForLogin, askForSource } from './deployQuestions';
 import { offeringBuildValues, offerStickySessions } from './deploySettings';
-import { lastDeploys, rememberDeploy } from './lastDeploys';
 import { saveEditors } from './localFiles';
 import { planDeploy, type DeployPlan } from './planDeploy';
+import { offerAsTarget, rememberingTarget } from './usualTarget';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
@@ -39,32 +40,24 @@ const deployCommand =
 export const deployApp = deployCommand({ asksWhere: false });
 export const deployAppTo = deployCommand({ asksWhere: true });
 
-async function deployForUser(services: Services, { cluster, app, source }: DeployPlan, target: Target): Promise<void> {
+async function deployForUser(services: Services, plan: DeployPlan, target: Target): Promise<void> {
+  const { cluster, app, source } = plan;
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
   const where = { clusterId: cluster.id, app };
-  const wasReleased = lastDeploys(services).some(
-    (last) => last.isReleased && last.clusterId === cluster.id && last.app === app,
-  );
-  const remember = async (isReleased: boolean): Promise<void> => {
-    if (!isSample) await rememberDeploy(services, source, { ...where, isReleased });
-  };
   try {
-    await remember(wasReleased);
-    const offerBuildValues = offeringBuildValues(services, where);
-    const deployed = await deploy(services, cluster, app, source, { askForLogin, offerBuildValues });
-    await remember(true);
+    const questions = { askForLogin, offerBuildValues: offeringBuildValues(services, where) };
+    const deployed = await rememberingTarget(services, plan, () => deploy(services, cluster, app, source, questions));
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
       (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
     void reportResult(services, deployed, source, target);
+    void offerAsTarget(services, plan);
     const library = deployed.rotation?.library;
     if (library !== undefined)
       offerStickySessions(services, where, library).catch((error: unknown) => reportError(error, services.log, target));
   } catch (error) {
-    if (!ClusterError.is(error, 'buildFailed')) throw error;
-    // The user is sent to another cluster.
-    if ('needsDebian' in error && !wasReleased) await rememberDeploy(services, source);
-    void reportFailedBuild(services, error, source, target);
+    if (!ClusterError.is(error) || (error.code !== 'buildFailed' && !('windowsScripts' in error))) throw error;
+    void reportFailure(services, error, source, target);
   }
 }
 
@@ -78,7 +71,7 @@ async function deploy(
   const core = await services.operator.get();
   const output = deployOutput(services);
   output.start(`Deploying ${app} to ${cluster.name}`);
-  return await withProgress(`Deploying ${app}`, async (context) => {
+  return await withProgress(`Deploying ${app} to ${cluster.name}`, async (context) => {
     const steps = { ...context, ...questions, write: output.write, report: output.reportTo(context) };
     try {
       const deployed = await withBuildProblems(services, source, () =>
@@ -162,13 +155,13 @@ async function hasOpenPort(
 }
 
 /** Opens the Dockerfile at the line that failed. */
-async function reportFailedBuild(
+async function reportFailure(
   services: Services,
-  error: ClusterError,
+  error: DeployFailure,
   source: DeploySource,
   target: Target,
 ): Promise<void> {
-  services.log.error('A build failed', error);
+  services.log.error('A deploy failed', error);
   const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
   if (line !== undefined) {
     const start = new vscode.Position(line - 1, 0);
@@ -179,11 +172,13 @@ async function reportFailedBuild(
         .then(undefined, () => undefined);
     }
   }
-  const [show, create, again] = ['Show Output', 'Create Cheap Cluster…', 'Deploy Again'];
+  const { windowsScripts } = error;
+  const [show, create] = ['Show Output', 'Create Cheap Cluster…'];
+  const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
   const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
   if (chosen === show) deployOutput(services).show();
   if (chosen === create) await vscode.commands.executeCommand('deis.cluster.create');
-  if (chosen === again) await deployAgain(services, source, target);
+  if (chosen === again) await deployAgain(services, source, target, { windowsScripts });
 }
 
 /** With the same answers. The port and the folder that is sent follow the Dockerfile, which may have been corrected. */
@@ -191,13 +186,14 @@ async function deployAgain(
   services: Services,
   before: DeploySource,
   target: Target,
-  again?: { readonly port: boolean },
+  { windowsScripts, ...again }: { readonly port?: boolean; readonly windowsScripts?: WindowsScripts | undefined },
 ): Promise<void> {
   let source = before;
   try {
     if (before.kind !== 'image') await saveEditors(before.folder);
     if (before.kind === 'docker') {
-      const { apps } = await services.operator.get();
+      const { apps, deploys } = await services.operator.get();
+      if (windowsScripts !== undefined) await deploys.convertLineEnds(windowsScripts);
       const settled = await askForSource(services, apps.rulesOf(target.clusterId), before, again);
       if (settled === undefined) return;
       source = settled;

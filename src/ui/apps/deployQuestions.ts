@@ -119,7 +119,7 @@ export async function askForLogin(registry: string, image: string): Promise<Regi
   const box = { title: `Log In to ${registry}`, ignoreFocusOut: true };
   const username = await showInputBox({
     ...box,
-    prompt: `${registry} refused ${image}. If the image is private, enter your user name there.`,
+    prompt: `${registry} refused ${image}. If the image is private or the download limit is reached, enter your user name there.`,
     validateInput: (text) => (text.trim() === '' ? 'Enter a user name.' : undefined),
   });
   if (username === undefined) return undefined;

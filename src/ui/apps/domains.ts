@@ -17,7 +17,9 @@ export const addDomain: Command = async (services, call) => {
   const domain =
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
   if (domain === undefined) return;
-  await withProgress(`Adding ${domain} to ${app}`, (context) => core.apps.addDomain(cluster.id, app, domain, context));
+  await withProgress(`Adding ${domain} to ${app} on ${cluster.name}`, (context) =>
+    core.apps.addDomain(cluster.id, app, domain, context),
+  );
   const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
   if (call.by === 'user' && canHaveHttps(cluster)) void offerHttps(found, cleanDomain(domain), message);
   else tell(call, message);
@@ -57,15 +59,15 @@ export const removeDomain: Command = async (services, call) => {
     }
     domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });
   }
-  if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, domain)))) return;
+  if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain)))) return;
   const chosen = domain;
-  await withProgress(`Removing ${chosen} from ${app}`, (context) =>
+  await withProgress(`Removing ${chosen} from ${app} on ${cluster.name}`, (context) =>
     core.apps.removeDomain(cluster.id, app, chosen, context),
   );
   tell(call, `Removed ${chosen} from ${app}.`);
 };
 
-async function isRemovalConfirmed(app: string, domain: string): Promise<boolean> {
+async function isRemovalConfirmed(app: string, cluster: string, domain: string): Promise<boolean> {
   const detail = `${app} no longer answers requests for ${domain}. Its DNS record stays.`;
-  return await confirm(`Remove ${domain} from ${app}?`, detail, 'Remove Domain');
+  return await confirm(`Remove ${domain} from ${app} on ${cluster}?`, detail, 'Remove Domain');
 }

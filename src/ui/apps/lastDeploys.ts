@@ -23,6 +23,15 @@ const MAX_KEPT = 100;
 export const lastDeploys = ({ context }: State): readonly LastDeploy[] =>
   context.workspaceState.get<LastDeploy[]>(KEY) ?? [];
 
+const dockerfileOf = (source: DeploySource): string | undefined =>
+  source.kind === 'docker' ? source.dockerfile : undefined;
+
+const isOf = (source: DeploySource, { folder, dockerfile }: LastDeploy): boolean =>
+  source.kind !== 'image' && folder === source.folder && dockerfile === dockerfileOf(source);
+
+export const findLastDeploy = (services: State, source: DeploySource): LastDeploy | undefined =>
+  lastDeploys(services).find((last) => isOf(source, last));
+
 /** Replaces what is known of this Dockerfile or folder. Without `where`, its next deploy asks again. */
 export async function rememberDeploy(
   services: State,
@@ -31,8 +40,8 @@ export async function rememberDeploy(
 ): Promise<void> {
   if (source.kind === 'image') return;
   const { kind, folder } = source;
-  const dockerfile = source.kind === 'docker' ? source.dockerfile : undefined;
-  const others = lastDeploys(services).filter((last) => last.folder !== folder || last.dockerfile !== dockerfile);
+  const dockerfile = dockerfileOf(source);
+  const others = lastDeploys(services).filter((last) => !isOf(source, last));
   const all = where === undefined ? others : [{ kind, folder, dockerfile, ...where }, ...others];
   await services.context.workspaceState.update(KEY, all.slice(0, MAX_KEPT));
   showDeployTo(services);

@@ -7,6 +7,7 @@ import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './deployQuestions';
+import { findLastDeploy } from './lastDeploys';
 import { saveEditors } from './localFiles';
 import { offerDockerfile } from './offerDockerfile';
 import { askForWay, wayOf, type Way } from './ways';
@@ -15,6 +16,8 @@ export interface DeployPlan {
   readonly cluster: ClusterSnapshot;
   readonly app: string;
   readonly source: DeploySource;
+  /** The folder has no target for its one-click deploy, or that is gone, and this app becomes it. */
+  readonly setsTarget?: boolean;
 }
 
 /**
@@ -60,7 +63,13 @@ export async function planDeploy(
     existing === undefined && suggested !== undefined && !asksWhere
       ? suggested
       : await askForApp({ rules, cluster, apps, suggested: suggested ?? 'app', gone: isSame ? last.app : undefined });
-  return app === undefined ? undefined : { cluster, app, source };
+  const usual = findLastDeploy(services, source);
+  const hasTarget =
+    usual !== undefined &&
+    (usual.clusterId === cluster.id
+      ? apps.includes(usual.app) || !usual.isReleased
+      : services.operator.find(usual.clusterId) !== undefined);
+  return app === undefined ? undefined : { cluster, app, source, setsTarget: !asksWhere && !hasTarget };
 }
 
 /** The names of its apps, and whether git push is a choice. */

@@ -25,11 +25,12 @@ export const rollBack: Command = async (services, call) => {
       return;
     }
     const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
-    version = (await choose(items, { title: `Which release of ${app} do you want to run again?` }))?.version;
+    version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
+      ?.version;
   }
-  if (version === undefined || (call.by === 'user' && !(await isConfirmed(app, version)))) return;
+  if (version === undefined || (call.by === 'user' && !(await isConfirmed(app, cluster.name, version)))) return;
   const chosen = version;
-  await withProgress(`Rolling back ${app} to v${chosen}`, (context) =>
+  await withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
     core.apps.rollBack(cluster.id, app, chosen, context),
   );
   tell(call, `Rolled back ${app} to v${chosen}.`);
@@ -41,7 +42,7 @@ const releaseItem = ({ version, summary, createdAt }: AppRelease): vscode.QuickP
   detail: summary,
 });
 
-async function isConfirmed(app: string, version: number): Promise<boolean> {
+async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {
   const detail = `This makes a new release with the image and the configuration of v${version}, and restarts all processes.`;
-  return await confirm(`Roll back ${app} to v${version}?`, detail, 'Roll Back');
+  return await confirm(`Roll back ${app} to v${version} on ${cluster}?`, detail, 'Roll Back');
 }

@@ -16,7 +16,7 @@ export const runInApp: Command = async (services, call) => {
     call.by === 'program' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
   if (command === undefined) return undefined;
   if (call.by === 'program') {
-    return await withProgress(`Running a command in ${app}`, (context) =>
+    return await withProgress(`Running a command in ${app} on ${cluster.name}`, (context) =>
       core.apps.run(cluster.id, app, command, context),
     );
   }

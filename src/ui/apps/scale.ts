@@ -15,7 +15,7 @@ export const scaleApp: Command = async (services, call) => {
   if (found === undefined) return;
   const processes = given ?? (await askForProcesses(found, call.by === 'user' ? call.target : undefined));
   if (processes === undefined) return;
-  await withProgress(`Scaling ${found.app}`, (context) =>
+  await withProgress(`Scaling ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.scale(found.cluster.id, found.app, processes, context),
   );
   const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);

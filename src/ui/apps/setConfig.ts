@@ -34,7 +34,7 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
   const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
-  const problem = await withProgress(`Setting ${names} in ${found.app}`, (context) =>
+  const problem = await withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
   if (call.by === 'program') return problem === undefined ? undefined : { warning: problem };

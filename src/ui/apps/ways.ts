@@ -37,14 +37,19 @@ export async function wayOf(services: Services, resource: vscode.Uri): Promise<F
     const dockerfile = usual === file || path.basename(file) === 'Dockerfile' ? undefined : path.basename(file);
     return { kind: 'docker', folder, dockerfile, last: known.find((last) => last.dockerfile === dockerfile) };
   }
+  const possible: LastDeploy[] = [];
   for (const last of known.filter(({ dockerfile }) => usual === undefined || dockerfile === undefined)) {
-    if (await isPossible(services, last)) return { ...last, last };
+    if (await isPossible(services, last)) possible.push(last);
   }
+  // With Dockerfile.test and Dockerfile.prod, the one that was deployed last need not be the one that is meant.
+  const [last, ...others] = possible;
+  if (last !== undefined && others.length === 0) return { ...last, last };
   return { kind: usual === undefined ? 'bare' : 'docker', folder };
 }
 
 const isPossible = async ({ operator }: Services, { kind, folder, dockerfile }: LastDeploy): Promise<boolean> =>
-  kind === 'git' || (await (await operator.get()).deploys.locateDockerfile(folder, dockerfile)) !== undefined;
+  kind === 'git' ||
+  (await (await operator.get()).deploys.locateDockerfile(folder, dockerfile).catch(() => undefined)) !== undefined;
 
 interface Question {
   /** Absent: it has yet to be created. */

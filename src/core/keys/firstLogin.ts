@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { missingSecret } from '../model/missingSecret';
 import { bootstrapHostKeySecret } from '../model/secretKeys';
 import type { Run } from '../ports/step';
 import { describeKey, readPrivateKey } from './privateKey';
@@ -22,9 +22,6 @@ export const readFirstLogin = async (run: Run): Promise<FirstLogin> => ({
 export const readBootstrapSecret = async (run: Run, keyOf: (clusterId: string) => string): Promise<string> =>
   (await run.secrets.get(keyOf(run.clusterId))) ?? throwMissing(run);
 
-function throwMissing({ clusterId }: Run): never {
-  throw new ClusterError(
-    `The bootstrap secrets of cluster ${clusterId} are not in this computer's secret storage. Destroy the cluster and create a new one.`,
-    { code: 'secretMissing', remedy: 'destroyCluster' },
-  );
+function throwMissing({ journal }: Run): never {
+  throw missingSecret('A bootstrap secret', journal.data);
 }

@@ -1,6 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { ClusterError } from '../model/errors';
+import { missingSecret } from '../model/missingSecret';
 import type { OwnKey } from '../model/requests';
 import type { Run } from '../ports/step';
 import { privateKeySecret } from '../model/secretKeys';
@@ -94,13 +95,8 @@ export function describeKey(pem: string): { publicLine: string; fingerprint: str
 }
 
 /** @throws ClusterError secretMissing */
-export async function readPrivateKey(run: Pick<Run, 'clusterId' | 'secrets'>): Promise<string> {
+export async function readPrivateKey(run: Pick<Run, 'clusterId' | 'secrets' | 'journal'>): Promise<string> {
   const pem = await run.secrets.get(privateKeySecret(run.clusterId));
-  if (pem === undefined) {
-    throw new ClusterError(
-      `The SSH key of cluster ${run.clusterId} is not in this computer's secret storage. Destroy the cluster and create a new one.`,
-      { code: 'secretMissing', remedy: 'destroyCluster' },
-    );
-  }
+  if (pem === undefined) throw missingSecret('The SSH key', run.journal.data);
   return pem;
 }

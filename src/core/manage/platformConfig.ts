@@ -73,7 +73,7 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
         throw invalidInput(parsed.problem);
       }
       const ownKey = typeof key === 'object' ? convertPrivateKey(key, deps.readOpenSshKey) : undefined;
-      const privateKey = key === 'cluster' ? await readPrivateKey({ clusterId, secrets: deps.secrets }) : ownKey;
+      const privateKey = key === 'cluster' ? await readPrivateKey(await jobs.open(clusterId, context.signal)) : ownKey;
       const changes = { ...parsed, ...(privateKey === undefined ? {} : { privateKey }) };
       const name = parsed === undefined ? undefined : { ...parsed, dnsZone };
       await jobs.run({

@@ -1,6 +1,6 @@
-import { machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
+import { missingSecret } from '../model/missingSecret';
 import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
 import type { SecretStore } from '../ports/secrets';
 import { isTransient } from '../plan/retry';
@@ -26,13 +26,7 @@ export async function endpointOf(run: NodeContext, name: string): Promise<NodeEn
     return { clusterId: run.clusterId, name, address, trustedHostKeys: login.hostKeys, privateKey: '', login };
   }
   const privateKey = await run.secrets.get(privateKeySecret(run.clusterId));
-  if (privateKey === undefined) {
-    throw new ClusterError(
-      `The SSH key of cluster ${run.clusterId} is not in this computer's secret storage, so its nodes can't be reached. ` +
-        `You can still power the ${machineWord(run.journal.data.spec)}s on and off, and destroy the cluster.`,
-      { code: 'secretMissing', remedy: 'destroyCluster' },
-    );
-  }
+  if (privateKey === undefined) throw missingSecret('The SSH key', run.journal.data);
   const { bootstrapHostKey } = run.journal.data;
   const trusted = node.hostKeys.length > 0 ? node.hostKeys : bootstrapHostKey === undefined ? [] : [bootstrapHostKey];
   if (node.publicAddress === undefined || trusted.length === 0) {

@@ -145,6 +145,17 @@ describe('Access to a cluster', () => {
     await assert.rejects(here.access.export(id, PASSPHRASE), /exists only on this computer/);
   });
 
+  it('a missing SSH key offers Import Access, which brings it back', async () => {
+    first.world.secrets.values.delete(privateKeySecret(id));
+    const offer = { code: 'secretMissing', remedy: 'importAccess', message: /Run Import Access/ };
+
+    await assert.rejects(here.nodes.connect(id, 'deis-3'), offer);
+    await assert.rejects(here.clusters.resume(id, context()), offer);
+
+    await here.access.import(file, PASSPHRASE);
+    (await here.nodes.connect(id, 'deis-3')).dispose();
+  });
+
   it('Export Access refuses a cluster without its private key', async () => {
     first.world.secrets.values.clear();
 

@@ -3,8 +3,11 @@ import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 
 const [address, file] = process.argv.slice(2);
-const [HEADER_BYTES, TYPE_A, NO_SUCH_NAME] = [12, 1, 3];
+const [HEADER_BYTES, TYPE_A, TYPE_AAAA, NO_SUCH_NAME] = [12, 1, 28, 3];
 const server = createSocket('udp4');
+
+/** An IPv6 address must have all its eight groups. */
+const bytesOf = (ip) => ip.includes(':') ? ip.split(':').map((group) => parseInt(group, 16)).flatMap((group) => [group >> 8, group & 255]) : ip.split('.');
 
 server.on('message', (query, client) => {
   const labels = [];
@@ -14,22 +17,12 @@ server.on('message', (query, client) => {
     .split('\n')
     .map((line) => line.split(' '));
   const found = lines.filter(([, ...names]) => names.includes(labels.join('.').toLowerCase()));
+  const type = query[end + 2];
   // Each answer points at the name in the question, and lives for one second.
-  const answers = (query[end + 2] === TYPE_A ? found : []).map(([ip]) => [
-    0xc0,
-    HEADER_BYTES,
-    0,
-    TYPE_A,
-    0,
-    1,
-    0,
-    0,
-    0,
-    1,
-    0,
-    4,
-    ...ip.split('.'),
-  ]);
+  const answers = found
+    .filter(([ip]) => type === (ip.includes(':') ? TYPE_AAAA : TYPE_A))
+    .map(([ip]) => bytesOf(ip))
+    .map((bytes) => [0xc0, HEADER_BYTES, 0, type, 0, 1, 0, 0, 0, 1, 0, bytes.length, ...bytes]);
   const header = [
     query[0],
     query[1],

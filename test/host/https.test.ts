@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { AppDetails } from '../../src/core/model/apps';
 import type { Certificate } from '../../src/core/model/certificates';
+import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { appCommands } from '../../src/ui/apps/commands';
@@ -31,14 +32,15 @@ function detailsOf(...states: Omit<Certificate, 'domain' | 'hasSharedQuota'>[]):
 describe('HTTPS in the window', () => {
   let enabled: unknown[];
   let boxes: ReturnType<typeof answerBoxes> | undefined;
-  beforeEach(() => (enabled = []));
+  let hasCertificates: boolean;
+  beforeEach(() => ([enabled, hasCertificates] = [[], false]));
   afterEach(() => boxes?.restore());
 
   async function run(id: string, argument?: unknown): Promise<unknown> {
     const https: Operator['apps']['https'] = {
       findProblem: () => undefined,
       readTerms: () => Promise.resolve(TERMS),
-      enable: (_id, authority) => Promise.resolve(void enabled.push(authority)),
+      enable: (_id, authority) => hasCertificates && authority.replaceCertificates !== true ? Promise.reject(new ClusterError('It would replace that of shop.test.', { code: 'replacesCertificates' })) : Promise.resolve(void enabled.push(authority)),
       disable: () => Promise.resolve(),
     };
     const core = { apps: { https }, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
@@ -67,6 +69,27 @@ describe('HTTPS in the window', () => {
 
     assert.deepEqual(await run('deis.https.enable', args), { termsUrl: TERMS });
     assert.deepEqual(enabled, [{ directory: 'https://ca.test/dir', email: undefined }]);
+  });
+
+  it('valid certificates are replaced only after a question that names them', async () => {
+    hasCertificates = true;
+    boxes = answerBoxes('', 'Accept and Enable', undefined, '', 'Accept and Enable', 'Replace Certificates');
+    await run('deis.https.enable');
+    assert.equal(enabled.length, 0);
+    assert.match(boxes.shown[2]?.text ?? '', /shop\.test.*deis\.https\.directoryUrl/);
+
+    await run('deis.https.enable');
+    assert.equal(enabled.length, 1);
+  });
+
+  it('a program replaces them only with an argument for that', async () => {
+    hasCertificates = true;
+    const directoryUrl = 'https://acme-staging-v02.api.letsencrypt.org/directory';
+    const args = { cluster: cluster.id, acceptTerms: true, confirmed: true, directoryUrl };
+    await assert.rejects(run('deis.https.enable', args), /shop\.test.*browsers reject.*"replaceCertificates": true/);
+
+    await run('deis.https.enable', { ...args, replaceCertificates: true });
+    assert.equal(enabled.length, 1);
   });
 
   it("a domain's row shows the expiry, or why there is no certificate", () => {

@@ -46,5 +46,7 @@ export const CertificateRecord = v.looseObject({
   ),
   /** Why the domain does not lead to the cluster. */
   unresolved: v.optional(v.string()),
+  /** A proxy sends the authority's challenge over HTTPS, so the routers need some certificate before they can get a valid one. */
+  needsPlaceholder: v.optional(v.boolean()),
 });
 export type CertificateRecord = v.InferOutput<typeof CertificateRecord>;

@@ -1,17 +1,35 @@
+import { joinNames } from '../../core/model/joinNames';
 import type { Peers } from '../cluster/peers';
-import { readState } from '../cluster/records';
+import { readState, type State } from '../cluster/records';
+import { AgentError } from '../errors';
 import type { Input } from '../protocol';
 import { waitForRouters } from '../routing/waitForRouters';
+import { findEndangered } from './schedule';
 import { storeAccount, storeOff } from './store';
 import { newAccountKey, register, thumbprintOf } from './uacme';
 
+const MOST_NAMED = 5;
+
+function refuseReplacing(state: State, directory: string): void {
+  const domains = findEndangered(state, directory, Date.now());
+  if (domains.length === 0) return;
+  const more = domains.length > MOST_NAMED ? [`${domains.length - MOST_NAMED} more`] : [];
+  const which = domains.length === 1 ? 'the valid certificate' : `the ${domains.length} valid certificates`;
+  throw new AgentError(
+    'taken',
+    `Changing the certificate authority to ${new URL(directory).host} would replace ${which} of ${joinNames([...domains.slice(0, MOST_NAMED), ...more])}.`,
+  );
+}
+
 export async function enableHttps(
   peers: Peers,
-  { directory, email }: Input<'enableHttps'>,
+  { directory, email, replaceCertificates }: Input<'enableHttps'>,
   signal: AbortSignal,
 ): Promise<void> {
+  const state = await readState();
+  if (replaceCertificates !== true) refuseReplacing(state, directory);
   // One key serves every authority, so the routers' answer to a challenge never changes.
-  const key = (await readState()).https?.key ?? newAccountKey();
+  const key = state.https?.key ?? newAccountKey();
   await register({ directory, key }, email, signal);
   const [thumbprint, time] = [thumbprintOf(key), Date.now()];
   await storeAccount({ kind: 'https', directory, key, thumbprint, acceptedAt: time, onSince: time });

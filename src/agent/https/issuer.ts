@@ -9,13 +9,14 @@ import { allHosts } from '../routing/routes';
 import { readJson } from '../system/http';
 import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
 import { checkPem, type OwnCertificates } from './ownCertificates';
-import { findReach, Reach, reachProblem } from './reach';
+import { findReach, Reach, reachProblem, withIpv6Advice } from './reach';
 import {
   activeAccount,
   canBeCertified,
   isForgettable,
   nextOrderAt,
   ORDER_MS,
+  ordersDespiteCheck,
   recordOf,
   renewalTime,
   triesAt,
@@ -32,6 +33,12 @@ interface Parts {
   readonly view: ClusterView;
   readonly peers: Peers;
   readonly certificates: OwnCertificates;
+}
+
+interface Check {
+  readonly reach: Reach;
+  /** Undefined if the domain leads to the cluster. */
+  readonly unresolved: string | undefined;
 }
 
 /** The leader's work for HTTPS: it orders, renews and removes certificates. All that the next leader must know is in the records. */
@@ -91,17 +98,19 @@ export class Issuer {
 
   async #certify(known: CertificateRecord, account: HttpsRecord): Promise<void> {
     const { domain } = known;
-    const unresolved = await this.#findProblem(known, account);
+    const { reach, unresolved } = await this.#check(known, account);
     if (unresolved !== undefined) {
-      if (unresolved !== known.unresolved) await updateCertificate(domain, (old) => ({ ...old, unresolved }));
-      return;
+      const needsPlaceholder = known.needsPlaceholder ?? reach.find((each) => each.redirectsToHttps)?.redirectsToHttps;
+      if (unresolved !== known.unresolved || needsPlaceholder !== known.needsPlaceholder)
+        await updateCertificate(domain, (old) => ({ ...old, unresolved, needsPlaceholder }));
+      if (!ordersDespiteCheck(known, account, Date.now())) return;
     }
     const { directory } = account;
     const lastAt = Date.now();
     const { tries } = await updateCertificate(domain, (old) => {
       if (nextOrderAt(old, account) > lastAt) return old;
       const count = (triesAt(old, account)?.count ?? 0) + 1;
-      return { ...old, unresolved: undefined, tries: { count, lastAt, directory } };
+      return { ...old, unresolved, tries: { count, lastAt, directory } };
     });
     if (tries?.lastAt !== lastAt) return;
     try {
@@ -110,8 +119,9 @@ export class Issuer {
     } catch (error) {
       const { message, isRefused, notBefore } =
         error instanceof AcmeFailure ? error : new AcmeFailure(messageOf(error));
+      const explained = isRefused && notBefore === undefined ? withIpv6Advice(message, reach) : message;
       // The pause begins at the failure.
-      const failed = { ...tries, lastAt: Date.now(), error: message, isRefused, notBefore };
+      const failed = { ...tries, lastAt: Date.now(), error: explained, isRefused, notBefore };
       await patiently(() =>
         updateCertificate(domain, (old) => (old.tries?.lastAt === lastAt ? { ...old, tries: failed } : old)),
       );
@@ -120,16 +130,17 @@ export class Issuer {
   }
 
   /** A node may not reach its own public address, or have the name in its hosts file. So a second node is asked too. */
-  async #findProblem({ domain, issued }: CertificateRecord, account: HttpsRecord): Promise<string | undefined> {
+  async #check({ domain, issued }: CertificateRecord, account: HttpsRecord): Promise<Check> {
     const { address, view, peers } = this.#parts;
     const facts = { deadNodes: view.known.members.length - peers.living.length, isRenewal: issued !== undefined };
-    const problem = reachProblem(domain, await findReach(domain, account), facts);
+    const judge = (reach: Reach): Check => ({ reach, unresolved: reachProblem(domain, reach, facts) });
+    const own = judge(await findReach(domain, account));
     const other = peers.living.find((peer) => peer !== address);
-    if (problem === undefined || other === undefined) return problem;
+    if (own.unresolved === undefined || other === undefined) return own;
     const headers = { authorization: view.known.state.cluster?.secret ?? '' };
     return await askPeer(other, '/reach', { domain }, { headers, idleMs: 15 * SECOND })
-      .then(async (reply) => reachProblem(domain, v.parse(Reach, await readJson(reply)), facts))
-      .catch(() => problem);
+      .then(async (reply) => judge(v.parse(Reach, await readJson(reply))))
+      .catch(() => own);
   }
 
   async #store(domain: string, directory: string, pem: string): Promise<void> {
@@ -142,7 +153,7 @@ export class Issuer {
         await storePem(pem);
         await updateCertificate(domain, (old) => {
           const since = old.issued !== undefined && old.issued.expiresAt > time ? old.issued.since : time;
-          return { ...old, tries: undefined, unresolved: undefined, issued: { ...issued, since } };
+          return { ...old, tries: undefined, unresolved: undefined, needsPlaceholder: undefined, issued: { ...issued, since } };
         });
       });
       await removeUnusedPems();

@@ -6,6 +6,7 @@ import type { ServedCertificate, Tls } from '../routing/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';
+import { placeholderFor, writePlaceholder } from './placeholder';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 
@@ -57,6 +58,7 @@ export class OwnCertificates {
   readonly #held = new Map<string, { readonly id: string; readonly pem: string; readonly expiresAt: number }>();
   readonly #view: ClusterView;
   readonly #onChange: () => void;
+  #hasPlaceholder = false;
 
   constructor(view: ClusterView, onChange: () => void) {
     this.#view = view;
@@ -69,8 +71,8 @@ export class OwnCertificates {
     const account = activeAccount(state);
     if (account === undefined) return undefined;
     const certificates = hosts.flatMap((host): ServedCertificate[] => {
-      const [held, { issued }] = [this.#held.get(host), recordOf(state, host)];
-      if (held === undefined || issued === undefined || held.expiresAt <= Date.now()) return [];
+      const [held, { issued, needsPlaceholder }] = [this.#held.get(host), recordOf(state, host)];
+      if (held === undefined || issued === undefined || held.expiresAt <= Date.now()) return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
       const redirectFrom = Math.max(issued.since, account.onSince ?? 0) + SPREAD_MS;
       return [{ host, id: held.id, file: fileIn(SERVED, host), redirectFrom, expiresAt: held.expiresAt }];
     });
@@ -94,6 +96,15 @@ export class OwnCertificates {
     await removeOthers(SAVED, domains);
     const hosts = inUse();
     if (hosts !== undefined) await removeOthers(SERVED, [...domains, ...hosts]);
+    await this.#ensurePlaceholder();
+  }
+
+  async #ensurePlaceholder(): Promise<void> {
+    const { certificates = [] } = this.#view.known.state;
+    if (this.#hasPlaceholder || !certificates.some(({ needsPlaceholder }) => needsPlaceholder)) return;
+    await writePlaceholder();
+    this.#hasPlaceholder = true;
+    this.#onChange();
   }
 
   async #fetch(domain: string, id: string): Promise<void> {

@@ -1,52 +1,94 @@
 /** Whether a domain leads to this cluster. Asking the routers through the name also covers reserved IPs, NAT and load balancers. */
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
+import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get as getSecure } from 'node:https';
 import { isIPv6 } from 'node:net';
 import * as v from 'valibot';
 import { inNetworks } from '../../adapters/net/inNetworks';
 import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../httpsProtocol';
-import { PORTS } from '../protocol';
 import { CHALLENGE_PATH } from '../routing/haproxyConfig';
-import { open } from '../system/http';
 import { SECOND } from '../system/timing';
 
-const ASK_MS = 4 * SECOND;
+const ASK_MS = 6 * SECOND;
 const MOST_ADDRESSES = 20;
+/** As many as Let's Encrypt follows. */
+const MOST_REDIRECTS = 10;
 
 /** Each address of the domain, and who answers there. */
 export const Reach = v.array(
-  v.object({ address: v.string(), answer: v.picklist(['cluster', 'stranger', 'silent', 'private']) }),
+  v.object({ address: v.string(), answer: v.picklist(['cluster', 'stranger', 'silent', 'private']),
+ /** The address has redirected to the same name with HTTPS, as a proxy may do. */
+ redirectsToHttps: v.optional(v.boolean()) }),
 );
 export type Reach = v.InferOutput<typeof Reach>;
 
 const isLocal = inNetworks('0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10');
 const isPrivate = inNetworks(...PRIVATE_NETWORKS, 'fc00::/7');
 
-async function ask(address: string, domain: string, account: HttpsRecord): Promise<Reach[number]['answer']> {
-  if (isLocal(address) || (isPrivate(address) && isLetsEncrypt(account.directory))) return 'private';
+const isOutOfReach = (address: string, { directory }: HttpsRecord): boolean =>
+  isLocal(address) || (isPrivate(address) && isLetsEncrypt(directory));
+
+function get(address: string, url: URL, signal: AbortSignal): Promise<IncomingMessage> {
+  // Cloudflare may block a request without a User-Agent.
+  const headers = { host: url.host, 'user-agent': 'deis-certificate-check', accept: '*/*' };
+  const options = { host: address, path: url.pathname + url.search, headers, agent: false, signal };
+  // The authority accepts any certificate here too. The request holds no secret.
+  const tls = { servername: url.hostname, rejectUnauthorized: false };
+  return new Promise((resolve, reject) => {
+    const sent = url.protocol === 'https:' ? getSecure({ ...options, ...tls }, resolve) : getPlain(options, resolve);
+    sent.on('error', reject);
+  });
+}
+
+/** Where a reply leads, if the authority would follow it. */
+function redirectOf({ statusCode = 0, headers: { location } }: IncomingMessage, from: URL): URL | undefined {
+  if (statusCode < 300 || statusCode >= 400 || location === undefined) return undefined;
+  const url = new URL(location, from);
+  return ['http:', 'https:'].includes(url.protocol) && url.port === '' ? url : undefined;
+}
+
+/** Asks for the answer to a challenge, as the authority would. */
+async function ask(address: string, domain: string, account: HttpsRecord): Promise<Reach[number]> {
+  if (isOutOfReach(address, account)) return { address, answer: 'private' };
   const token = randomBytes(16).toString('hex');
   const expected = `${token}.${account.thumbprint}`;
-  try {
-    const reply = await open({ host: address, port: PORTS.router }, CHALLENGE_PATH + token, {
-      headers: { host: domain },
-      signal: AbortSignal.timeout(ASK_MS),
-    });
+  const signal = AbortSignal.timeout(ASK_MS);
+  const found: Reach[number] = { address, answer: 'silent' };
+
+  async function follow(url: URL, redirects: number): Promise<void> {
+    const target = url.hostname === domain ? address : (await lookup(url.hostname, 4)).address;
+    if (isOutOfReach(target, account)) return;
+    if (url.origin === `https://${domain}`) found.redirectsToHttps = true;
+    const reply = await get(target, url, signal);
+    found.answer = 'stranger';
     let body = '';
     for await (const chunk of reply) if ((body += String(chunk)).length > expected.length) break;
-    return body === expected ? 'cluster' : 'stranger';
-  } catch {
-    return 'silent';
+    const next = redirectOf(reply, url);
+    if (body === expected) found.answer = 'cluster';
+    else if (next !== undefined && redirects < MOST_REDIRECTS) await follow(next, redirects + 1);
   }
+
+  // After a failure, `found` says how far the request came.
+  await follow(new URL(`http://${domain}${CHALLENGE_PATH}${token}`), 0).catch(() => undefined);
+  return found;
 }
 
 export async function findReach(domain: string, account: HttpsRecord): Promise<Reach> {
   const found = await lookup(domain, { all: true }).catch(() => []);
   const addresses = [...new Set(found.map(({ address }) => address))].sort().slice(0, MOST_ADDRESSES);
-  return await Promise.all(
-    addresses.map(async (address) => ({ address, answer: await ask(address, domain, account) })),
-  );
+  return await Promise.all(addresses.map((address) => ask(address, domain, account)));
+}
+
+/** Most nodes have no IPv6, so such an address may belong to a working proxy. If it is dead, the authority falls back to IPv4. */
+const isUnchecked = ({ address, answer }: Reach[number]): boolean => answer === 'silent' && isIPv6(address);
+
+/** Adds a likely cause to the authority's refusal: it prefers IPv6, which the node could not check. */
+export function withIpv6Advice(refusal: string, reach: Reach): string {
+  const address = reach.find(isUnchecked)?.address;
+  return address === undefined ? refusal : `${refusal}. Delete the AAAA record ${address}, unless it belongs to your proxy`;
 }
 
 /**
@@ -59,12 +101,14 @@ export function reachProblem(
   { deadNodes, isRenewal }: { readonly deadNodes: number; readonly isRenewal: boolean },
 ): string | undefined {
   if (reach.length === 0) return `${domain} has no address in DNS. Point it to the cluster.`;
-  const wrong = reach.filter(({ answer }) => answer !== 'cluster');
-  const areDeadNodes =
-    wrong.length <= deadNodes && wrong.every(({ address, answer }) => answer === 'silent' && !isIPv6(address));
+  const checked = reach.every(isUnchecked) ? reach : reach.filter((each) => !isUnchecked(each));
+  const wrong = checked.filter(({ answer }) => answer !== 'cluster');
+  const areDeadNodes = wrong.length <= deadNodes && wrong.every(({ answer }) => answer === 'silent');
   const [first] = wrong;
-  if (first === undefined || (wrong.length < reach.length && (isRenewal || areDeadNodes))) return undefined;
-  const { address, answer } = first;
+  if (first === undefined || (wrong.length < checked.length && (isRenewal || areDeadNodes))) return undefined;
+  const { address, answer, redirectsToHttps } = first;
+  if (redirectsToHttps === true)
+    return `${domain} points to ${address}, where another server answers and redirects to HTTPS. Correct its DNS record. If that is your proxy, exempt ${CHALLENGE_PATH} from its redirect, or let it accept a self-signed certificate for now (at Cloudflare: "Full" instead of "Full (strict)").`;
   // The authority prefers IPv6.
   if (isIPv6(address)) return `${domain} has the AAAA record ${address}, but the routers use IPv4 only. Delete it.`;
   if (answer === 'private') return `${domain} points to ${address}, which is not public. Correct its DNS record.`;

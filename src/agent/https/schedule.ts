@@ -1,4 +1,5 @@
 /** When a domain's certificate is ordered, and what the user is told meanwhile. */
+import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/certificates';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/records';
 import type { Certificate } from '../httpsProtocol';
@@ -43,6 +44,19 @@ export function nextOrderAt(record: CertificateRecord, account: HttpsRecord): nu
     return Infinity;
   const pause = Math.min(PAUSES[tries.count - 1] ?? LONGEST_PAUSE, isAskedAgain ? ASKED_PAUSE : Infinity);
   return Math.max(tries.lastAt + pause * MINUTE, tries.notBefore ?? 0);
+}
+
+/** A proxy may block the nodes and still admit the authority. So a renewal is ordered once a day even if the nodes' check fails. */
+export const ordersDespiteCheck = (record: CertificateRecord, account: HttpsRecord, now: number): boolean =>
+  record.issued !== undefined && now - (triesAt(record, account)?.lastAt ?? -Infinity) >= DAY;
+
+/** The domains whose visitors may trust their present certificate, but not the one that this authority would put in its place. */
+export function findEndangered({ certificates = [] }: State, directory: string, now: number): string[] {
+  if (new URL(directory).host === LETS_ENCRYPT_HOST) return [];
+  return certificates
+    .filter(({ issued }) => issued && issued.expiresAt > now && issued.directory !== directory && !isStaging(issued.directory))
+    .map(({ domain }) => domain)
+    .sort();
 }
 
 /** A removed domain's failures are kept while the authority counts them: it may be added again. */

@@ -4,9 +4,9 @@ import * as v from 'valibot';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { Config, create, createRecord, isUnderstood, readConfig, readState, update } from '../cluster/records';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
+import { PEM_LABEL } from '../httpsProtocol';
 
 const ACCOUNT_NAME = 'deis.https';
-const PEM_LABEL = 'deis.pem';
 
 /** Short enough for the name of a config. */
 export const idOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 40);

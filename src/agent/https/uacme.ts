@@ -68,7 +68,7 @@ export function explainFailure(output: string, now: number): AcmeFailure {
 }
 
 /** Resolves with the output if uacme succeeds, or prints what is `expected`. */
-type Uacme = (words: readonly string[], expected?: RegExp) => Promise<string>;
+type Uacme = (words: readonly string[], ...expected: RegExp[]) => Promise<string>;
 
 async function withUacme<T>(
   { directory, key }: Account,
@@ -80,7 +80,7 @@ async function withUacme<T>(
   try {
     await replaceFile(`${folder}/private/key.pem`, key, 0o600);
     return await within({ ms, late, signal }, (until) =>
-      work(async (words, expected) => {
+      work(async (words, ...expected) => {
         const lines: string[] = [];
         const onLine = (line: string): void => {
           if (lines.push(line) > KEPT_LINES) lines.shift();
@@ -91,7 +91,7 @@ async function withUacme<T>(
           throw new AgentError('incompatible', 'A node lacks the package uacme. Run Repair Cluster.');
         });
         const output = lines.join('\n');
-        if (code === 0 || expected?.test(output) === true) return output;
+        if (code === 0 || expected.some((pattern) => pattern.test(output))) return output;
         throw explainFailure(output, Date.now());
       }, folder),
     );
@@ -104,6 +104,12 @@ const CALL_MS = 20 * SECOND;
 const TERMS = /^uacme: type 'y' to accept the terms at (\S{1,500})$/m;
 const HAS_ACCOUNT = /^uacme: Account already exists/m;
 const NO_ACCOUNT = /^uacme: no account associated/m;
+/**
+ * Before 1.8, uacme gives up at a challenge without a token, such as dns-persist-01, if it is listed before http-01. Let's Encrypt
+ * shuffles the list for each request. It also reuses the open order, so another run counts against no limit of orders or failures.
+ */
+const UNKNOWN_CHALLENGE = /^uacme: failed to parse challenge/m;
+const ISSUE_RUNS = 20;
 
 /** uacme names the terms, and stops because it gets no answer. */
 export const readTerms = (directory: string, signal: AbortSignal): Promise<string | undefined> =>
@@ -120,15 +126,23 @@ export const register = (account: Account, email: string | undefined, signal: Ab
     if (HAS_ACCOUNT.test(await uacme(['--yes', 'new', ...contact], HAS_ACCOUNT))) await uacme(['update', ...contact]);
   });
 
+async function issue(uacme: Uacme, domain: string): Promise<void> {
+  const words = ['--type', 'EC', '--hook', ACME_HOOK.path, 'issue', domain];
+  for (let run = 1; run <= ISSUE_RUNS; run++) {
+    const output = await uacme(words, UNKNOWN_CHALLENGE, ...(run === 1 ? [NO_ACCOUNT] : []));
+    // Test authorities forget their accounts.
+    if (NO_ACCOUNT.test(output)) await uacme(['--yes', 'new'], HAS_ACCOUNT);
+    else if (!UNKNOWN_CHALLENGE.test(output)) return;
+  }
+  throw new AcmeFailure(
+    "The certificate authority always begins with a challenge that Debian's uacme can't read. Use another authority, or install uacme from Debian's backports on the nodes",
+  );
+}
+
 /** Resolves with the chain and a new key, as one PEM text. */
 export const order = (account: Account, domain: string, ms: number): Promise<string> =>
   withUacme(account, { ms, signal: new AbortController().signal }, async (uacme, folder) => {
-    const issue = ['--type', 'EC', '--hook', ACME_HOOK.path, 'issue', domain];
-    // Test authorities forget their accounts.
-    if (NO_ACCOUNT.test(await uacme(issue, NO_ACCOUNT))) {
-      await uacme(['--yes', 'new'], HAS_ACCOUNT);
-      await uacme(issue);
-    }
+    await issue(uacme, domain);
     const files = [`${folder}/${domain}/cert.pem`, `${folder}/private/${domain}/key.pem`];
     return (await Promise.all(files.map((file) => readFile(file, 'utf8')))).join('\n');
   });

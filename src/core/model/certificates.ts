@@ -14,6 +14,11 @@ export interface Certificate {
   readonly hasSharedQuota: boolean;
 }
 
+export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
+
+/** Whether this ACME directory is a service for trials, whose certificates no browser trusts. */
+export const isStaging = (directory: string): boolean => /^https:\/\/acme-staging\b/i.test(directory);
+
 export const SHARED_QUOTA =
   "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is often used up. So such a name is tried once.";
 

@@ -31,6 +31,7 @@ export type ErrorCode =
   | 'commandFailed'
   | 'quorumLost'
   | 'breaksQuorum'
+  | 'replacesCertificates'
   | 'unitFailed'
   | 'diskTooSmall'
   | 'timedOut'

@@ -5,6 +5,8 @@ export interface Authority {
   readonly directory: string;
   /** For its notices. */
   readonly email?: string | undefined;
+  /** The user agrees that its certificates replace valid ones of another authority. */
+  readonly replaceCertificates?: boolean;
 }
 
 /** Certificates that the cluster orders and renews by itself. `AppDetails` has their state. */
@@ -15,7 +17,10 @@ export interface Https {
   isOnInternet(directory: string): boolean;
   /** The URL of the authority's terms. Undefined: it has none. */
   readTerms(run: Run, directory: string): Promise<string | undefined>;
-  /** Accepts the terms. Repeating it gives names whose orders have failed an earlier try. */
+  /**
+   * Accepts the terms. Repeating it gives names whose orders have failed an earlier try.
+   * @throws ClusterError replacesCertificates, before anything is changed
+   */
   enable(run: Run, authority: Authority): Promise<void>;
   disable(run: Run): Promise<void>;
 }

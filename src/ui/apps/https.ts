@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
-import { SHARED_QUOTA } from '../../core/model/certificates';
-import { invalidInput } from '../../core/model/errors';
+import { isStaging, LETS_ENCRYPT_HOST, SHARED_QUOTA } from '../../core/model/certificates';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/https';
@@ -20,6 +20,9 @@ const CHOICE = {
   none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
 };
 
+const STAGING = 'This authority is for trials: browsers reject its certificates, so visitors will see a security error.';
+const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.https.directoryUrl.';
+
 export const enableHttps: Command = async ({ operator }, call) => {
   const given = call.by === 'program' ? readAuthority(call.args) : undefined;
   const found = await resolveTarget(operator, call, { question: 'Which cluster should get HTTPS?', ...CHOICE });
@@ -32,7 +35,18 @@ export const enableHttps: Command = async ({ operator }, call) => {
   );
   const authority = given ?? (await askForConsent(core, found.cluster, directory, termsUrl));
   if (authority === undefined) return undefined;
-  await withProgress(`Enabling HTTPS on ${name}`, ({ signal }) => core.apps.https.enable(id, authority, signal));
+  const enable = (chosen: Authority): Promise<void> =>
+    withProgress(`Enabling HTTPS on ${name}`, ({ signal }) => core.apps.https.enable(id, chosen, signal));
+  try {
+    await enable(authority);
+  } catch (error) {
+    if (!ClusterError.is(error, 'replacesCertificates')) throw error;
+    const risk = `${error.message} ${isStaging(directory) ? STAGING : 'Browsers may not trust this authority.'}`;
+    if (call.by === 'program')
+      throw invalidInput(`${risk} Nothing was changed. Pass another "directoryUrl", or "replaceCertificates": true.`);
+    if (!(await confirm(`Replace the valid certificates of ${name}?`, `${risk} ${CHECK_SETTING}`, 'Replace Certificates'))) return undefined;
+    await enable({ ...authority, replaceCertificates: true });
+  }
   tell(
     call,
     `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`,
@@ -41,12 +55,13 @@ export const enableHttps: Command = async ({ operator }, call) => {
 };
 
 function readAuthority(args: Arguments): Authority {
-  args.allow('cluster', 'acceptTerms', 'email', 'directoryUrl', 'confirmed');
+  args.allow('cluster', 'acceptTerms', 'email', 'directoryUrl', 'replaceCertificates', 'confirmed');
   if (!args.boolean('acceptTerms', false))
     throw invalidInput('Enable HTTPS needs "acceptTerms": true, which accepts the terms of the certificate authority.');
   return {
     directory: args.string('directoryUrl', readSetting('https.directoryUrl')).trim(),
     email: args.has('email') ? args.string('email').trim() : undefined,
+    ...(args.boolean('replaceCertificates', false) && { replaceCertificates: true }),
   };
 }
 
@@ -57,7 +72,7 @@ async function askForConsent(
   termsUrl: string | undefined,
 ): Promise<Authority | undefined> {
   const { host } = new URL(directory);
-  const title = host === 'acme-v02.api.letsencrypt.org' ? "Let's Encrypt" : host;
+  const title = host === LETS_ENCRYPT_HOST ? "Let's Encrypt" : host;
   const withEmail = (text: string): Authority => ({ directory, email: text.trim() === '' ? undefined : text.trim() });
   const email = await showInputBox({
     title: `Enable HTTPS on ${cluster.name}`,
@@ -68,6 +83,7 @@ async function askForConsent(
   });
   if (email === undefined) return undefined;
   const detail = [
+    ...(isStaging(directory) ? [`${STAGING} ${CHECK_SETTING}`] : []),
     termsUrl === undefined ? `${title} names no terms.` : `The terms: ${termsUrl}`,
     `${cluster.name} will order and renew a certificate for every domain of its apps, and redirect HTTP to HTTPS. The names appear in public certificate logs.`,
     ...(/\.(sslip|nip)\.io$/.test(cluster.domain ?? '') ? [SHARED_QUOTA] : []),

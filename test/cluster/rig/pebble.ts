@@ -6,9 +6,10 @@ import { get, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { eventually } from './eventually';
 
-const ROOT = '/run/rig/root';
+export const ROOT = '/run/rig/root';
 /** The name and the certificate of the rig's second registry, which nodes trust. */
-const [HOST, ADDRESS, CERTIFICATE] = ['registry.example.com', '203.0.113.2', '/etc/ssl/certs/rig.pem'];
+export const [HOST, ADDRESS, CERTIFICATE] = ['registry.example.com', '203.0.113.2', '/etc/ssl/certs/rig.pem'];
+export const KEY = '/etc/docker/registry/key.pem';
 const [PORT, MANAGEMENT_PORT] = [14_000, 15_000];
 
 export interface Pebble {
@@ -28,7 +29,7 @@ export const addName = (name: string, ...addresses: string[]): void =>
 export async function startPebble(lifeSeconds: number, refused: readonly string[] = []): Promise<Pebble> {
   const pebble = {
     ...{ listenAddress: `${ADDRESS}:${PORT}`, managementListenAddress: `${ADDRESS}:${MANAGEMENT_PORT}` },
-    ...{ certificate: CERTIFICATE, privateKey: '/etc/docker/registry/key.pem', httpPort: 80, tlsPort: 443 },
+    ...{ certificate: CERTIFICATE, privateKey: KEY, httpPort: 80, tlsPort: 443 },
     ...{ certificateValidityPeriod: lifeSeconds, domainBlocklist: refused },
   };
   writeFileSync(`${ROOT}/tmp/pebble.json`, JSON.stringify({ pebble }));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CertificateRecord, HttpsRecord } from '../../../src/agent/cluster/httpsRecords';
-import { reachProblem, type Reach } from '../../../src/agent/https/reach';
-import { describeCertificate, isForgettable, nextOrderAt, renewalTime } from '../../../src/agent/https/schedule';
+import { reachProblem, withIpv6Advice, type Reach } from '../../../src/agent/https/reach';
+import { describeCertificate, findEndangered, isForgettable, nextOrderAt, ordersDespiteCheck, renewalTime } from '../../../src/agent/https/schedule';
 import { explainFailure } from '../../../src/agent/https/uacme';
 import { directoryProblem, emailProblem } from '../../../src/agent/httpsProtocol';
 
@@ -53,6 +53,25 @@ describe('The schedule of orders', () => {
     assert.equal(nextOrderAt({ ...failed('a.test'), issued }, { ...account, directory: 'https://other.test' }), 0);
   });
 
+  it("orders a renewal once a day although the nodes' check fails, but no first certificate", () => {
+    const orders = (record: CertificateRecord) => [HOUR, 2 * DAY].map((now) => ordersDespiteCheck(record, account, now));
+    assert.deepEqual(orders({ kind: 'certificate', domain: 'a.test', issued }), [true, true]);
+    assert.deepEqual(orders({ ...failed('a.test'), issued }), [false, true]);
+    assert.deepEqual(orders(failed('a.test')), [false, false]);
+  });
+
+  it('knows which change of the authority may lose a trusted certificate, also while HTTPS is off', () => {
+    const real = 'https://acme-v02.api.letsencrypt.org/directory';
+    const staging = 'https://acme-staging-v02.api.letsencrypt.org/directory';
+    const lost = (from: string, to: string, now = DAY): number => {
+      const certificates = [{ ...failed('a.test'), issued: { ...issued, directory: from } }, failed('b.test')];
+      return findEndangered({ apps: [], domains: [], certificates }, to, now).length;
+    };
+    assert.deepEqual([lost(real, staging), lost(real, directory), lost(directory, staging)], [1, 1, 1]);
+    assert.deepEqual([lost(directory, directory), lost(staging, directory), lost(directory, real)], [0, 0, 0]);
+    assert.equal(lost(real, staging, 91 * DAY), 0);
+  });
+
   it('shows a failed renewal with the expiry, and no expired certificate', () => {
     const state = { apps: [], domains: [], https: account, certificates: [{ ...failed('a.test'), issued }] };
     const at = (now: number) => describeCertificate(state, 'a.test', now);
@@ -71,7 +90,16 @@ describe('Whether a domain leads to the cluster', () => {
     assert.equal(problemOf([silent], 1), 'order');
     assert.match(problemOf([silent]), /203\.0\.113\.11, which does not answer/);
     assert.match(problemOf([{ ...silent, answer: 'stranger' }], 1), /another server answers/);
-    assert.match(problemOf([{ ...silent, address: '2001:db8::1' }], 1), /AAAA/);
+    assert.match(problemOf([{ address: '2001:db8::1', answer: 'stranger' }], 1), /AAAA/);
+  });
+
+  it('an IPv6 address that the node cannot reach is blamed only if it is the only one, or after a refusal', () => {
+    const ipv6 = { ...silent, address: '2001:db8::1' };
+    assert.equal(problemOf([ipv6]), 'order');
+    const facts = { deadNodes: 1, isRenewal: false };
+    assert.match(reachProblem('a.test', [ipv6], facts) ?? '', /AAAA/);
+    assert.match(reachProblem('a.test', [ipv6, silent], facts) ?? '', /203\.0\.113\.11/);
+    assert.match(withIpv6Advice('No', [here, ipv6]), /^No\. Delete the AAAA record 2001:db8::1/);
   });
 
   it('a renewal needs one address', () => {

@@ -1,7 +1,30 @@
-import { directoryProblem, emailProblem, isLetsEncrypt } from '../../../agent/httpsProtocol';
-import type { Https } from '../../../core/ports/https';
-import { callCluster } from '../client';
+import { directoryProblem, emailProblem, isLetsEncrypt, PEM_LABEL } from '../../../agent/httpsProtocol';
+import { isStaging } from '../../../core/model/certificates';
+import { ClusterError } from '../../../core/model/errors';
+import { runCommand } from '../../../core/nodes/command';
+import { onAnyNode } from '../../../core/nodes/nodes';
+import type { Authority, Https } from '../../../core/ports/https';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { callAgent, callCluster, failedWith, readStatusInQuorum } from '../client';
 import { withQuorum } from './agentApps';
+
+const wouldReplace = (message: string): ClusterError => new ClusterError(message, { code: 'replacesCertificates' });
+
+/** An agent of version 1 replaces certificates without asking, and does not tell who has issued them. */
+async function hasUnguardedCertificates(node: NodeConnection, signal: AbortSignal): Promise<boolean> {
+  if ((await readStatusInQuorum(node, signal)).agent.version > 1) return false;
+  const list = ['sudo', 'docker', 'config', 'ls', '--quiet', '--filter', `label=${PEM_LABEL}`];
+  return (await runCommand(node, list, { signal })).trim() !== '';
+}
+
+async function enableOn(node: NodeConnection, authority: Authority, signal: AbortSignal): Promise<void> {
+  const { directory, replaceCertificates = false } = authority;
+  if (!replaceCertificates && isStaging(directory) && (await hasUnguardedCertificates(node, signal)))
+    throw wouldReplace(`The cluster has certificates, and ${new URL(directory).host} would replace all that it has not issued.`);
+  await callAgent(node, 'enableHttps', authority, signal).catch((error: unknown) => {
+    throw failedWith(error, 'taken') ? wouldReplace(error.message) : error;
+  });
+}
 
 export const swarmHttps: Https = {
   findProblem: ({ directory, email }) =>
@@ -9,7 +32,7 @@ export const swarmHttps: Https = {
   isOnInternet: isLetsEncrypt,
   readTerms: async (run, directory) => (await callCluster(run, 'readTerms', { directory })).url,
   async enable(run, authority) {
-    await withQuorum(run, () => callCluster(run, 'enableHttps', authority));
+    await withQuorum(run, () => onAnyNode(run, (node) => enableOn(node, authority, run.signal)));
   },
   async disable(run) {
     await withQuorum(run, () => callCluster(run, 'disableHttps', {}));

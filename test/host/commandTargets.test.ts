@@ -130,6 +130,22 @@ describe('The cluster that a command acts on', () => {
     assert.deepEqual(await executed, ['deis.cluster.resume', new Target('deis-first')]);
   });
 
+  it('the end of a setup offers a token for a reserved IP that could move by itself, also before a deploy', async () => {
+    boxes = answerBoxes('Give Reserved IP Token');
+    const finish = (hasAddressMover: boolean, movesByItself: boolean) => {
+      const reservedIp = { address: '192.0.2.1', state: 'assigned', movesByItself } as const;
+      const cluster = { ...createCluster('deis-first'), software: { ...DEIS, hasAddressMover }, reservedIp };
+      return runSetup(window.services, { title: 'Creating', isInteractive: true, goesOn: true, run: () => Promise.resolve(cluster) });
+    };
+    await finish(false, false);
+    await finish(true, true);
+    assert.equal(boxes.shown.length, 0);
+
+    await finish(true, false);
+    assert.match(boxes.shown[0]?.text ?? '', /no expiry.*reserved_ip \(read, update\)/);
+    assert.deepEqual(await executed, ['deis.reservedIp.giveToken', new Target('deis-first')]);
+  });
+
   it('a create that is refused offers nothing for a cluster that another setup has created meanwhile', async () => {
     boxes = answerBoxes();
     await setUp(() => {

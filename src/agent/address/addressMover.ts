@@ -1,11 +1,13 @@
+import { JOINED_PATH } from '../../core/model/routers';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import { updateMover, type MoverRecord } from '../cluster/records';
 import { messageOf } from '../errors';
+import { PORTS } from '../protocol';
 import { LIMITS } from '../rules';
+import { answersOk } from '../system/http';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { drainedMember, takesProcesses } from '../upkeep/placement';
-import { routerAnswers } from '../upkeep/turn';
 import { addressApi, Refused } from './addressApi';
 
 /** Longer than a restart of the router. */
@@ -96,7 +98,7 @@ export class AddressMover {
     const { view, peers } = this.#agent;
     const members = all.filter(({ address }) => address !== '');
     const addresses = members.map(({ address }) => address);
-    const routes = await Promise.all(addresses.map(routerAnswers));
+    const routes = await Promise.all(addresses.map((host) => answersOk({ host, port: PORTS.router }, JOINED_PATH)));
     const withoutRouter = addresses.filter((_, index) => routes[index] !== true);
     const withoutAgent = addresses.filter((address) => !peers.answers(address));
     const dead = [

@@ -37,10 +37,10 @@ export const optionalReservedIpStep: Step = {
       if (run.journal.data.reservedIp !== undefined) return; // The tree says what is wrong with it.
       const cause =
         error.code === 'tokenForbidden'
-          ? 'the token lacks the reserved_ip scopes'
-          : "DigitalOcean refused one. The account's limit may be reached";
+          ? 'the token lacks the reserved_ip scopes.'
+          : error.message;
       await record(run, {
-        reservedIpProblem: `The cluster has no reserved IP: ${cause}. ${WITHOUT_RESERVED_IP} Run Configure Platform to get one, or to go on without.`,
+        reservedIpProblem: `The cluster has no reserved IP: ${cause} ${WITHOUT_RESERVED_IP} Run Configure Platform to get one, or to go on without.`,
       });
     }
   },

@@ -2,7 +2,7 @@ import { readDroplets } from '../machines/readDroplets';
 import type { JournalNode } from '../model/journal';
 import { HTTP_PORT } from '../model/portNumbers';
 import { quorumSize } from '../model/quorum';
-import { HEALTH_CHECK_PATH } from '../model/routers';
+import { JOINED_PATH } from '../model/routers';
 import { withNode } from '../nodes/nodes';
 import { partOf } from '../ports/cloud';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -20,13 +20,13 @@ export interface Candidate {
   readonly fitness: number;
 }
 
-/** Asked over SSH, because the firewall may keep port 80 closed. */
+/** Asked over SSH, because the firewall may keep port 80 closed. A router that has left its cluster knows no app, and does not count. */
 const hasRouter = (asked: NodeConnection, { privateAddress: address = '' }: JournalNode, signal: AbortSignal) =>
   asked
     .request({
       target: { address, port: HTTP_PORT },
       method: 'GET',
-      path: HEALTH_CHECK_PATH,
+      path: JOINED_PATH,
       timeoutMs: ROUTER_MS,
       signal,
     })
@@ -66,7 +66,7 @@ async function measureFitness(run: Run, node: JournalNode): Promise<number> {
   if (fitness !== undefined) return fitness;
   // This computer may lack the SSH key.
   const { publicAddress: address = '' } = node;
-  const page = { address, host: address, path: HEALTH_CHECK_PATH };
+  const page = { address, host: address, path: JOINED_PATH };
   const status = await run.provider.names.ask(page, run.signal).catch(() => undefined);
   return status === 200 ? FITNESS.routes : FITNESS.silent;
 }

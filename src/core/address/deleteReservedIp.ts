@@ -1,6 +1,7 @@
 import { ensureSameAccount } from '../machines/account';
 import type { Deletions } from '../machines/deletions';
-import { dropletIds, readByTagAndIds } from '../machines/readDroplets';
+import { withOwnAddress } from '../machines/ownAddress';
+import { dropletIds, readByTagAndIds, readDroplets } from '../machines/readDroplets';
 import { isBilled, type ProviderName } from '../model/cluster';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import { withRetry } from '../plan/retry';
@@ -8,7 +9,7 @@ import { waitFor, waitUntil } from '../plan/poll';
 import type { Clock } from '../ports/clock';
 import { offers, partOf, type Cloud } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
-import { findAtDroplets, tellGivenIp, tellOtherIps, tellUnread, type Teller } from './leftReservedIps';
+import { findAtDroplets, tellGivenIp, tellOtherIps, tellUnread, tellWithoutScopes, type Teller } from './leftReservedIps';
 import { findRequested } from './obtainReservedIp';
 import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
 
@@ -22,7 +23,7 @@ async function findDropletIds({ provider, clusterId, journal, signal }: Run): Pr
 
 /**
  * The first step of a destroy: the address is free while it has a droplet. So if it can't be deleted, the droplets stay.
- * `addresses` gets the address.
+ * Only a token that can't see reserved IPs at all goes on, and the address is named. `addresses` gets the address.
  */
 export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string>, teller: Teller): Step => ({
   id: 'deleteReservedIp',
@@ -39,17 +40,24 @@ export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string
       run.signal.throwIfAborted();
       if (isCancelled(error) || ClusterError.is(error, 'wrongAccount', 'tokenMissing', 'tokenRejected')) throw error;
       const { reservedIp, spec } = run.journal.data;
-      throw notDeleted(reservedIp?.address, isBilled(spec), error);
+      if (!(await lacksAllScopes(run.provider.cloud, error, run.signal))) throw notDeleted(reservedIp?.address, isBilled(spec), error);
+      if (reservedIp === undefined) tellUnread(teller);
+      else tellWithoutScopes(teller, reservedIp.address);
     }
   },
   verify: unverified, // `apply` has waited until the account no longer shows it.
 });
 
+/** Such a token would not even see that the user has deleted the address, so the droplets would stay and be billed for good. */
+async function lacksAllScopes(cloud: Cloud, failure: unknown, signal: AbortSignal): Promise<boolean> {
+  const isForbidden = (error: unknown): boolean => ClusterError.is(error, 'tokenForbidden');
+  return isForbidden(failure) && (await cloud.listReservedIps?.(signal).then(() => false, isForbidden)) === true;
+}
+
 function notDeleted(address: string | undefined, areBilled: boolean, cause: unknown): ClusterError {
-  // Such a token can't see that the user has deleted the address either.
   const lacksScope = ClusterError.is(cause, 'tokenForbidden');
   const advice = lacksScope
-    ? 'Set a token with the reserved_ip scopes, then run Destroy Cluster again.'
+    ? 'Set a token with the reserved_ip scopes, or delete the reserved IP in the control panel. Then run Destroy Cluster again.'
     : 'Run Destroy Cluster again, or first delete the reserved IP in the control panel.';
   return new ClusterError(
     `The reserved IP ${address ?? 'of the cluster'} could not be deleted (${messageOf(cause)}). It would be billed without its droplet, so the ` +
@@ -80,10 +88,19 @@ async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undef
   return undefined;
 }
 
+/** A droplet lists its reserved IP as a second public address, also for a token that can't read reserved IPs. */
+async function findSecondAddresses(run: Run): Promise<string[]> {
+  // If the droplets can't be read either, the step that deletes them says so.
+  const droplets = await readDroplets(run).catch(() => []);
+  return droplets
+    .map((droplet) => withOwnAddress(droplet, run.journal.data.nodes))
+    .flatMap(({ publicAddress, publicAddresses = [] }) => publicAddresses.filter((each) => each !== publicAddress));
+}
+
 /** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
-  const found = await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run);
-  if (found === undefined || found.length === 0) return;
+  const found = (await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run)) ?? (await findSecondAddresses(run));
+  if (found.length === 0) return;
   await run.journal.change((journal) => {
     const others = found.filter((address) => address !== journal.reservedIp?.address);
     journal.otherReservedIps = [...new Set([...(journal.otherReservedIps ?? []), ...others])];
@@ -114,9 +131,10 @@ export async function deleteWithoutJournal(
       return undefined;
     };
     const onTimeout = () => ({ message: 'the account still lists it' });
-    await waitUntil(isSettled, { clock, signal, timeoutMs: PENDING_MS, onTimeout }).catch((error: unknown) => {
+    await waitUntil(isSettled, { clock, signal, timeoutMs: PENDING_MS, onTimeout }).catch(async (error: unknown) => {
       signal.throwIfAborted();
-      throw notDeleted(address, isBilled({ provider }), error);
+      if (!(await lacksAllScopes(cloud, error, signal))) throw notDeleted(address, isBilled({ provider }), error);
+      tellWithoutScopes(teller, address);
     });
   }
   const others = await findAtDroplets(cloud, () => ids, teller);

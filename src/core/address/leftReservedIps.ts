@@ -20,6 +20,12 @@ export function tellOtherIps(teller: Teller, addresses: readonly string[]): void
 export const tellGivenIp = (teller: Teller, address: string): void =>
   tell(teller, `You assigned the reserved IP ${address} to another droplet, so it was kept.`);
 
+export const tellWithoutScopes = (teller: Teller, address: string): void =>
+  tell(
+    teller,
+    `The token lacks the reserved_ip scopes, so the reserved IP ${address} was not deleted. Without a droplet it costs ${UNASSIGNED_COST}: delete it in the control panel.`,
+  );
+
 export const tellUnread = (teller: Teller): void =>
   tell(
     teller,

@@ -5,7 +5,7 @@ import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { tokenSecret } from '../model/secretKeys';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { ADDRESS_SCOPES } from '../model/scopes';
+import { ADDRESS_TOKEN_CHOICES } from '../model/scopes';
 import type { AddressMover, MoverState } from '../ports/addressMover';
 import type { CloudApi } from '../ports/cloud';
 import type { Platform, PlatformRun } from '../ports/platform';
@@ -21,7 +21,7 @@ export interface AddressTokenOperations {
 /** How late a node learns that a token was given or withdrawn through another. */
 const LAG_MS = 3_000;
 
-const ADVICE = `Create one in the cluster's team with only these scopes: ${ADDRESS_SCOPES}.`;
+const ADVICE = `Create one in the cluster's team with ${ADDRESS_TOKEN_CHOICES}.`;
 const refuse = (cause: string): ClusterError => invalidInput(`${cause} ${ADVICE}`);
 
 /** No call lists the scopes of a token, so they are tried. */

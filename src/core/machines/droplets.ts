@@ -3,6 +3,7 @@ import type { Droplet } from '../model/cloud';
 import type { JournalNode } from '../model/journal';
 import type { Run } from '../ports/step';
 import { effect } from './account';
+import { withOwnAddress } from './ownAddress';
 import { nodesInScope } from '../nodes/nodes';
 
 /** For this long after its creation, the API may answer 404 for a droplet and leave it out of lists. */
@@ -36,6 +37,7 @@ export async function findDroplets(run: Run): Promise<Map<string, Droplet>> {
       }
     }),
   );
+  for (const [name, droplet] of byName) byName.set(name, withOwnAddress(droplet, run.journal.data.nodes));
   await adoptDroplets(run, byName);
   return byName;
 }

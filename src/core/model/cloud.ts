@@ -69,6 +69,8 @@ export interface Droplet {
   readonly priceHourly: number;
   readonly priceMonthly: number;
   readonly publicAddress?: string;
+  /** Present if it has several: its own and a reserved IP. The provider does not say which is which; see `withOwnAddress`. */
+  readonly publicAddresses?: readonly string[];
   readonly privateAddress?: string;
   /** The private network. */
   readonly vpcUuid?: string;

@@ -102,6 +102,8 @@ export interface ReservedIps {
   getReservedIpLimit(signal?: AbortSignal): Promise<number | undefined>;
   listReservedIps(signal?: AbortSignal): Promise<ReservedIp[]>;
   getReservedIp(address: string, signal?: AbortSignal): Promise<ReservedIp | undefined>;
+  /** When the account got this address. Undefined if it does not tell. */
+  getReservationTime(address: string, signal?: AbortSignal): Promise<number | undefined>;
   /** Always for a droplet, by which it is found if the reply is lost. A droplet can have only one. */
   createReservedIp(dropletId: number, signal?: AbortSignal): Promise<ReservedIp>;
   /** Begins the move. The address is locked until it has ended. */

@@ -1,3 +1,4 @@
+import { withOwnAddress } from '../machines/ownAddress';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../machines/owner';
 import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled } from '../model/cluster';
@@ -21,7 +22,7 @@ export async function readCloud(
   const see = async (droplet: Droplet, hasTag: boolean): Promise<DropletSeen> => {
     const last = known.get(droplet.id);
     const history = await readPriceHistory(provider, { droplet, last, firstSize: cluster.spec.sizeSlug }, signal);
-    return { ...toDropletSeen(droplet, hasTag, last, now), ...history };
+    return { ...toDropletSeen(withOwnAddress(droplet, cluster.nodes), hasTag, last, now), ...history };
   };
   const tagged = await Promise.all(listed.map((droplet) => see(droplet, true)));
   const found = new Map(tagged.map((droplet) => [droplet.id, droplet]));

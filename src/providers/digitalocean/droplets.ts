@@ -124,7 +124,9 @@ function startAction({ dropletActions }: Library, id: number, type: DropletActio
   }
 }
 
-function toBody(request: DropletRequest): Parameters<Library['droplets']['createMultipleDroplets']>[0] {
+type CreateBody = Parameters<Library['droplets']['createMultipleDroplets']>[0] & { with_droplet_agent: boolean };
+
+function toBody(request: DropletRequest): CreateBody {
   if (request.names.length === 0 || request.names.length > MAX_NAMES) {
     throw invalidInput(`DigitalOcean creates 1 to ${MAX_NAMES} droplets in one call, not ${request.names.length}.`);
   }
@@ -144,6 +146,8 @@ function toBody(request: DropletRequest): Parameters<Library['droplets']['create
     backups: false,
     ipv6: false,
     monitoring: false,
+    // The web console's agent runs as root, adds an apt source, and runs apt every hour.
+    with_droplet_agent: false,
     ...(request.vpcUuid === undefined ? {} : { vpc_uuid: request.vpcUuid }),
   };
 }

@@ -120,9 +120,10 @@ const droplet = v.pipe(
     tags: strings,
   }),
   v.transform((d): Droplet => {
-    const address = (type: string): string | undefined => d.networks?.v4.find((n) => n.type === type)?.ip_address;
-    const publicAddress = address('public');
-    const privateAddress = address('private');
+    const addresses = (type: string): string[] => d.networks?.v4.filter((n) => n.type === type).map((n) => n.ip_address) ?? [];
+    const publicAddresses = addresses('public');
+    const [publicAddress] = publicAddresses;
+    const [privateAddress] = addresses('private');
     return {
       id: d.id,
       name: d.name,
@@ -134,6 +135,7 @@ const droplet = v.pipe(
       priceHourly: d.size.price_hourly,
       priceMonthly: d.size.price_monthly,
       ...(publicAddress !== undefined && { publicAddress }),
+      ...(publicAddresses.length > 1 && { publicAddresses }),
       ...(privateAddress !== undefined && { privateAddress }),
       ...(d.vpc_uuid != null && { vpcUuid: d.vpc_uuid }),
       tags: d.tags,

@@ -26,6 +26,7 @@ const reservedIp = v.pipe(
 );
 const OneReply = v.object({ reserved_ip: reservedIp });
 const ListReply = v.object({ reserved_ips: v.array(reservedIp) });
+const HistoryReply = v.object({ actions: v.array(v.object({ type: v.string(), started_at: v.string() })) });
 const limit = v.nullish(v.number());
 const LimitReply = v.object({ account: v.object({ reserved_ip_limit: limit, floating_ip_limit: limit }) });
 
@@ -54,6 +55,17 @@ export function reservedIps(access: Access): ReservedIps {
       const what = `reading the reserved IP ${address}`;
       const reply = await callUnlessMissing(access, { what, request: ({ http }) => http.get(path), signal });
       return reply?.parse(OneReply).reserved_ip;
+    },
+    async getReservationTime(address, signal) {
+      const path = `${pathOf(address)}/actions`;
+      const what = `listing the actions of the reserved IP ${address}`;
+      const pages = await callAllPages(access, { what, request: ({ http }) => http.get(path), signal }, HistoryReply);
+      const actions = pages
+        .flatMap((page) => page.actions.map(({ type, started_at }) => ({ type, at: Date.parse(started_at) })))
+        .filter(({ at }) => !Number.isNaN(at))
+        .sort((a, b) => a.at - b.at);
+      // An address may have been released and reserved again.
+      return (actions.findLast(({ type }) => type === 'reserve_ip') ?? actions[0])?.at;
     },
     async createReservedIp(dropletId, signal) {
       const body = { droplet_id: checkId(dropletId) };

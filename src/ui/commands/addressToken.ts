@@ -1,13 +1,15 @@
 import { invalidInput } from '../../core/model/errors';
-import { ADDRESS_SCOPES } from '../../core/model/scopes';
+import { ADDRESS_TOKEN_CHOICES } from '../../core/model/scopes';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { parseToken } from '../../core/parse/token';
+import { breakLinks } from '../breakLinks';
 import { takesAddressToken } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
-import { confirm, showInputBox, tell } from '../dialogs';
+import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
+import { createTokenBox } from './tokenBox';
 
 const choice = (question: string) => ({
   question,
@@ -17,21 +19,20 @@ const choice = (question: string) => ({
 
 const WARNING =
   'With a second DigitalOcean token, the cluster moves its reserved IP while this computer is off. ' +
-  "Every node can read this token, and can move the team's other reserved IPs with it.";
+  "Every node can read this token, and can list the team's droplets and move its other reserved IPs with it.";
 
 async function askForToken({ name }: ClusterSnapshot): Promise<string | undefined> {
   if (!(await confirm(`Give ${name} a token for its reserved IP?`, WARNING, 'Enter Token'))) return undefined;
-  return await showInputBox({
-    title: 'Give Reserved IP Token',
-    prompt: `Create a token in the DigitalOcean control panel under API, with only these scopes: ${ADDRESS_SCOPES}.`,
-    placeHolder: 'dop_v1_…',
-    password: true,
-    ignoreFocusOut: true,
-    validateInput(text) {
-      const parsed = parseToken(text);
-      return 'problem' in parsed ? parsed.problem : undefined;
-    },
-  });
+  const box = createTokenBox('Give Reserved IP Token', `Create a token there with ${ADDRESS_TOKEN_CHOICES}.`);
+  return await new Promise<string | undefined>((resolve) => {
+    box.onDidAccept(() => {
+      const parsed = parseToken(box.value);
+      if ('problem' in parsed) box.validationMessage = breakLinks(parsed.problem);
+      else resolve(parsed.token);
+    });
+    box.onDidHide(() => resolve(undefined));
+    box.show();
+  }).finally(() => box.dispose());
 }
 
 export const giveAddressToken: Command = async ({ operator }, call) => {

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import { ownerName } from '../../core/machines/owner';
 import type { Account } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
@@ -10,6 +10,7 @@ import type { Log } from '../../core/ports/log';
 import { breakLinks } from '../breakLinks';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
+import { createTokenBox } from './tokenBox';
 
 /** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {
@@ -61,15 +62,10 @@ function describe({ account }: Answer): string {
 
 async function askForToken(core: Operator): Promise<Answer | undefined> {
   const controller = new AbortController();
-  const box = vscode.window.createInputBox();
-  box.title = 'Set DigitalOcean Token';
-  box.prompt = breakLinks(
-    'Create a token in the DigitalOcean control panel under API, in the team that will own the droplets. Choose full access ' +
-      `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all). The token is stored only in VS Code's secret storage.`,
+  const box = createTokenBox('Set DigitalOcean Token',
+    'Create a token there, in the team that will own the droplets. Choose full access ' +
+      `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all) and project (read). The token is stored only in VS Code's secret storage.`,
   );
-  box.placeholder = 'dop_v1_…';
-  box.password = true;
-  box.ignoreFocusOut = true;
   try {
     return await new Promise<Answer | undefined>((resolve) => {
       let unreachable: string | undefined;
@@ -90,7 +86,6 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
         box.validationMessage = breakLinks(problem);
         if (account !== undefined) resolve({ token, account });
       });
-      box.onDidChangeValue(() => (box.validationMessage = undefined));
       box.onDidHide(() => resolve(undefined));
       box.show();
     });

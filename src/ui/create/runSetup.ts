@@ -3,6 +3,8 @@ import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model
 import { hasFinished } from '../../core/cluster/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
+import { ADDRESS_TOKEN_CHOICES } from '../../core/model/scopes';
+import { takesAddressToken } from '../needs';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { MAX_BUTTONS, reportError } from '../reportError';
@@ -33,6 +35,7 @@ const DESTROY = 'Destroy Cluster';
 const TERMINAL = 'Open SSH Terminal';
 const COPY_RECORDS = 'Copy DNS Records';
 const DEPLOY = 'Deploy App';
+const GIVE_TOKEN = 'Give Reserved IP Token';
 
 /** Undefined until a create has given its cluster an id. */
 type FindCluster = () => ClusterSnapshot | undefined;
@@ -48,6 +51,7 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
       setup.run({ ...withNotes(context, services.tree, find), onCreated }),
     );
     if (setup.isInteractive && setup.goesOn !== true) void showNextSteps(services, cluster);
+    if (setup.isInteractive) void offerAddressToken(cluster);
     return cluster;
   } catch (error) {
     if (!setup.isInteractive) {
@@ -111,6 +115,16 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
   }
   if (chosen === COPY_RECORDS) await vscode.commands.executeCommand('deis.dns.copyRecords', new Target(cluster.id));
   if (chosen === DEPLOY) await vscode.commands.executeCommand('deis.app.deploy', new Target(cluster.id));
+}
+
+/** It has a notification of its own, because it is also needed when the caller goes on with a deploy. */
+async function offerAddressToken(cluster: ClusterSnapshot): Promise<void> {
+  if (!takesAddressToken(cluster) || cluster.reservedIp?.movesByItself === true) return;
+  const message =
+    `The reserved IP of ${cluster.name} leaves a failed node only while VS Code is open. To let the cluster move it at any time, ` +
+    `give it a second token with ${ADDRESS_TOKEN_CHOICES}.`;
+  if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
+    await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));
 }
 
 /** The setup has verified every node and unit. The snapshot may be slightly older, so their states are not used here. */

@@ -118,7 +118,14 @@ export class FakeCloud {
       priceMonthly: 5,
       tags: droplet.tags,
       ...(isUp ? { publicAddress: droplet.publicAddress, privateAddress: droplet.privateAddress } : {}),
+      ...this.#withReservedIp(droplet),
     };
+  }
+
+  /** DigitalOcean promises no order, so the reserved IP comes first here. */
+  #withReservedIp({ id, publicAddress }: FakeDroplet) {
+    const ip = this.reservedIps.list().find(({ dropletId }) => dropletId === id);
+    return ip && { publicAddress: ip.address, publicAddresses: [ip.address, publicAddress] };
   }
 
   #changeFirewall(id: string, change: (firewall: Firewall) => Firewall): void {

@@ -18,6 +18,9 @@ export class FakeReservedIps {
   readonly entries = new Map<string, Entry>();
   limit = 3;
   moveMs = 5_000;
+  /** Until then, every droplet refuses an address. */
+  busyUntil = 0;
+  readonly #reservedAt = new Map<string, number>();
   #next = 1;
 
   constructor(
@@ -41,6 +44,7 @@ export class FakeReservedIps {
   add(dropletId?: number): string {
     const address = `192.0.2.${this.#next++}`;
     this.entries.set(address, { dropletId });
+    this.#reservedAt.set(address, this.now());
     return address;
   }
 
@@ -51,6 +55,7 @@ export class FakeReservedIps {
   #begin(dropletId: number): Entry['pending'] {
     if (!this.hasDroplet(dropletId)) throw new ClusterError('No such droplet', { code: 'notFound' });
     if (this.list().some((ip) => ip.dropletId === dropletId)) refuse('Droplet is already assigned to a reserved IP.');
+    if (this.now() < this.busyUntil) refuse('Droplet already has a pending event.');
     return { dropletId, until: this.now() + this.moveMs };
   }
 
@@ -58,6 +63,7 @@ export class FakeReservedIps {
     getReservedIpLimit: () => this.call('getReservedIpLimit', () => this.limit),
     listReservedIps: () => this.call('listReservedIps', () => this.list()),
     getReservedIp: (address) => this.call('getReservedIp', () => this.#find(address)),
+    getReservationTime: (address) => this.call('getReservationTime', () => this.#reservedAt.get(address)),
     createReservedIp: (dropletId) =>
       this.call('createReservedIp', () => {
         if (this.entries.size >= this.limit) refuse('You have reached the maximum number of reserved IPs.');

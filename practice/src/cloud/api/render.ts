@@ -117,8 +117,11 @@ function renderNetworks(cloud: Cloud, droplet: DropletRecord): object {
     type,
   });
   const { v6 } = outer;
+  const reserved = cloud.reservedIps.all
+    .filter(({ dropletId }) => dropletId === droplet.id)
+    .map(({ address }) => v4({ ...outer.v4, address }, 'public'));
   return {
-    v4: [v4(inner.v4, 'private'), v4(outer.v4, 'public')],
+    v4: [v4(inner.v4, 'private'), v4(outer.v4, 'public'), ...reserved],
     v6: v6 === undefined ? [] : [{ ip_address: v6.address, netmask: v6.bits, gateway: v6.gateway, type: 'public' }],
   };
 }

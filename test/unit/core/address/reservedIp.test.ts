@@ -5,6 +5,7 @@ import { mergeRecords } from '../../../../src/core/access/mergeRecords';
 import { moveIfLost } from '../../../../src/core/address/moveReservedIp';
 import { routerAddresses } from '../../../../src/core/dns/records/routerNodes';
 import { AddressMove } from '../../../../src/core/drill/addressMove';
+import { findDroplets } from '../../../../src/core/machines/droplets';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import type { Operator } from '../../../../src/core/operator';
 import { JournalFile } from '../../../../src/core/plan/journalFile';
@@ -57,16 +58,16 @@ describe('The reserved IP of a cluster', () => {
   }
 
   /** `answers`: whether a node gets an answer from the router of another. */
-  function route(answers: (from: string, to: string) => boolean): void {
+  function route(answers: (from: string, to: string, path: string) => boolean): void {
     const { nodes } = harness.world.provider;
     const connect = nodes.connect.bind(nodes);
     nodes.connect = async (endpoint, signal): Promise<NodeConnection> => ({
       ...(await connect(endpoint, signal)),
-      request: ({ target }) => {
+      request: ({ target, path }) => {
         const to = cloud.droplets.find(
           ({ privateAddress }) => 'address' in target && target.address === privateAddress,
         );
-        return answers(endpoint.name, to?.name ?? '')
+        return answers(endpoint.name, to?.name ?? '', path)
           ? Promise.resolve({ status: 200, headers: {}, body: '' })
           : Promise.reject(new Error('no answer'));
       },
@@ -92,9 +93,9 @@ describe('The reserved IP of a cluster', () => {
     assert.deepEqual(notes, []);
   });
 
-  async function loseReplyAndCancel(): Promise<void> {
+  async function loseReplyAndCancel(isAfterEffect = true): Promise<void> {
     const controller = new AbortController();
-    cloud.fail('createReservedIp', 'outcomeUnknown', { isAfterEffect: true });
+    cloud.fail('createReservedIp', 'outcomeUnknown', { isAfterEffect });
     cloud.onCall = (method) => {
       if (method === 'createReservedIp') controller.abort();
     };
@@ -107,6 +108,77 @@ describe('The reserved IP of a cluster', () => {
     await destroy();
 
     assert.deepEqual(account(), []);
+  });
+
+  const passMinutes = (minutes: number) => harness.world.provider.clock.sleep(minutes * 60_000, context().signal);
+
+  it('is also found long after a lost reply', async () => {
+    await loseReplyAndCancel();
+    await passMinutes(10);
+
+    await destroy();
+
+    assert.deepEqual([account(), notes], [[], []]);
+  });
+
+  for (const resumes of [false, true]) {
+    it(`is not confused with one that the user made after a lost request${resumes ? ', nor by a resume' : ''}`, async () => {
+      await loseReplyAndCancel(false);
+      await passMinutes(3);
+      cloud.reservedIps.add(dropletOf('deis-1').id);
+      if (resumes) await operator.clusters.resume(id, context());
+
+      await destroy();
+
+      assert.deepEqual(account(), ['192.0.2.1 unassigned']);
+      assert.match(notes.join(), /192\.0\.2\.1 was kept.*\$5 a month/);
+    });
+  }
+
+  it('waits for a pending event of its droplet', async () => {
+    cloud.onCall = (method) => {
+      if (method === 'createReservedIp') cloud.reservedIps.busyUntil ||= harness.world.provider.clock.now() + 100_000;
+    };
+    await create();
+
+    assert.equal((await harness.journal(id)).reservedIp?.address, '192.0.2.1');
+  });
+
+  it('does not blame the quota for a pending event that never ends', async () => {
+    cloud.reservedIps.busyUntil = Infinity;
+    await create();
+
+    const { reservedIpProblem = '' } = await harness.journal(id);
+    assert.match(reservedIpProblem, /pending event/);
+    assert.doesNotMatch(reservedIpProblem, /limit/);
+  });
+
+  it("is named, like the user's own, by a destroy whose token lacks the scopes", async () => {
+    await create();
+    cloud.reservedIps.add(dropletOf('deis-2').id);
+    for (const method of ['listReservedIps', 'getReservedIp'] as const) cloud.fail(method, 'tokenForbidden', { times: Infinity });
+
+    await destroy();
+
+    assert.deepEqual(cloud.droplets, []);
+    assert.match(notes.join(), /192\.0\.2\.1 was not deleted.*\$5 a month.*IP 192\.0\.2\.2 was kept/);
+  });
+
+  it('does not become the address of its node', async () => {
+    await create();
+    const run = await openRun();
+    await findDroplets(run);
+    await operator.refresh(id);
+
+    for (const nodes of [run.journal.data.nodes, operator.snapshots()[0]?.nodes])
+      assert.equal(nodes?.[0]?.publicAddress, dropletOf('deis-1').publicAddress);
+  });
+
+  it('leaves a node whose router answers but has left the cluster', async () => {
+    await create();
+    route((_, to, path) => to !== 'deis-1' || path === '/health-check');
+
+    assert.equal(await moveIfLost(await openRun()), true);
   });
 
   it('is only named when both the reply and its droplet are lost', async () => {

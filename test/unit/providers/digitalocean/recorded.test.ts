@@ -143,6 +143,7 @@ describe('Requests to DigitalOcean', () => {
         backups: false,
         ipv6: false,
         monitoring: false,
+        with_droplet_agent: false,
       });
       assert.equal(lab.seen[0]?.headers['content-type'], 'application/json');
     });

@@ -7,7 +7,13 @@ const [HEADER_BYTES, TYPE_A, TYPE_AAAA, NO_SUCH_NAME] = [12, 1, 28, 3];
 const server = createSocket('udp4');
 
 /** An IPv6 address must have all its eight groups. */
-const bytesOf = (ip) => ip.includes(':') ? ip.split(':').map((group) => parseInt(group, 16)).flatMap((group) => [group >> 8, group & 255]) : ip.split('.');
+const bytesOf = (ip) =>
+  ip.includes(':')
+    ? ip
+        .split(':')
+        .map((group) => parseInt(group, 16))
+        .flatMap((group) => [group >> 8, group & 255])
+    : ip.split('.');
 
 server.on('message', (query, client) => {
   const labels = [];

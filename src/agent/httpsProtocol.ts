@@ -55,9 +55,15 @@ export const HTTPS_CALLS = {
   /** Accepts nothing. An authority may have no terms. */
   readTerms: { input: v.object({ directory: Directory }), result: v.object({ url: v.optional(v.string()) }) },
   /** Accepts the terms and makes an account. The leader orders the certificates afterwards. */
-  enableHttps: { input: v.object({ directory: Directory, email: v.optional(Email),
-/** Without it, the call fails with `taken` if valid certificates of another authority would be lost. */
-replaceCertificates: v.optional(v.boolean()) }), result: v.object({}) },
+  enableHttps: {
+    input: v.object({
+      directory: Directory,
+      email: v.optional(Email),
+      /** Without it, the call fails with `taken` if valid certificates of another authority would be lost. */
+      replaceCertificates: v.optional(v.boolean()),
+    }),
+    result: v.object({}),
+  },
   /** Account and certificates stay stored: the authority limits new ones. */
   disableHttps: { input: v.object({}), result: v.object({}) },
 } as const;

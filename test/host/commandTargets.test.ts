@@ -135,7 +135,12 @@ describe('The cluster that a command acts on', () => {
     const finish = (hasAddressMover: boolean, movesByItself: boolean) => {
       const reservedIp = { address: '192.0.2.1', state: 'assigned', movesByItself } as const;
       const cluster = { ...createCluster('deis-first'), software: { ...DEIS, hasAddressMover }, reservedIp };
-      return runSetup(window.services, { title: 'Creating', isInteractive: true, goesOn: true, run: () => Promise.resolve(cluster) });
+      return runSetup(window.services, {
+        title: 'Creating',
+        isInteractive: true,
+        goesOn: true,
+        run: () => Promise.resolve(cluster),
+      });
     };
     await finish(false, false);
     await finish(true, true);

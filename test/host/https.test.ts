@@ -40,7 +40,10 @@ describe('HTTPS in the window', () => {
     const https: Operator['apps']['https'] = {
       findProblem: () => undefined,
       readTerms: () => Promise.resolve(TERMS),
-      enable: (_id, authority) => hasCertificates && authority.replaceCertificates !== true ? Promise.reject(new ClusterError('It would replace that of shop.test.', { code: 'replacesCertificates' })) : Promise.resolve(void enabled.push(authority)),
+      enable: (_id, authority) =>
+        hasCertificates && authority.replaceCertificates !== true
+          ? Promise.reject(new ClusterError('It would replace that of shop.test.', { code: 'replacesCertificates' }))
+          : Promise.resolve(void enabled.push(authority)),
       disable: () => Promise.resolve(),
     };
     const core = { apps: { https }, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };

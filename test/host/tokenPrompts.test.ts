@@ -16,7 +16,9 @@ describe('The prompts for a token', () => {
     const [{ createInputBox }, { openExternal }] = [vscode.window, vscode.env];
     const clicks = new vscode.EventEmitter<vscode.QuickInputButton>();
     const opened: string[] = [];
-    Object.assign(vscode.window, { createInputBox: () => Object.assign(createInputBox(), { onDidTriggerButton: clicks.event }) });
+    Object.assign(vscode.window, {
+      createInputBox: () => Object.assign(createInputBox(), { onDidTriggerButton: clicks.event }),
+    });
     try {
       Object.assign(vscode.env, { openExternal: (uri: vscode.Uri) => opened.push(uri.toString()) });
       const box = createTokenBox('Token', '');
@@ -40,7 +42,10 @@ describe('The prompts for a token', () => {
       snapshots: () => [cluster],
       onDidChange: () => ({ dispose: () => undefined }),
     };
-    const operator = new LazyOperator(() => Promise.resolve(core as unknown as Operator), () => Promise.resolve(true));
+    const operator = new LazyOperator(
+      () => Promise.resolve(core as unknown as Operator),
+      () => Promise.resolve(true),
+    );
     const boxes = answerBoxes('Enter Token', '', TOKEN);
     try {
       await giveAddressToken({ operator } as unknown as Services, readCall(new Target(cluster.id)));

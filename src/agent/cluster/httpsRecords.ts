@@ -48,5 +48,7 @@ export const CertificateRecord = v.looseObject({
   unresolved: v.optional(v.string()),
   /** A proxy sends the authority's challenge over HTTPS, so the routers need some certificate before they can get a valid one. */
   needsPlaceholder: v.optional(v.boolean()),
+  /** As of the last order, a proxy redirects to HTTPS itself and asks the routers over HTTP. They must not redirect again. */
+  hasPlainProxy: v.optional(v.boolean()),
 });
 export type CertificateRecord = v.InferOutput<typeof CertificateRecord>;

@@ -9,7 +9,7 @@ import { allHosts } from '../routing/routes';
 import { readJson } from '../system/http';
 import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
 import { checkPem, type OwnCertificates } from './ownCertificates';
-import { findReach, Reach, reachProblem, withIpv6Advice } from './reach';
+import { findReach, findsPlainProxy, mayLackCertificate, Reach, reachProblem, withIpv6Advice } from './reach';
 import {
   activeAccount,
   canBeCertified,
@@ -100,7 +100,7 @@ export class Issuer {
     const { domain } = known;
     const { reach, unresolved } = await this.#check(known, account);
     if (unresolved !== undefined) {
-      const needsPlaceholder = known.needsPlaceholder ?? reach.find((each) => each.redirectsToHttps)?.redirectsToHttps;
+      const needsPlaceholder = mayLackCertificate(reach) || known.needsPlaceholder;
       if (unresolved !== known.unresolved || needsPlaceholder !== known.needsPlaceholder)
         await updateCertificate(domain, (old) => ({ ...old, unresolved, needsPlaceholder }));
       if (!ordersDespiteCheck(known, account, Date.now())) return;
@@ -110,7 +110,12 @@ export class Issuer {
     const { tries } = await updateCertificate(domain, (old) => {
       if (nextOrderAt(old, account) > lastAt) return old;
       const count = (triesAt(old, account)?.count ?? 0) + 1;
-      return { ...old, unresolved, tries: { count, lastAt, directory } };
+      return {
+        ...old,
+        unresolved,
+        hasPlainProxy: findsPlainProxy(old, reach, lastAt),
+        tries: { count, lastAt, directory },
+      };
     });
     if (tries?.lastAt !== lastAt) return;
     try {
@@ -153,7 +158,13 @@ export class Issuer {
         await storePem(pem);
         await updateCertificate(domain, (old) => {
           const since = old.issued !== undefined && old.issued.expiresAt > time ? old.issued.since : time;
-          return { ...old, tries: undefined, unresolved: undefined, needsPlaceholder: undefined, issued: { ...issued, since } };
+          return {
+            ...old,
+            tries: undefined,
+            unresolved: undefined,
+            needsPlaceholder: undefined,
+            issued: { ...issued, since },
+          };
         });
       });
       await removeUnusedPems();

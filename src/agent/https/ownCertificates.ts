@@ -71,10 +71,20 @@ export class OwnCertificates {
     const account = activeAccount(state);
     if (account === undefined) return undefined;
     const certificates = hosts.flatMap((host): ServedCertificate[] => {
-      const [held, { issued, needsPlaceholder }] = [this.#held.get(host), recordOf(state, host)];
-      if (held === undefined || issued === undefined || held.expiresAt <= Date.now()) return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
+      const [held, { issued, needsPlaceholder, hasPlainProxy = false }] = [this.#held.get(host), recordOf(state, host)];
+      if (held === undefined || issued === undefined || held.expiresAt <= Date.now())
+        return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
       const redirectFrom = Math.max(issued.since, account.onSince ?? 0) + SPREAD_MS;
-      return [{ host, id: held.id, file: fileIn(SERVED, host), redirectFrom, expiresAt: held.expiresAt }];
+      return [
+        {
+          host,
+          id: held.id,
+          file: fileIn(SERVED, host),
+          redirectFrom,
+          expiresAt: held.expiresAt,
+          ...(hasPlainProxy && { hasPlainProxy }),
+        },
+      ];
     });
     return { thumbprint: account.thumbprint, certificates };
   }

@@ -6,9 +6,16 @@ import { mustRun } from '../system/program';
 
 const FILE = `${RUN_FOLDER}/placeholder.pem`;
 /** The package ca-certificates depends on openssl. */
-const CREATE = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3650 -subj /CN=placeholder.invalid';
+const CREATE =
+  'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3650 -subj /CN=placeholder.invalid';
 
-export const placeholderFor = (host: string): ServedCertificate => ({ host, id: 'placeholder', file: FILE, redirectFrom: 0, expiresAt: 0 });
+export const placeholderFor = (host: string): ServedCertificate => ({
+  host,
+  id: 'placeholder',
+  file: FILE,
+  redirectFrom: 0,
+  expiresAt: 0,
+});
 
 export async function writePlaceholder(): Promise<void> {
   const folder = await mkdtemp(`${RUN_FOLDER}/placeholder-`);

@@ -7,7 +7,7 @@ import { isIPv6 } from 'node:net';
 import * as v from 'valibot';
 import { inNetworks } from '../../adapters/net/inNetworks';
 import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
-import type { HttpsRecord } from '../cluster/httpsRecords';
+import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../httpsProtocol';
 import { CHALLENGE_PATH } from '../routing/haproxyConfig';
 import { SECOND } from '../system/timing';
@@ -19,9 +19,14 @@ const MOST_REDIRECTS = 10;
 
 /** Each address of the domain, and who answers there. */
 export const Reach = v.array(
-  v.object({ address: v.string(), answer: v.picklist(['cluster', 'stranger', 'silent', 'private']),
- /** The address has redirected to the same name with HTTPS, as a proxy may do. */
- redirectsToHttps: v.optional(v.boolean()) }),
+  v.object({
+    address: v.string(),
+    answer: v.picklist(['cluster', 'stranger', 'silent', 'private']),
+    /** The address has redirected to the same name with HTTPS, as a proxy may do. */
+    redirectsToHttps: v.optional(v.boolean()),
+    /** Of the last reply. */
+    status: v.optional(v.number()),
+  }),
 );
 export type Reach = v.InferOutput<typeof Reach>;
 
@@ -64,6 +69,7 @@ async function ask(address: string, domain: string, account: HttpsRecord): Promi
     if (url.origin === `https://${domain}`) found.redirectsToHttps = true;
     const reply = await get(target, url, signal);
     found.answer = 'stranger';
+    found.status = reply.statusCode;
     let body = '';
     for await (const chunk of reply) if ((body += String(chunk)).length > expected.length) break;
     const next = redirectOf(reply, url);
@@ -82,13 +88,33 @@ export async function findReach(domain: string, account: HttpsRecord): Promise<R
   return await Promise.all(addresses.map((address) => ask(address, domain, account)));
 }
 
+/** Whether a proxy may have failed at the routers' handshake. It then answers with a server error, or not at all after its redirect. */
+export const mayLackCertificate = (reach: Reach): boolean =>
+  reach.some(
+    ({ redirectsToHttps, status = 0 }) => redirectsToHttps === true && [3, 5].includes(Math.floor(status / 100)),
+  );
+
+/** If the name answers over HTTPS while the routers have no certificate for it, then its proxy asks them over HTTP. */
+export function findsPlainProxy(
+  { issued, needsPlaceholder, hasPlainProxy }: CertificateRecord,
+  reach: Reach,
+  now: number,
+): boolean {
+  const working = reach.filter(({ answer }) => answer === 'cluster');
+  if (working.length > 0 && !working.some(({ redirectsToHttps }) => redirectsToHttps)) return false;
+  const canUseHttps = needsPlaceholder === true || (issued !== undefined && issued.expiresAt > now);
+  return hasPlainProxy === true || (working.length > 0 && !canUseHttps);
+}
+
 /** Most nodes have no IPv6, so such an address may belong to a working proxy. If it is dead, the authority falls back to IPv4. */
 const isUnchecked = ({ address, answer }: Reach[number]): boolean => answer === 'silent' && isIPv6(address);
 
 /** Adds a likely cause to the authority's refusal: it prefers IPv6, which the node could not check. */
 export function withIpv6Advice(refusal: string, reach: Reach): string {
   const address = reach.find(isUnchecked)?.address;
-  return address === undefined ? refusal : `${refusal}. Delete the AAAA record ${address}, unless it belongs to your proxy`;
+  return address === undefined
+    ? refusal
+    : `${refusal}. Delete the AAAA record ${address}, unless it belongs to your proxy`;
 }
 
 /**

@@ -54,7 +54,10 @@ export const ordersDespiteCheck = (record: CertificateRecord, account: HttpsReco
 export function findEndangered({ certificates = [] }: State, directory: string, now: number): string[] {
   if (new URL(directory).host === LETS_ENCRYPT_HOST) return [];
   return certificates
-    .filter(({ issued }) => issued && issued.expiresAt > now && issued.directory !== directory && !isStaging(issued.directory))
+    .filter(
+      ({ issued }) =>
+        issued && issued.expiresAt > now && issued.directory !== directory && !isStaging(issued.directory),
+    )
     .map(({ domain }) => domain)
     .sort();
 }

@@ -35,10 +35,7 @@ export const optionalReservedIpStep: Step = {
       if (!ClusterError.is(error, 'tokenForbidden', 'cloudRefused')) throw error;
       run.log.warn(`${run.clusterId}: ${error.message}`);
       if (run.journal.data.reservedIp !== undefined) return; // The tree says what is wrong with it.
-      const cause =
-        error.code === 'tokenForbidden'
-          ? 'the token lacks the reserved_ip scopes.'
-          : error.message;
+      const cause = error.code === 'tokenForbidden' ? 'the token lacks the reserved_ip scopes.' : error.message;
       await record(run, {
         reservedIpProblem: `The cluster has no reserved IP: ${cause} ${WITHOUT_RESERVED_IP} Run Configure Platform to get one, or to go on without.`,
       });

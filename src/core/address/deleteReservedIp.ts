@@ -9,7 +9,14 @@ import { waitFor, waitUntil } from '../plan/poll';
 import type { Clock } from '../ports/clock';
 import { offers, partOf, type Cloud } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
-import { findAtDroplets, tellGivenIp, tellOtherIps, tellUnread, tellWithoutScopes, type Teller } from './leftReservedIps';
+import {
+  findAtDroplets,
+  tellGivenIp,
+  tellOtherIps,
+  tellUnread,
+  tellWithoutScopes,
+  type Teller,
+} from './leftReservedIps';
 import { findRequested } from './obtainReservedIp';
 import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
 
@@ -40,7 +47,8 @@ export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string
       run.signal.throwIfAborted();
       if (isCancelled(error) || ClusterError.is(error, 'wrongAccount', 'tokenMissing', 'tokenRejected')) throw error;
       const { reservedIp, spec } = run.journal.data;
-      if (!(await lacksAllScopes(run.provider.cloud, error, run.signal))) throw notDeleted(reservedIp?.address, isBilled(spec), error);
+      if (!(await lacksAllScopes(run.provider.cloud, error, run.signal)))
+        throw notDeleted(reservedIp?.address, isBilled(spec), error);
       if (reservedIp === undefined) tellUnread(teller);
       else tellWithoutScopes(teller, reservedIp.address);
     }
@@ -99,7 +107,8 @@ async function findSecondAddresses(run: Run): Promise<string[]> {
 
 /** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
-  const found = (await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run)) ?? (await findSecondAddresses(run));
+  const found =
+    (await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run)) ?? (await findSecondAddresses(run));
   if (found.length === 0) return;
   await run.journal.change((journal) => {
     const others = found.filter((address) => address !== journal.reservedIp?.address);

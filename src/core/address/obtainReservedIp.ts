@@ -64,7 +64,9 @@ async function create(run: Run, dropletId: number): Promise<void> {
     const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
     // An address that is new may have been missing a moment ago.
     if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
-    await record(run, { reservedIpRequest: { dropletId, others, at: await readExactTime(run.provider.clock, signal) } });
+    await record(run, {
+      reservedIpRequest: { dropletId, others, at: await readExactTime(run.provider.clock, signal) },
+    });
     const { address } = await cloud.createReservedIp(dropletId, signal).catch(async (error: unknown) => {
       if (ClusterError.is(error, ...REFUSED)) await run.journal.change((data) => delete data.reservedIpRequest);
       throw error;

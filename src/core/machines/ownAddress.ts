@@ -6,5 +6,7 @@ export function withOwnAddress(
   nodes: readonly { readonly dropletId?: number | undefined; readonly publicAddress?: string | undefined }[],
 ): Droplet {
   const known = nodes.find(({ dropletId }) => dropletId === droplet.id)?.publicAddress;
-  return known !== undefined && droplet.publicAddresses?.includes(known) === true ? { ...droplet, publicAddress: known } : droplet;
+  return known !== undefined && droplet.publicAddresses?.includes(known) === true
+    ? { ...droplet, publicAddress: known }
+    : droplet;
 }

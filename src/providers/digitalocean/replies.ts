@@ -120,7 +120,8 @@ const droplet = v.pipe(
     tags: strings,
   }),
   v.transform((d): Droplet => {
-    const addresses = (type: string): string[] => d.networks?.v4.filter((n) => n.type === type).map((n) => n.ip_address) ?? [];
+    const addresses = (type: string): string[] =>
+      d.networks?.v4.filter((n) => n.type === type).map((n) => n.ip_address) ?? [];
     const publicAddresses = addresses('public');
     const [publicAddress] = publicAddresses;
     const [privateAddress] = addresses('private');

@@ -20,7 +20,8 @@ const CHOICE = {
   none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
 };
 
-const STAGING = 'This authority is for trials: browsers reject its certificates, so visitors will see a security error.';
+const STAGING =
+  'This authority is for trials: browsers reject its certificates, so visitors will see a security error.';
 const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.https.directoryUrl.';
 
 export const enableHttps: Command = async ({ operator }, call) => {
@@ -44,7 +45,10 @@ export const enableHttps: Command = async ({ operator }, call) => {
     const risk = `${error.message} ${isStaging(directory) ? STAGING : 'Browsers may not trust this authority.'}`;
     if (call.by === 'program')
       throw invalidInput(`${risk} Nothing was changed. Pass another "directoryUrl", or "replaceCertificates": true.`);
-    if (!(await confirm(`Replace the valid certificates of ${name}?`, `${risk} ${CHECK_SETTING}`, 'Replace Certificates'))) return undefined;
+    if (
+      !(await confirm(`Replace the valid certificates of ${name}?`, `${risk} ${CHECK_SETTING}`, 'Replace Certificates'))
+    )
+      return undefined;
     await enable({ ...authority, replaceCertificates: true });
   }
   tell(

@@ -62,7 +62,8 @@ function describe({ account }: Answer): string {
 
 async function askForToken(core: Operator): Promise<Answer | undefined> {
   const controller = new AbortController();
-  const box = createTokenBox('Set DigitalOcean Token',
+  const box = createTokenBox(
+    'Set DigitalOcean Token',
     'Create a token there, in the team that will own the droplets. Choose full access ' +
       `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all) and project (read). The token is stored only in VS Code's secret storage.`,
   );

@@ -20,7 +20,13 @@ const { signal } = context;
 const soon = <T>(check: () => Promise<T>): Promise<T> => eventually(check, 90_000, 1_500);
 
 async function visitProxy(host: string): Promise<number | undefined> {
-  const sent = get({ host: PROXY, headers: { host }, rejectUnauthorized: false, agent: false, signal: AbortSignal.timeout(10_000) });
+  const sent = get({
+    host: PROXY,
+    headers: { host },
+    rejectUnauthorized: false,
+    agent: false,
+    signal: AbortSignal.timeout(10_000),
+  });
   return ((await once(sent, 'response')) as [IncomingMessage])[0].resume().statusCode;
 }
 
@@ -78,7 +84,9 @@ it("Certificates with Debian's uacme and pebble", { concurrency: true, timeout: 
     t.test('a strict proxy gets advice that works, and renewals with its redirect', async () => {
       const zone: Zone = { mode: 'strict', redirect: 'https://strict.test' };
       await publish('strict.test', zone);
-      await soon(async () => assert.match((await stateOf('strict.test'))?.problem ?? '', /exempt .* from its redirect/));
+      await soon(async () =>
+        assert.match((await stateOf('strict.test'))?.problem ?? '', /exempt .* from its redirect/),
+      );
       zones.set('strict.test', { mode: 'strict' });
       const first = await issued('strict.test');
       zones.set('strict.test', zone);

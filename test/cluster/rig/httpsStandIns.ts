@@ -19,9 +19,21 @@ async function listen(t: TestContext, server: http.Server, address: string, port
   return (server.address() as AddressInfo).port;
 }
 
-function forward(request: http.IncomingMessage, reply: http.ServerResponse, to: https.RequestOptions, edit = (body: string) => body): void {
+function forward(
+  request: http.IncomingMessage,
+  reply: http.ServerResponse,
+  to: https.RequestOptions,
+  edit = (body: string) => body,
+): void {
   const { method, url: path, headers } = request;
-  const sent = (to.protocol === 'https:' ? https : http).request({ method, path, headers, agent: false, rejectUnauthorized: false, ...to });
+  const sent = (to.protocol === 'https:' ? https : http).request({
+    method,
+    path,
+    headers,
+    agent: false,
+    rejectUnauthorized: false,
+    ...to,
+  });
   const pass = async (): Promise<void> => {
     const [answer] = (await once(request.pipe(sent), 'response')) as [http.IncomingMessage];
     const body = edit(await text(answer));
@@ -33,7 +45,11 @@ function forward(request: http.IncomingMessage, reply: http.ServerResponse, to: 
 }
 
 /** Gives another directory for pebble. Its authorizations have a challenge without a token, which `isFirst` or last in the list. */
-export async function startAuthorityFront(t: TestContext, pebble: Pebble, isFirst: (domain: string) => boolean): Promise<string> {
+export async function startAuthorityFront(
+  t: TestContext,
+  pebble: Pebble,
+  isFirst: (domain: string) => boolean,
+): Promise<string> {
   const { hostname, port, pathname } = new URL(pebble.directory);
   const addChallenge = (body: string): string => {
     if (!body.includes('"challenges"')) return body;
@@ -59,23 +75,33 @@ export interface Zone {
 }
 
 /** A proxy like Cloudflare's at `PROXY`, before the router at `origin`. */
-export async function startProxy(t: TestContext, origin: string, { root }: Pebble, zones: ReadonlyMap<string, Zone>): Promise<void> {
+export async function startProxy(
+  t: TestContext,
+  origin: string,
+  { root }: Pebble,
+  zones: ReadonlyMap<string, Zone>,
+): Promise<void> {
   await run('ip', 'address', 'add', `${PROXY}/24`, 'dev', 'internet');
   t.after(() => run('ip', 'address', 'delete', `${PROXY}/24`, 'dev', 'internet'));
-  const serve = (scheme: string): http.RequestListener => (request, reply) => {
-    const servername = request.headers.host?.split(':')[0] ?? '';
-    const zone = zones.get(servername);
-    if (zone === undefined || (zone.blocksNodes === true && !/pebble/i.test(request.headers['user-agent'] ?? '')))
-      reply.writeHead(403).end();
-    else if (scheme === 'http' && zone.redirect !== undefined)
-      reply.writeHead(301, { location: `${zone.redirect}${request.url}` }).end();
-    else
-      forward(request, reply, {
-        protocol: zone.mode === 'flexible' ? 'http:' : `${scheme}:`,
-        host: origin, servername, ca: root, rejectUnauthorized: zone.mode === 'strict',
-        headers: { ...request.headers, 'x-forwarded-proto': scheme },
-      });
-  };
+  const serve =
+    (scheme: string): http.RequestListener =>
+    (request, reply) => {
+      const servername = request.headers.host?.split(':')[0] ?? '';
+      const zone = zones.get(servername);
+      if (zone === undefined || (zone.blocksNodes === true && !/pebble/i.test(request.headers['user-agent'] ?? '')))
+        reply.writeHead(403).end();
+      else if (scheme === 'http' && zone.redirect !== undefined)
+        reply.writeHead(301, { location: `${zone.redirect}${request.url}` }).end();
+      else
+        forward(request, reply, {
+          protocol: zone.mode === 'flexible' ? 'http:' : `${scheme}:`,
+          host: origin,
+          servername,
+          ca: root,
+          rejectUnauthorized: zone.mode === 'strict',
+          headers: { ...request.headers, 'x-forwarded-proto': scheme },
+        });
+    };
   await listen(t, http.createServer(serve('http')), PROXY, 80);
   await listen(t, https.createServer(identity(), serve('https')), PROXY, 443);
 }

@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CertificateRecord, HttpsRecord } from '../../../src/agent/cluster/httpsRecords';
-import { reachProblem, withIpv6Advice, type Reach } from '../../../src/agent/https/reach';
-import { describeCertificate, findEndangered, isForgettable, nextOrderAt, ordersDespiteCheck, renewalTime } from '../../../src/agent/https/schedule';
+import { findsPlainProxy, reachProblem, withIpv6Advice, type Reach } from '../../../src/agent/https/reach';
+import {
+  describeCertificate,
+  findEndangered,
+  isForgettable,
+  nextOrderAt,
+  ordersDespiteCheck,
+  renewalTime,
+} from '../../../src/agent/https/schedule';
 import { explainFailure } from '../../../src/agent/https/uacme';
 import { directoryProblem, emailProblem } from '../../../src/agent/httpsProtocol';
 
@@ -54,7 +61,8 @@ describe('The schedule of orders', () => {
   });
 
   it("orders a renewal once a day although the nodes' check fails, but no first certificate", () => {
-    const orders = (record: CertificateRecord) => [HOUR, 2 * DAY].map((now) => ordersDespiteCheck(record, account, now));
+    const orders = (record: CertificateRecord) =>
+      [HOUR, 2 * DAY].map((now) => ordersDespiteCheck(record, account, now));
     assert.deepEqual(orders({ kind: 'certificate', domain: 'a.test', issued }), [true, true]);
     assert.deepEqual(orders({ ...failed('a.test'), issued }), [false, true]);
     assert.deepEqual(orders(failed('a.test')), [false, false]);
@@ -100,6 +108,20 @@ describe('Whether a domain leads to the cluster', () => {
     assert.match(reachProblem('a.test', [ipv6], facts) ?? '', /AAAA/);
     assert.match(reachProblem('a.test', [ipv6, silent], facts) ?? '', /203\.0\.113\.11/);
     assert.match(withIpv6Advice('No', [here, ipv6]), /^No\. Delete the AAAA record 2001:db8::1/);
+  });
+
+  it('a proxy that redirects and asks over HTTP is remembered until the name answers without a redirect', () => {
+    const finds = (more: Partial<CertificateRecord>, ...reach: Reach) =>
+      findsPlainProxy({ ...failed('a.test'), ...more }, reach, DAY);
+    const [proxy, known] = [
+      { ...here, redirectsToHttps: true },
+      { issued, hasPlainProxy: true },
+    ];
+    assert.deepEqual([finds({}, proxy), finds(known, proxy), finds(known, silent)], [true, true, true]);
+    assert.deepEqual(
+      [finds(known, here), finds({ issued }, proxy), finds({ needsPlaceholder: true }, proxy)],
+      [false, false, false],
+    );
   });
 
   it('a renewal needs one address', () => {

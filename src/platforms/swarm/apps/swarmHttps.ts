@@ -20,7 +20,9 @@ async function hasUnguardedCertificates(node: NodeConnection, signal: AbortSigna
 async function enableOn(node: NodeConnection, authority: Authority, signal: AbortSignal): Promise<void> {
   const { directory, replaceCertificates = false } = authority;
   if (!replaceCertificates && isStaging(directory) && (await hasUnguardedCertificates(node, signal)))
-    throw wouldReplace(`The cluster has certificates, and ${new URL(directory).host} would replace all that it has not issued.`);
+    throw wouldReplace(
+      `The cluster has certificates, and ${new URL(directory).host} would replace all that it has not issued.`,
+    );
   await callAgent(node, 'enableHttps', authority, signal).catch((error: unknown) => {
     throw failedWith(error, 'taken') ? wouldReplace(error.message) : error;
   });

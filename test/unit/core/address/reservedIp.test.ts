@@ -156,7 +156,8 @@ describe('The reserved IP of a cluster', () => {
   it("is named, like the user's own, by a destroy whose token lacks the scopes", async () => {
     await create();
     cloud.reservedIps.add(dropletOf('deis-2').id);
-    for (const method of ['listReservedIps', 'getReservedIp'] as const) cloud.fail(method, 'tokenForbidden', { times: Infinity });
+    for (const method of ['listReservedIps', 'getReservedIp'] as const)
+      cloud.fail(method, 'tokenForbidden', { times: Infinity });
 
     await destroy();
 

@@ -134,7 +134,11 @@ describe('The cluster that a command acts on', () => {
     boxes = answerBoxes('Give Reserved IP Token');
     const finish = (hasAddressMover: boolean, movesByItself: boolean) => {
       const reservedIp = { address: '192.0.2.1', state: 'assigned', movesByItself } as const;
-      const cluster = { ...createCluster('deis-first'), software: { ...DEIS, hasAddressMover }, reservedIp };
+      const cluster = {
+        ...createCluster('deis-first'),
+        software: { ...DEIS, ...(hasAddressMover && { hasAddressMover }) },
+        reservedIp,
+      };
       return runSetup(window.services, {
         title: 'Creating',
         isInteractive: true,

@@ -137,9 +137,11 @@ const redirect = (origin: string, condition: string): string =>
 
 const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
   `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
-  ...certificates.map((each) =>
-    redirect(`https://${each.host}`, `{ var(txn.host) -m str ${each.host} } !https ${whileValid(each)}`),
-  ),
+  ...certificates
+    .filter((each) => each.hasPlainProxy !== true)
+    .map((each) =>
+      redirect(`https://${each.host}`, `{ var(txn.host) -m str ${each.host} } !https ${whileValid(each)}`),
+    ),
 ];
 
 /** A visitor who came by the router's HTTPS stays until the primary domain has a certificate too. */

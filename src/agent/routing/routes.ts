@@ -31,6 +31,8 @@ export interface ServedCertificate {
   /** HTTP redirects between these two times. */
   readonly redirectFrom: number;
   readonly expiresAt: number;
+  /** A proxy redirects to HTTPS and then asks over HTTP, so a redirect of the router would never end. */
+  readonly hasPlainProxy?: boolean;
 }
 
 export interface Tls {

@@ -110,7 +110,7 @@ async function withWindowsScripts(
 ): Promise<unknown> {
   if (!ClusterError.is(error, 'buildFailed', 'unitFailed', 'commandFailed')) return error;
   // These have a known cause.
-  if (error.remedy !== undefined || 'needsDebian' in error) return error;
+  if (error.remedy !== 'showLog' || 'needsDebian' in error) return error;
   const sent = (await folders.pack(folder, signal).catch(() => undefined))?.names ?? [];
   const names = await findWindowsScripts(folders, folder, sent);
   if (names.length === 0) return error;

@@ -7,8 +7,11 @@ import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { packFolder } from '../../../src/agent/images/packFolder';
 import type { NodeStatus } from '../../../src/agent/protocol';
 import { findContext, fromContext } from '../../../src/core/apps/buildContext';
+import { createDeployOperations } from '../../../src/core/apps/deployOperations';
 import { findWindowsScripts } from '../../../src/core/apps/windowsScripts';
+import type { OperatorParts } from '../../../src/core/cluster/operatorParts';
 import { checkBuilder } from '../../../src/platforms/swarm/apps/buildValues';
+import { AgentFailure } from '../../../src/platforms/swarm/client';
 
 type Files = Record<string, string | Buffer>;
 
@@ -59,6 +62,28 @@ describe('A folder that is deployed', () => {
       "RUN sed -i 's/\\r$//' start.sh",
     ])
       assert.deepEqual(await find(line), [], line);
+  });
+
+  it('fails with the Windows line ends as the cause, unless another cause is known', async () => {
+    const folder = write({ Dockerfile: 'CMD ./start.sh', 'start.sh': 'httpd\r\n' });
+    const context = { signal: new AbortController().signal, report: () => undefined, write: () => undefined };
+    function deploy(failure: AgentFailure) {
+      const platform = {
+        apps: { rules: { appNameProblem: () => undefined } },
+        deployer: { deploy: () => Promise.reject(failure) },
+      };
+      const parts = {
+        deps: { deployTools: { folders: folderReader } },
+        jobs: { open: () => Promise.resolve({ platform }) },
+        operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
+      } as unknown as OperatorParts;
+      return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
+    }
+    await assert.rejects(deploy(new AgentFailure('unhealthy', 'It ended.')), {
+      message: /^start\.sh has Windows line ends.* It ended\.$/,
+      windowsScripts: { folder, names: ['start.sh'] },
+    });
+    await assert.rejects(deploy(new AgentFailure('oldAgents', 'Too old.')), { message: 'Too old.' });
   });
 
   it('gives the public values of its ignored .env files, and nothing else of them', async () => {

@@ -61,6 +61,9 @@ export async function makeRoom({ port, token, checkout }) {
   return 'taken';
 }
 
+/** The workbench turns a link to localhost:PORT into this path, for a proxy that only code-server's wrapper has. */
+const FORWARDED = /^\/proxy\/(\d{1,5})\//;
+
 /** A page of another site may not talk to the workbench: neither by a name that resolves to loopback nor from its own origin. */
 function isAllowed(request, strict) {
   const host = request.headers.host ?? '';
@@ -117,6 +120,8 @@ export async function startFront({ port, key, token, server, checkout, onRoom })
     } else if (isKey && request.method === 'POST') {
       response.writeHead(200, { 'content-type': 'application/octet-stream', 'cache-control': 'no-store' });
       response.end(Buffer.from(key, 'hex'));
+    } else if (FORWARDED.test(route)) {
+      response.writeHead(302, { location: request.url.replace(FORWARDED, 'http://localhost:$1/') }).end();
     } else if (route === WHO) {
       response.end('deis-cheap-cluster');
     } else if (route === ROOM) {

@@ -1,16 +1,14 @@
 #!/usr/bin/env node
 /**
  * `npm start`: builds the extension and opens it in a VS Code.
- *   an installed desktop VS Code ($VSCODE_EXECUTABLE, or `code` on PATH), else one that @vscode/test-electron downloads,
- *   else, and in the terminal of a remote window, VS Code in the browser, served on this machine; its address is printed.
+ *   an installed desktop VS Code or Cursor (or $VSCODE_EXECUTABLE), else one that @vscode/test-electron downloads,
+ *   else, after a failed start and in the terminal of a remote window, VS Code in the browser, served on this machine; its address is printed.
  *   npm start -- [--web] [--port N] [--data DIR] [--folder DIR]
  */
 import '../shared/dependencies.mjs';
-import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../shared/root.mjs';
@@ -24,7 +22,7 @@ if (values.port !== undefined && !(/^\d{1,5}$/.test(values.port) && values.port 
 }
 const { buildExtension } = await import('../build/build.mjs');
 const { globSync } = await import('../shared/files.mjs');
-const { findInstalled, isRemoteTerminal, toSpawn } = await import('./desktop.mjs');
+const { findDownloaded, findInstalled, isRemoteTerminal, runDesktop } = await import('./desktop.mjs');
 
 /** The desktop VS Code to use, or undefined when there is none to be had or no screen to show it on. */
 async function findDesktop() {
@@ -34,7 +32,9 @@ async function findDesktop() {
   if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) return undefined;
   try {
     const { downloadAndUnzipVSCode } = await import('@vscode/test-electron');
-    return await downloadAndUnzipVSCode({ cachePath: path.join(dataFolder(), 'vscode'), timeout: 15_000 });
+    return findDownloaded(
+      await downloadAndUnzipVSCode({ cachePath: path.join(dataFolder(), 'vscode'), timeout: 15_000 }),
+    );
   } catch (error) {
     console.error(`No desktop VS Code could be downloaded (${error.message}): using the browser.`);
     return undefined;
@@ -50,14 +50,16 @@ function dataFolder() {
   return path.join(base, 'deis-cheap-cluster'); // outside the checkout: VS Code mistakes its own themes for ours otherwise
 }
 
+/** Resolves with false if the start has failed. */
 async function openDesktop(program) {
   const args = ['--new-window', `--extensionDevelopmentPath=${ROOT}`];
   if (values.folder !== undefined) args.push(path.resolve(values.folder));
   if (process.getuid?.() === 0) args.push('--no-sandbox', `--user-data-dir=${path.join(dataFolder(), 'desktop')}`);
-  const [command, words, options] = toSpawn(program, args);
-  const child = spawn(command, words, { stdio: 'inherit', ...options });
-  const [code] = await once(child, 'close');
-  process.exitCode = code ?? 0;
+  const failure = await runDesktop(program, args);
+  if (failure !== undefined) console.error(`${program} failed (${failure}): using the browser.`);
+  // The `code` command reports success before the editor has started.
+  else console.log('If no window has opened, use the browser: npm start -- --web');
+  return failure === undefined;
 }
 
 /**
@@ -145,4 +147,4 @@ async function openWeb() {
 const stopBuilding = showProgress('Building the extension');
 await buildExtension().finally(stopBuilding);
 const desktop = values.web === true ? undefined : await findDesktop();
-await (desktop === undefined ? openWeb() : openDesktop(desktop));
+if (desktop === undefined || !(await openDesktop(desktop))) await openWeb();

@@ -17,6 +17,16 @@ import { toSpawn } from './desktop.mjs';
 /** Newest code-server (and the VS Code inside it) that each Node major can run. */
 export const RELEASES = { 20: '4.100.3', 22: '4.117.0', 24: '4.139.1' };
 
+/** The Node major that runs VS Code for a user of `major`: the newest known one that is not newer. */
+export const knownMajor = (major) =>
+  Object.keys(RELEASES)
+    .map(Number)
+    .findLast((known) => known <= major);
+
+/** The npm package with Node's program. The one for Apple silicon has had another name since Node 19. */
+export const nodePackage = (platform, arch) =>
+  `node-${platform === 'darwin' && arch === 'arm64' ? 'bin-' : ''}${platform === 'win32' ? 'win' : platform}-${arch}`;
+
 /** VS Code's setting for opening an extension's guide after its installation. This extension respects it too. */
 export const OPEN_GUIDE = 'workbench.welcomePage.walkthroughs.openOnInstall';
 
@@ -68,16 +78,18 @@ async function run(command, args, { optional = false, progress, ...options } = {
   return output;
 }
 
-/** The Node that runs VS Code: this one, or another major taken from the npm package `node-<platform>-<arch>`. */
+/** The Node that runs VS Code: this one, or another major taken from npm. */
 async function findNode(major, cache) {
-  if (!major || Number(major) === parseInt(process.versions.node, 10)) {
+  if (major === parseInt(process.versions.node, 10)) {
     return process.execPath;
   }
-  const name = `node-${WINDOWS ? 'win' : process.platform}-${process.arch}`;
+  const name = nodePackage(process.platform, process.arch);
   const home = path.join(cache, `node-${major}`);
   const node = path.join(home, 'node_modules', name, 'bin', WINDOWS ? 'node.exe' : 'node');
   if (!fs.existsSync(node)) {
-    await run('npm', ['install', '--prefix', home, '--no-save', '--no-audit', '--no-fund', `${name}@${major}`]);
+    await run('npm', ['install', '--prefix', home, '--no-save', '--no-audit', '--no-fund', `${name}@${major}`], {
+      progress: `downloading Node ${major}, on which VS Code runs`,
+    });
   }
   return node;
 }
@@ -127,12 +139,9 @@ async function buildNativeModules(root, env, step) {
 
 /** Installs VS Code once per version and Node major; returns the Node to use and the folder of the server. */
 export async function install({ node: wanted, cache = CACHE, log = console.error } = {}) {
-  const node = await findNode(wanted, cache);
-  const major = wanted ?? parseInt(process.versions.node, 10);
+  const major = knownMajor(parseInt(wanted ?? process.versions.node, 10));
+  const node = await findNode(major, cache);
   const version = RELEASES[major];
-  if (!version) {
-    throw new Error(`No code-server is known for Node ${major}; use --node ${Object.keys(RELEASES).at(-1)}`);
-  }
   const home = path.join(cache, `code-server-${version}`);
   const result = { node, root: path.join(home, 'lib', 'vscode'), version };
   const step = (text) => log(`[vscode] ${text}`);
@@ -244,7 +253,14 @@ export async function serve({
 
   const [main, extensions] = [path.join(root, 'out', 'server-main.js'), path.join(home, 'extensions')];
   const where = ['--server-data-dir', home, '--extensions-dir', extensions, '--accept-server-license-terms'];
-  const environment = { ...process.env, EXTENSIONS_GALLERY: '{"serviceUrl":""}', ...env };
+  // The window of a test must not read or change the user's files, such as those in ~/.ssh.
+  const userHome = keepSettings ? undefined : temporaryFolder();
+  const environment = {
+    ...process.env,
+    ...(userHome !== undefined && { HOME: userHome, USERPROFILE: userHome }),
+    EXTENSIONS_GALLERY: '{"serviceUrl":""}',
+    ...env,
+  };
   for (const folder of [linked].flat()) link(folder, extensions);
   if (vsix) {
     await run(node, [main, ...where, '--install-extension', path.resolve(vsix), '--force'], { env: environment });

@@ -110,7 +110,7 @@ export async function launch({
     }
     const query = new URLSearchParams({
       payload: JSON.stringify(payload),
-      ...(folder ? { folder: path.resolve(folder) } : { ew: 'true' }),
+      ...(folder ? { folder: decodeURIComponent(pathToFileURL(path.resolve(folder)).pathname) } : { ew: 'true' }),
     });
     await page.goto(`http://${server.authority}/?${query}`);
     if (!tests) {
@@ -155,13 +155,18 @@ function follow(file) {
 export async function runTests({ timeLimit = 120, desktop, env = {}, ...options }) {
   if (desktop) {
     const electron = await import('@vscode/test-electron');
+    const userHome = temporaryFolder();
     return electron
       .runTests({
         ...(fs.existsSync(desktop) ? { vscodeExecutablePath: desktop } : { version: desktop }),
         extensionDevelopmentPath: path.resolve(options.extension),
         extensionTestsPath: path.resolve(options.tests),
-        extensionTestsEnv: env,
-        launchArgs: [...(options.folder ? [path.resolve(options.folder)] : []), '--disable-extensions'],
+        extensionTestsEnv: { HOME: userHome, USERPROFILE: userHome, ...env },
+        launchArgs: [
+          ...(options.folder ? [path.resolve(options.folder)] : []),
+          '--disable-extensions',
+          '--use-inmemory-secretstorage',
+        ],
       })
       .catch((error) => {
         console.error(String(error));

@@ -1,7 +1,5 @@
-import { lookup } from 'node:dns/promises';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { isPublic } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
@@ -13,9 +11,9 @@ import type { Command, Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
+import { findBrowserAddress, hasAddress } from './browserAddress';
 import { findApp, type FoundApp } from './findApp';
 
-const LOOKUP_MS = 3_000;
 const CONNECT_MS = 5_000;
 
 /** Opens the app's page. Resolves with its address for a program, which can prevent the opening with `openBrowser: false`. */
@@ -33,7 +31,7 @@ export const openApp: Command = async (services, call) => {
     return undefined;
   }
   if (call.by === 'user' || call.args.boolean('openBrowser', true)) {
-    await vscode.env.openExternal(vscode.Uri.parse(url));
+    await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(url, services.context)));
   }
   return call.by === 'program' ? url : undefined;
 };
@@ -78,9 +76,6 @@ async function isReachable({ apps }: Operator, clusterId: string, signal: AbortS
     return false;
   }
 }
-
-const hasAddress = (host: string): Promise<boolean> =>
-  Promise.race([lookup(host).then(Boolean, () => false), sleep(LOOKUP_MS, false, { ref: false })]);
 
 /** The forwarding ports of this window, by cluster. */
 const servers = new Map<string, Promise<Server>>();

@@ -3,6 +3,7 @@ import type { DnsReport } from '../../core/dns/checkDns';
 import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
+import { findBrowserAddress } from '../apps/browserAddress';
 import type { Command, Services } from '../calls/services';
 import { showError, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
@@ -27,14 +28,19 @@ const checkDns: Command = async (services, call) => {
     core.dns.check(cluster.id, signal),
   );
   if (call.by === 'program') return report;
-  void showReport(core, cluster, report);
+  void showReport(services, core, cluster, report);
   return undefined;
 };
 
 const COPY = 'Copy DNS Records';
 const OPEN = 'Open in Browser';
 
-async function showReport(core: Operator, { id }: ClusterSnapshot, report: DnsReport): Promise<void> {
+async function showReport(
+  { context }: Services,
+  core: Operator,
+  { id }: ClusterSnapshot,
+  report: DnsReport,
+): Promise<void> {
   const { state, message, localUrl, remedy = 'configurePlatform' } = report;
   const { title } = REMEDIES[remedy];
   const show = {
@@ -46,7 +52,8 @@ async function showReport(core: Operator, { id }: ClusterSnapshot, report: DnsRe
   const buttons = [...(localUrl === undefined ? [] : [OPEN]), ...(state === 'working' ? [] : [...copies, title])];
   const local = localUrl === undefined ? '' : ` The names are simulated: on this computer, use ${localUrl}.`;
   const chosen = await show(`${message}${local}`, ...buttons.slice(0, MAX_BUTTONS));
-  if (chosen === OPEN && localUrl !== undefined) await vscode.env.openExternal(vscode.Uri.parse(localUrl));
+  if (chosen === OPEN && localUrl !== undefined)
+    await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(localUrl, context)));
   if (chosen === COPY) await vscode.commands.executeCommand('deis.dns.copyRecords', new Target(id));
   if (chosen === title) await runRemedy(remedy, new Target(id));
 }

@@ -1,0 +1,68 @@
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as vscode from 'vscode';
+import { createHostRelay } from './hostRelay';
+
+const LOOKUP_MS = 3_000;
+const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]'];
+
+export const hasAddress = (host: string): Promise<boolean> =>
+  Promise.race([lookup(host).then(Boolean, () => false), sleep(LOOKUP_MS, false, { ref: false })]);
+
+type Context = Pick<vscode.ExtensionContext, 'subscriptions'>;
+
+export interface Surroundings {
+  readonly env: Pick<typeof vscode.env, 'remoteName' | 'uiKind' | 'asExternalUri'>;
+  readonly platform: NodeJS.Platform;
+  readonly hasAddress: typeof hasAddress;
+}
+
+/** The addresses of this window's relays, by the app's origin. */
+const relays = new Map<string, Promise<string>>();
+
+/**
+ * The address to give to `openExternal`. Safari before macOS 26 does not resolve APP.localhost, and a remote window forwards only
+ * ports of plain localhost. In both cases the app gets such a port until the window closes.
+ */
+export async function findBrowserAddress(
+  address: string,
+  context: Context,
+  around: Surroundings = { env: vscode.env, platform: process.platform, hasAddress },
+): Promise<string> {
+  const app = new URL(address);
+  if (!app.hostname.endsWith('.localhost') || !(await needsRelay(app, around))) return address;
+  const relay = relays.get(app.origin) ?? openRelay(app, context, around);
+  relays.set(app.origin, relay);
+  relay.catch(() => relays.delete(app.origin));
+  return (await relay) + app.pathname;
+}
+
+async function needsRelay(app: URL, around: Surroundings): Promise<boolean> {
+  const { remoteName, uiKind } = around.env;
+  if (around.platform === 'darwin' && !(await around.hasAddress(app.hostname))) return true;
+  // WSL forwards all ports by itself.
+  if (remoteName === undefined || remoteName === 'wsl') return false;
+  if (uiKind === vscode.UIKind.Desktop) return true;
+  // A window in the browser counts as remote even if its server is on the same computer.
+  return !LOOPBACK_NAMES.includes((await forward(`http://localhost:${app.port}/`, around)).hostname);
+}
+
+const forward = async (address: string, { env }: Surroundings): Promise<URL> =>
+  new URL((await env.asExternalUri(vscode.Uri.parse(address))).toString(true));
+
+async function openRelay(app: URL, { subscriptions }: Context, around: Surroundings): Promise<string> {
+  const names = [...LOOPBACK_NAMES];
+  const server = createHostRelay(app, (name) => names.includes(name));
+  subscriptions.push(
+    new vscode.Disposable(() => {
+      relays.delete(app.origin);
+      server.close().closeAllConnections();
+    }),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `http://localhost:${(server.address() as AddressInfo).port}`; // It listens on TCP.
+  names.push((await forward(address, around)).hostname);
+  return address;
+}

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
@@ -7,12 +8,17 @@ import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/model/p
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { OwnKey, UserSsh } from '../../core/ports/userTools';
+import { HostSettings } from '../ssh/config/hostSettings';
+import { readConfig } from '../ssh/config/readConfig';
+import { currentUser, expandPath } from '../ssh/config/sshUser';
+import { findGitHome } from './findGitHome';
 
 /** The files that ssh tries by itself, the best first. */
 const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa', 'id_ed25519_sk', 'id_ecdsa_sk'].map((name) => `${name}.pub`);
 const AGENT_MS = 5_000;
+const ANY_HOST = 'cluster.invalid';
 
-const inSshFolder = (name = ''): string => path.join(os.homedir(), '.ssh', name);
+const inSshFolder = (name = ''): string => path.join(findGitHome(), '.ssh', name);
 const makeSshFolder = (): Promise<unknown> => mkdir(inSshFolder(), { recursive: true, mode: 0o700 });
 
 export const userSsh: UserSsh = { listKeys, readKeyFile, createKey, addKnownHosts };
@@ -34,6 +40,25 @@ const listAgentLines = (signal: AbortSignal): Promise<string[]> =>
     execFile('ssh-add', ['-L'], options, (error, stdout) => resolve(error === null ? stdout.split('\n') : []));
   });
 
+/** The public keys of the files that ssh tries for a host without a block of its own, and whether it also tries its agent's keys. */
+async function readIdentities(): Promise<{ files: string[]; usesAgent: boolean }> {
+  const user = { ...currentUser(), home: findGitHome() };
+  // The ssh of Git for Windows does not know the agent of Windows.
+  const hasAgent =
+    user.platform !== 'win32' || ['SSH_AUTH_SOCK', 'GIT_SSH', 'GIT_SSH_COMMAND'].some((name) => name in user.env);
+  const usual = USUAL.map((name) => inSshFolder(name));
+  try {
+    const settings = new HostSettings(await readConfig(user), { host: ANY_HOST }, user.name);
+    const files = settings.identityFiles.map(({ words: [word = ''], where }) =>
+      path.resolve(user.home, `${expandPath(word, user, { h: ANY_HOST, r: 'git' }, where).replace(/\.pub$/, '')}.pub`),
+    );
+    return { files: files.length > 0 ? files : usual, usesAgent: hasAgent && !settings.isOn('identitiesonly') };
+  } catch {
+    // ssh may understand a configuration that this parser refuses.
+    return { files: usual, usesAgent: hasAgent };
+  }
+}
+
 async function listKeys(signal: AbortSignal): Promise<OwnKey[]> {
   const [all, lines] = await Promise.all([readdir(inSshFolder()).catch((): string[] => []), listAgentLines(signal)]);
   signal.throwIfAborted();
@@ -47,13 +72,17 @@ async function listKeys(signal: AbortSignal): Promise<OwnKey[]> {
   });
   const names = [...USUAL, ...all.filter((name) => name.endsWith('.pub') && !USUAL.includes(name)).sort()];
   const keys: OwnKey[] = [];
-  for (const name of names) {
-    const key = await readKeyFile(inSshFolder(name)).catch(() => undefined);
+  const { files, usesAgent } = await readIdentities();
+  for (const file of new Set([...files, ...names.map((name) => inSshFolder(name))])) {
+    const key = await readKeyFile(file).catch(() => undefined);
     if (key === undefined) continue;
-    const isUsual = USUAL.includes(name) && all.includes(path.basename(name, '.pub'));
-    keys.push({ ...key, file: inSshFolder(name), isOffered: isUsual || inAgent.some(({ line }) => line === key.line) });
+    const isInAgent = inAgent.some(({ line }) => line === key.line);
+    const isOffered = files.includes(file)
+      ? isInAgent || existsSync(file.replace(/\.pub$/, ''))
+      : isInAgent && usesAgent;
+    keys.push({ ...key, file, isOffered });
   }
-  return [...keys, ...inAgent.map((key) => ({ ...key, isOffered: true }))]
+  return [...keys, ...inAgent.map((key) => ({ ...key, isOffered: usesAgent }))]
     .filter((key, index, found) => found.findIndex(({ line }) => line === key.line) === index)
     .sort((a, b) => Number(b.isOffered) - Number(a.isOffered));
 }
@@ -76,7 +105,11 @@ async function createKey(): Promise<OwnKey> {
         : `Can't write ${file}: ${messageOf(error)}`,
     );
   }
-  return { ...parsePublicKey(text), file: `${file}.pub`, isOffered: true };
+  return {
+    ...parsePublicKey(text),
+    file: `${file}.pub`,
+    isOffered: (await readIdentities()).files.includes(`${file}.pub`),
+  };
 }
 
 /** ssh accepts a host if any of its lines fits, so those of an earlier cluster at the same address may stay. */

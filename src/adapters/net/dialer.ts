@@ -3,9 +3,13 @@ import type { Duplex } from 'node:stream';
 import { ClusterError } from '../../core/model/errors';
 import { isRefused } from '../../core/model/isRefused';
 import { SSH_PORT } from '../../core/model/portNumbers';
+import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
 import type { Clock } from '../../core/ports/clock';
 import type { Dialer } from '../../core/ports/dialer';
 import { abortReason } from './abort';
+import { inNetworks } from './inNetworks';
+
+const isPrivateAddress = inNetworks(...PRIVATE_NETWORKS);
 
 /** Timeout of a TCP connection, in provider milliseconds. A machine without power never answers. */
 const CONNECT_MS = 15_000;
@@ -51,11 +55,21 @@ export async function dial(to: Dial): Promise<Duplex> {
       throw unreachable(place, 'does not answer', 'ETIMEDOUT');
     }
     const code = nodeCode(error);
-    throw unreachable(place, code === 'ECONNREFUSED' ? 'refuses the connection' : 'cannot be reached', code);
+    throw unreachable(
+      place,
+      code === 'ECONNREFUSED' ? 'refuses the connection' : `cannot be reached${localNetworkHint(to.address, code)}`,
+      code,
+    );
   } finally {
     deadline.dispose();
   }
 }
+
+/** macOS 15 and later answer in this way for an app without the permission, while ssh works in Terminal. */
+export const localNetworkHint = (address: string, code: string, platform = process.platform): string =>
+  platform === 'darwin' && code === 'EHOSTUNREACH' && (!net.isIPv4(address) || isPrivateAddress(address))
+    ? '. If it is in your local network, allow VS Code in System Settings > Privacy & Security > Local Network'
+    : '';
 
 /** The cause has only Node's error code, because Node's message would repeat the address. */
 export function unreachable(place: string, verb: string, code: string): ClusterError {

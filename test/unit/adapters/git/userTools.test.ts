@@ -5,12 +5,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { findGitHome } from '../../../../src/adapters/git/findGitHome';
 import { createRepositories } from '../../../../src/adapters/git/userRepositories';
 import { userSsh } from '../../../../src/adapters/git/userSsh';
 
 const { signal } = new AbortController();
 const run = (program: string, ...words: string[]): string =>
   execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe' }).trim();
+const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' };
 
 describe("The user's own tools", () => {
   const before = { ...process.env };
@@ -18,14 +20,15 @@ describe("The user's own tools", () => {
   const inSsh = (name: string): string => path.join(home, '.ssh', name);
   beforeEach(() => {
     home = mkdtempSync(path.join(os.tmpdir(), 'deis-home-'));
-    Object.assign(process.env, { HOME: home, SSH_AUTH_SOCK: path.join(home, 'agent') });
+    Object.assign(process.env, { HOME: home, USERPROFILE: home, SSH_AUTH_SOCK: path.join(home, 'agent') });
   });
   afterEach(() => {
+    for (const name of Object.keys(process.env)) if (!(name in before)) Reflect.deleteProperty(process.env, name);
     Object.assign(process.env, before);
     rmSync(home, { recursive: true });
   });
 
-  it('A user without a key gets one that ssh reads, and never loses one', async () => {
+  it('A user without a key gets one that ssh reads, and never loses one', onPosix, async () => {
     assert.deepEqual(await userSsh.listKeys(signal), []);
     const key = await userSsh.createKey();
     assert.ok(run('ssh-keygen', '-y', '-f', inSsh('id_ed25519')).startsWith(key.line));
@@ -35,7 +38,7 @@ describe("The user's own tools", () => {
     await assert.rejects(userSsh.readKeyFile(inSsh('id_ed25519')), /private key/);
   });
 
-  it('Keys that ssh tries come first, from files and from the ssh-agent, each once', async (test) => {
+  it('Keys that ssh tries come first, from files and from the ssh-agent, each once', onPosix, async (test) => {
     mkdirSync(inSsh(''));
     const files = [inSsh('a-old'), inSsh('id_ecdsa'), inSsh('work'), path.join(home, 'vault')];
     for (const file of files) run('ssh-keygen', '-q', '-t', 'ecdsa', '-N', '', '-C', path.basename(file), '-f', file);
@@ -47,6 +50,19 @@ describe("The user's own tools", () => {
     run('ssh-add', ...files.slice(2));
     const listed = (await userSsh.listKeys(signal)).map(({ comment, isOffered }) => `${comment} ${isOffered}`);
     assert.deepEqual(listed, ['id_ecdsa true', 'work true', 'vault true', 'a-old false']);
+
+    const offeredWith = async (config: string): Promise<string[]> => {
+      writeFileSync(inSsh('config'), config);
+      return (await userSsh.listKeys(signal)).flatMap(({ comment, isOffered }) => (isOffered ? comment : []));
+    };
+    assert.deepEqual(await offeredWith('Host *\nIdentityFile ~/.ssh/a-old'), ['a-old', 'work', 'vault']);
+    assert.deepEqual(await offeredWith('IdentitiesOnly yes\nHost other\nIdentityFile ~/.ssh/a-old'), ['id_ecdsa']);
+  });
+
+  it('On Windows, keys are in the home drive of a domain while that is connected', () => {
+    mkdirSync(path.join(home, 'ann'));
+    assert.equal(findGitHome({ HOMEDRIVE: home, HOMEPATH: '/ann' }, 'win32'), `${home}/ann`);
+    assert.equal(findGitHome({ HOMEDRIVE: home, HOMEPATH: '/gone' }, 'win32'), home);
   });
 
   it('known_hosts keeps every byte, and gets each line once', async () => {

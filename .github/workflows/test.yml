@@ -24,3 +24,18 @@ jobs:
       # In the container, the checkout belongs to another user. Tests that set HOME need this too.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+        node: [20, 26]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm test

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import ts from 'typescript';
 
 /** VS Code's guide gives it its name. */
-const ENTRY = 'src/extension.ts';
+const ENTRY = path.join('src', 'extension.ts');
 
 interface Exported {
   readonly name: string;

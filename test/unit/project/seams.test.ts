@@ -6,7 +6,7 @@ import { describe, it } from 'node:test';
 const sources = (folder: string): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
-    .map((name) => path.join(folder, name));
+    .map((name) => path.join(folder, name).replaceAll(path.sep, '/'));
 
 /** Where the practice cloud may be told from the real one: opening a provider, and asking the user which to use. */
 const MAY_KNOW = [

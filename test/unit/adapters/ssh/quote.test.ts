@@ -15,7 +15,10 @@ describe('Quoting a command line', () => {
   for (const shell of ['dash', 'bash']) {
     it(
       `${shell} receives every quoted argument unchanged`,
-      { skip: spawnSync(shell, ['-c', ':']).status !== 0 && `${shell} is not installed` },
+      {
+        skip:
+          (process.platform === 'win32' || spawnSync(shell, ['-c', ':']).status !== 0) && `${shell} is not installed`,
+      },
       () => {
         fc.assert(
           fc.property(fc.array(anyWord, { minLength: 1, maxLength: 20 }), (words) => {
@@ -37,7 +40,7 @@ describe('Quoting a command line', () => {
     );
   });
 
-  it('a program name with "=" is quoted', () => {
+  it('a program name with "=" is quoted', { skip: process.platform === 'win32' && 'needs a POSIX system' }, () => {
     const { status } = spawnSync('sh', ['-c', commandLine(['A=b', 'true'])]);
     assert.equal(status, 127);
   });

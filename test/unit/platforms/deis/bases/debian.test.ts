@@ -52,7 +52,7 @@ describe('Debian user data', () => {
     );
   });
 
-  it('The scripts have no syntax errors', () => {
+  it('The scripts have no syntax errors', { skip: process.platform !== 'linux' && 'needs the bash of Linux' }, () => {
     for (const { path: name, content } of read().write_files) {
       if (content.startsWith('#!/bin/bash')) {
         assert.doesNotThrow(() => execFileSync('bash', ['-n'], { input: content }), name);

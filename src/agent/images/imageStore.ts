@@ -1,12 +1,13 @@
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';
-import { tellDocker } from '../docker/api';
+import { removeFromDocker, tellDocker } from '../docker/api';
 import { listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';
+import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../rules';
 import { megabytes, readDisk } from '../system/files';
-import { Changes, MINUTE, now, Queue } from '../system/timing';
+import { Changes, log, MINUTE, now, Queue } from '../system/timing';
 import { copyImage, imageName, listStoredTags, peerHasImage, removeStoredImages, REPOSITORY } from './registry';
 
 /** A node keeps an image packed, and unpacked to about twice that. */
@@ -92,9 +93,18 @@ export class ImageStore {
   }
 
   async #removeOthers(kept: readonly string[], unpacked: readonly string[]): Promise<void> {
-    for (const tag of unpacked) if (!kept.includes(tag)) await untagImage(imageName(tag));
-    // An image that was still in use when it lost its tag goes here.
-    await tellDocker('/images/prune', { idleMs: 5 * MINUTE });
+    const names = unpacked.filter((tag) => !kept.includes(tag)).map(imageName);
+    if (readNodeKind() === 'server') {
+      // A prune would also delete the owner's untagged images. So an image that is in use keeps its tag until a later pass.
+      for (const name of names)
+        await removeFromDocker(`/images/${name}`).catch((error: unknown) =>
+          log(`${name} stays for now: ${messageOf(error)}`),
+        );
+    } else {
+      for (const name of names) await untagImage(name);
+      // An image that was still in use when it lost its tag goes here.
+      await tellDocker('/images/prune', { idleMs: 5 * MINUTE });
+    }
     const unwanted = [...this.stored].filter((tag) => !kept.includes(tag));
     this.stored = new Set([...this.stored].filter((tag) => kept.includes(tag)));
     if (unwanted.length > 0) await removeStoredImages(unwanted);

@@ -34,7 +34,10 @@ export async function packFolder(
   const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
   const packed = await folders.pack(folder, signal);
-  if (!packed.names.includes('Procfile') && (await folders.readText(folder, `${place}Procfile`)) !== undefined)
+  if (
+    !packed.names.includes('Procfile') &&
+    (await folders.readText(folder, `${place}Procfile`).catch(() => '')) !== undefined
+  )
     warn('The Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
   const databases = await packed.findDatabases();
   if (databases.length > 0)

@@ -4,6 +4,7 @@ import { copyPassword } from './ui/admin/copyPassword';
 import { logIn } from './ui/admin/logIn';
 import { openPorts } from './ui/admin/openPorts';
 import { appCommands } from './ui/apps/commands';
+import { breakLinks } from './ui/breakLinks';
 import type { Command, Services } from './ui/calls/services';
 import { addNode } from './ui/commands/addNode';
 import { breakSomething } from './ui/commands/breakSomething';
@@ -118,6 +119,9 @@ export async function runCommand(services: Services, id: string, argument: unkno
   } catch (error) {
     if (call?.by !== 'user') {
       services.log.error('A command called by a program failed', error);
+      // VS Code shows this error in a notification if a key binding or a task has passed the arguments.
+      if (error instanceof Error && error.message !== breakLinks(error.message))
+        error.message = breakLinks(error.message);
       throw error;
     }
     void reportError(error, services.log, call.target);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
 import { reportError } from '../../src/ui/reportError';
 import { answerBoxes } from './window';
@@ -21,6 +22,13 @@ describe('The notification of an error', () => {
     const message = '[a](command:b) [https://c](COMMAND:b) [d](file:///e) [f](https://g) [https://h](https://h)';
     await reportError(new ClusterError(message, { code: 'buildFailed' }), log).finally(() => boxes.restore());
     assert.deepEqual(boxes.shown[0]?.text.match(/\[[^\]]+\]\(\S+/g), ['[https://h](https://h)']);
+  });
+
+  it('the error of a command with arguments, as from a key binding, makes no link', async () => {
+    await assert.rejects(
+      async () => vscode.commands.executeCommand('deis.app.destroy', { '[a](command:b)': 1 }),
+      /\[a\] \(command:b\)/,
+    );
   });
 
   it('an error has two buttons at most, the most useful first', async () => {

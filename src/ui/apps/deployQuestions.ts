@@ -95,7 +95,7 @@ export async function askForApp({ rules, cluster, apps, suggested, gone }: AppQu
   }
   return await askForAppName({
     rules,
-    title: note === undefined ? 'New App' : `New App: ${note}`,
+    title: note === undefined ? `New App on ${cluster.name}` : `New App: ${note}`,
     value: freeName(suggested, apps),
     taken: apps,
   });

@@ -42,7 +42,7 @@ export async function offerAsTarget(services: Services, plan: DeployPlan): Promi
   const last = findLastDeploy(services, source);
   const usual = last && services.operator.find(last.clusterId);
   const next = usual === undefined ? 'asks where to deploy' : `goes to ${last?.app ?? ''} on ${usual.name}, as before`;
-  const message = `The folder ${path.basename(source.folder)} went to ${app} on ${cluster.name} this time. Its next Deploy App ${next}.`;
+  const message = `The folder ${path.basename(source.folder)} was deployed as ${app} on ${cluster.name} this time. Its next Deploy App ${next}.`;
   const always = `Always Deploy to ${usual?.id === cluster.id ? app : cluster.name}`;
   if ((await showInfo(message, always)) === always)
     await rememberDeploy(services, source, { clusterId: cluster.id, app, isReleased: true });

@@ -187,7 +187,7 @@ describe('the archive of a folder', () => {
     for (const name of ['Dockerfile', '.dockerignore']) symlinkSync(`../../${name}`, path.join(app, name));
     assert.equal((await folderReader.pack(app, signal)).files, 3);
     symlinkSync('../../.env', path.join(app, 'Dockerfile.dockerignore'));
-    await assert.rejects(folderReader.pack(app, signal), /leads out of the folder/);
+    await assert.rejects(folderReader.pack(app, signal), /Dockerfile\.dockerignore leads out of the folder/);
   });
 
   it('Files and folders in OneDrive, which Windows lists as links, are sent as what they are', async (t) => {

@@ -12,7 +12,8 @@ import { addName, startPebble } from '../rig/pebble';
 import { context, openCluster, openOperator, secretsOf, swarmSpec } from '../rig/window';
 
 const app = 'shop';
-const Dockerfile = 'FROM busybox\nRUN mkdir /www && echo shop > /www/index.html\nCMD ["httpd", "-f", "-h", "/www"]\n';
+const Dockerfile =
+  'FROM busybox\nRUN mkdir -p /www && echo shop > /www/index.html\nCMD ["httpd", "-f", "-h", "/www"]\n';
 /** The cluster renews after half of it. */
 const LIFE_SECONDS = 80;
 const { signal } = context;

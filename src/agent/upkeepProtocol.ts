@@ -26,12 +26,22 @@ const OfTurn = { address: Address, purpose: Purpose };
 
 export const UpdateFailure = v.object({ since: v.number(), reason: v.string() });
 
+export const SWARM_FOLDER = '/var/lib/docker/swarm';
+/** Where a node keeps the state that it had before the recovery of that time. */
+export const recoveryCopyFolder = (at: number): string => `${SWARM_FOLDER}-before-recovery-${at}`;
+
+/** `isExpired`: the node's data is sound, but its certificate has expired. */
+const SwarmFailure = v.object({ reason: v.string(), isExpired: v.boolean() });
+export type SwarmFailure = v.InferOutput<typeof SwarmFailure>;
+
 export const UpkeepStatus = v.object({
   isRebootDue: v.boolean(),
   /** The last install has held back settings. See `BEFORE_REBOOT`. */
   areSettingsDue: v.optional(v.boolean()),
-  /** Present if the last update failed. `since` is the first failure in a row, in milliseconds since the epoch. */
+  /** Present if the last update failed or left something out. `since` is the first failure in a row, in milliseconds since the epoch. */
   updateFailure: v.optional(UpdateFailure),
+  /** Present if Docker runs, but its Swarm can't. */
+  swarmFailure: v.optional(SwarmFailure),
   /** The node takes no new images or processes. */
   isDiskFull: v.boolean(),
   /** Of `NODE_PACKAGES`. The install adds them. */
@@ -67,13 +77,18 @@ export const UPKEEP_CALLS = {
   /**
    * Only one node at a time has the turn to go down. This takes or renews it; with `drains`, the leader moves the node's processes away.
    * Repeat it until `waitsFor` is absent, and then every `TURN.renewMs`. `purposes` are all that the node has the turn for.
+   * `neededBecause` says why the quorum can't spare the node for an automatic update.
    */
   takeTurn: {
     input: v.object({ ...OfTurn, drains: v.boolean() }),
-    result: v.object({ waitsFor: v.optional(v.string()), purposes: v.array(Purpose) }),
+    result: v.object({
+      waitsFor: v.optional(v.string()),
+      purposes: v.array(Purpose),
+      neededBecause: v.optional(v.string()),
+    }),
   },
-  /** When its last purpose has ended, the node takes processes again. */
-  endTurn: { input: v.object(OfTurn), result: Nothing },
+  /** When its last purpose has ended, the node takes processes again. `isWell`: it works after its updates. */
+  endTurn: { input: v.object({ ...OfTurn, isWell: v.optional(v.boolean()) }), result: Nothing },
 
   /** From now on the leader moves the reserved IP. Fails unless this node can read the address with the token, which is a secret. */
   giveAddressToken: { input: MoverSettings, result: Nothing },

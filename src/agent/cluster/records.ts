@@ -92,6 +92,8 @@ const TurnRecord = v.looseObject({
   purposes: v.array(Purpose),
   drains: v.boolean(),
   renewedAt: v.number(),
+  /** The last node that began to install updates, until it has reported that it works. */
+  unproven: v.optional(v.string()),
 });
 export type TurnRecord = v.InferOutput<typeof TurnRecord>;
 

@@ -26,6 +26,12 @@ export async function aptGet(...words: string[]): Promise<string[]> {
   throw new Error(`apt failed: ${broken === undefined ? reason.slice(0, 300) : `${broken} can't be installed`}`);
 }
 
+/** The entries of a list in apt's settings. */
+export async function readAptList(name: string): Promise<string[]> {
+  const { lines } = await read(['apt-config', 'dump', '--no-empty', '--format', 'entry %v%n', name]);
+  return lines.flatMap((line) => /^entry (.+)/.exec(line)?.[1] ?? []);
+}
+
 /** Without the option, a mirror that does not answer is only a warning. */
 export const readPackageLists = (): Promise<unknown> => aptGet('update', '--error-on=any');
 

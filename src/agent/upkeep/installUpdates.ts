@@ -1,4 +1,5 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
+import { joinNames } from '../../core/model/joinNames';
 import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../protocol';
 import { LIMITS } from '../rules';
@@ -8,12 +9,13 @@ import { mustRun } from '../system/program';
 import { every, log, MINUTE, SECOND } from '../system/timing';
 import { TURN } from '../upkeepProtocol';
 import { aptGet, finishInstalls, readPackageLists, simulate } from './apt';
+import { planUpgrade, readBlacklist, UPGRADE } from './upgradePlan';
 import { storeUpdateFailure } from './upkeepStatus';
 
-/** A new kernel is a new package. Nothing is removed. */
-const UPGRADE = ['upgrade', '--with-new-pkgs'];
 /** An upgrade of these may stop containers. Debian's scripts reload HAProxy without a gap. */
 const ENGINE = ['docker.io', 'containerd'];
+/** An upgrade of these may cost the node its vote for a moment: they restart Docker, the firewall or a private network. */
+const DISRUPTIVE = [...ENGINE, 'nftables', 'firewalld', 'tailscale', 'zerotier-one', 'netbird', 'openvpn'];
 const WAIT_MS = 30 * MINUTE;
 
 /** Resolves when the node may go down. */
@@ -41,52 +43,76 @@ async function waitUntilWell(): Promise<void> {
   }
 }
 
-async function upgrade(address: string, packages: readonly string[]): Promise<void> {
-  const turn = { address, purpose: 'updates', drains: packages.some((name) => ENGINE.includes(name)) } as const;
+/** Resolves with a sentence if packages had to wait. */
+async function upgrade(
+  address: string,
+  planned: readonly string[],
+  isBlacklisted: (name: string) => boolean,
+): Promise<string | undefined> {
+  const turn: Input<'takeTurn'> = { address, purpose: 'updates', drains: false };
+  let isWell = false;
   let renewing: NodeJS.Timeout | undefined;
   let renewed: Promise<unknown> | undefined;
   try {
-    await waitForTurn(turn);
+    const { neededBecause } = await waitForTurn(turn);
     renewing = setInterval(() => {
       renewed = callOwnAgent('takeTurn', turn).catch(() => undefined);
     }, TURN.renewMs);
-    log(`Upgrading ${packages.join(', ')}`);
+    const postponed = neededBecause === undefined ? [] : planned.filter((name) => DISRUPTIVE.includes(name));
+    const packages =
+      postponed.length === 0
+        ? planned
+        : (await planUpgrade((name) => isBlacklisted(name) || DISRUPTIVE.includes(name))).packages;
+    turn.drains = packages.some((name) => ENGINE.includes(name));
+    if (turn.drains) await waitForTurn(turn);
+    log(`Upgrading ${packages.join(', ') || 'nothing'}`);
     await finishInstalls();
     await aptGet(...UPGRADE);
     // Debian leaves the old Docker running. The turn may have been lost while the node was cut off.
     if (packages.includes('docker.io') && !(await waitForTurn(turn)).purposes.includes('reboot'))
       await mustRun(['systemctl', 'restart', UNITS.docker]);
     await waitUntilWell();
+    isWell = true;
+    return postponed.length === 0
+      ? undefined
+      : `The update of ${joinNames(postponed)} would cost the quorum, because ${neededBecause ?? ''}`;
   } finally {
     clearInterval(renewing);
     await renewed;
-    await callOwnAgent('endTurn', turn).catch((error: unknown) =>
+    await callOwnAgent('endTurn', { ...turn, isWell }).catch((error: unknown) =>
       log(`The leader will end the turn: ${messageOf(error)}`),
     );
   }
 }
 
-async function update(address: string): Promise<void> {
+/** Resolves with the reasons why some updates were left out. */
+async function update(address: string): Promise<string[]> {
   const { freeBytes } = await readDisk('/usr');
   if (freeBytes < LIMITS.diskReserveBytes) throw new Error(`The disk is full: ${megabytes(freeBytes)} are free`);
-  const lists = readPackageLists();
   // One source that fails does not hold up the updates of the others.
-  await lists.catch(() => undefined);
-  const packages = await simulate(...UPGRADE);
-  if (packages.length > 0) await upgrade(address, packages);
+  const deadSource = await readPackageLists().then(() => undefined, messageOf);
+  const isBlacklisted = await readBlacklist();
+  const { packages, unavailable } = await planUpgrade(isBlacklisted);
+  const postponed = packages.length > 0 ? await upgrade(address, packages, isBlacklisted) : undefined;
   // apt keeps the running kernel and the newest.
-  const oldKernels = (await simulate('autoremove')).filter((name) => /^linux-image-\d/.test(name));
+  const oldKernels = (await simulate('autoremove')).filter(
+    (name) => /^linux-image-\d/.test(name) && !isBlacklisted(name),
+  );
   if (oldKernels.length > 0) await aptGet('purge', ...oldKernels);
-  await lists;
+  const undelivered = unavailable.length > 0 ? `apt can't download ${unavailable.join(', ').slice(0, 200)}` : undefined;
+  return [deadSource, undelivered, postponed].filter((reason) => reason !== undefined);
 }
 
-/** Installs what apt's sources offer. The agent's `status` tells of a failure. */
+const withoutPeriod = (sentence: string): string => sentence.replace(/\.$/, '');
+
+/** Installs what apt's sources offer. The agent's `status` reports a failure, and also what was left out. */
 export async function installUpdates(address: string): Promise<void> {
-  try {
-    await update(address);
-  } catch (error) {
-    await storeUpdateFailure(messageOf(error).replace(/\.$/, ''));
+  const gaps = await update(address).catch(async (error: unknown) => {
+    await storeUpdateFailure(withoutPeriod(messageOf(error)));
     throw error;
-  }
-  await storeUpdateFailure(undefined);
+  });
+  for (const gap of gaps) log(gap);
+  await storeUpdateFailure(
+    gaps.length === 0 ? undefined : [...gaps.map(withoutPeriod), 'Other updates are not held up'].join('. '),
+  );
 }

@@ -1,5 +1,6 @@
 /** The turn to go down, which one node of the cluster has at a time. */
 import { joinNames } from '../../core/model/joinNames';
+import { quorumSize } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import { updateTurn, type TurnRecord } from '../cluster/records';
@@ -27,14 +28,49 @@ export function withTurn(turn: TurnRecord, { address, purpose, drains }: Input<'
   return { ...turn, address, purposes, drains: drains || turn.drains, renewedAt: time };
 }
 
-/** Why the cluster can't spare another node. One with a full disk still votes and routes. */
+/** Why the cluster can't rely on a node. One with a full disk still votes and routes. */
 async function findFault({ peers }: Agent, member: SwarmMember): Promise<string | undefined> {
   const { address, hostname, isReachable, state } = member;
   const report = peers.lastReport(address);
   if (!isReachable || state !== 'ready' || !peers.answers(address)) return `${hostname} is down`;
   if (!(await routerAnswers(address))) return `the router on ${hostname} does not answer`;
-  if (report?.isFull !== true && report?.missingImages !== 0) return `${hostname} is copying images`;
-  return report.changes.length === 0 ? undefined : `${hostname} is changing an app`;
+  return report?.isFull !== true && report?.missingImages !== 0 ? `${hostname} is copying images` : undefined;
+}
+
+/** The fault of each manager by its address, or undefined if it has none. */
+type Faults = ReadonlyMap<string, string | undefined>;
+
+/**
+ * What the other nodes allow an automatic update of the node at `address`. A node that the quorum needs installs only what leaves its
+ * vote alone. It installs nothing if the same updates may have broken the last node that got them.
+ */
+export function judgeUpdate(
+  faults: Faults,
+  address: string,
+  { unproven = '' }: Pick<TurnRecord, 'unproven'>,
+): { neededBecause?: string; refusal?: string } {
+  const others = [...faults].filter(([each]) => each !== address);
+  const found = others.flatMap(([, fault]) => fault ?? []);
+  if (found.length === 0 || others.length - found.length >= quorumSize(faults.size)) return {};
+  const suspect = unproven === address ? undefined : faults.get(unproven);
+  return {
+    neededBecause: joinNames(found),
+    ...(suspect !== undefined && { refusal: `${suspect} after its own update` }),
+  };
+}
+
+async function readFaults(agent: Agent): Promise<Faults> {
+  const managers = agent.view.known.members.filter(({ isManager }) => isManager);
+  return new Map(
+    await Promise.all(managers.map(async (each) => [each.address, await findFault(agent, each)] as const)),
+  );
+}
+
+function findChange({ view, peers }: Agent): string | undefined {
+  const busy = view.known.members.find(
+    ({ address }) => peers.answers(address) && (peers.lastReport(address)?.changes.length ?? 0) > 0,
+  );
+  return busy && `${busy.hostname} is changing an app`;
 }
 
 /** What keeps a node that has the turn from going down. */
@@ -48,26 +84,36 @@ export function findWork({ peers }: Agent, { address, availability, state }: Swa
   return availability === 'drain' ? undefined : 'the leader has not drained the node yet';
 }
 
-/** A user's command has counted the votes itself. Updates begin only while all nodes are well. */
+/** A user's command has counted the votes itself. */
 export async function takeTurn(agent: Agent, input: Input<'takeTurn'>): Promise<Result<'takeTurn'>> {
   const { view } = agent;
   if (!view.hasQuorum) throw noQuorum();
   const { members } = view.known;
   const member = members.find(({ address }) => address === input.address);
   if (member === undefined) throw new AgentError('notFound', `${input.address} is no member. Run Repair Cluster.`);
-  const faults = input.purpose === 'updates' ? await Promise.all(members.map((each) => findFault(agent, each))) : [];
-  const fault = faults.find((each) => each !== undefined);
-  const { address, purposes } = await updateTurn((turn) =>
-    turn.address === undefined && fault !== undefined ? turn : withTurn(turn, input, Date.now()),
-  );
-  if (address === input.address) return { purposes, waitsFor: input.drains ? findWork(agent, member) : undefined };
+  const isUpdate = input.purpose === 'updates';
+  const faults: Faults = isUpdate ? await readFaults(agent) : new Map();
+  const change = findChange(agent);
+  const findRefusal = (turn: TurnRecord) => judgeUpdate(faults, input.address, turn).refusal ?? change;
+  const turn = await updateTurn((current) => {
+    const taken = withTurn(current, input, Date.now());
+    if (!isUpdate || current.address !== undefined) return taken;
+    if (findRefusal(current) !== undefined) return current;
+    return faults.get(input.address) === undefined ? { ...taken, unproven: input.address } : taken;
+  });
+  const { address, purposes } = turn;
+  if (address === input.address) {
+    const { neededBecause } = purposes.includes('reboot') ? {} : judgeUpdate(faults, address, turn);
+    return { purposes, neededBecause, waitsFor: input.drains ? (neededBecause ?? findWork(agent, member)) : undefined };
+  }
   const other = members.find((each) => each.address === address)?.hostname ?? address;
-  return { purposes: [], waitsFor: other === undefined ? fault : `${other} is being updated` };
+  return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is being updated` };
 }
 
-export const endTurn = ({ address, purpose }: Input<'endTurn'>): Promise<unknown> =>
+export const endTurn = ({ address, purpose, isWell }: Input<'endTurn'>): Promise<unknown> =>
   updateTurn((turn) => {
     if (turn.address !== address) return turn;
     const purposes = turn.purposes.filter((each) => each !== purpose);
-    return purposes.length === 0 ? withoutTurn(turn) : { ...turn, purposes };
+    const rest = { ...turn, purposes, ...(isWell === true && { unproven: undefined }) };
+    return purposes.length === 0 ? withoutTurn(rest) : rest;
   });

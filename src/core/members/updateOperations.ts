@@ -3,6 +3,7 @@ import { readMemberStatus, type MemberStatus } from '../machines/memberStatus';
 import { refusePartlyDeleted } from '../machines/partlyDeleted';
 import { forecastPowerOff, refuseToBreakQuorum } from '../machines/powerForecast';
 import { powerPlan } from '../machines/powerSteps';
+import { isOnServers } from '../model/cluster';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
@@ -16,6 +17,7 @@ import { UPDATE_COMMAND } from '../plan/tryAgain';
 import type { NodeUpdates } from '../ports/nodeUpdates';
 import type { Platform } from '../ports/platform';
 import { record, unverified, type Run, type Step } from '../ports/step';
+import { hostFirewallStep } from '../servers/hostFirewall';
 import { moveAway } from '../address/moveReservedIp';
 
 /** An update that was interrupted longer ago begins anew. */
@@ -74,7 +76,12 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
             const all = orderNodes(journal.data, leader);
             const names = nodeName === undefined ? all : [nodeNamed({ clusterId, journal }, nodeName).name];
             const steps = names.map((name) => nodeStep(name, { platform, updates, outcome }, mayBeDone(name)));
-            return [beginStep(updates, context), ...steps, finishStep(nodeName)];
+            return [
+              beginStep(updates, context),
+              ...(isOnServers(journal.data.spec) ? [hostFirewallStep] : []),
+              ...steps,
+              finishStep(nodeName),
+            ];
           },
         });
       } finally {

@@ -1,3 +1,4 @@
+import type { UpdateResult } from '../../core/members/updateOperations';
 import { describeMisfits, type Misfit } from '../../core/model/misfits';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
@@ -15,6 +16,19 @@ const askAboutMisfits = (misfits: readonly Misfit[]): Promise<boolean> =>
     describeMisfits(misfits),
     'Update Anyway',
   );
+
+function describeGaps({ cluster: { name, nodes }, skipped }: UpdateResult): string[] {
+  const incomplete = nodes.filter((node) => node.upkeep?.updateFailure !== undefined && !skipped.includes(node.name));
+  const reason = incomplete[0]?.upkeep?.updateFailure?.reason;
+  return [
+    ...(skipped.length === 0
+      ? []
+      : [`Not updated, because down: ${skipped.join(', ')}. The other nodes of ${name} are updated.`]),
+    ...(reason === undefined
+      ? []
+      : [`Some updates may be missing on ${incomplete.map((node) => node.name).join(', ')}. ${reason}.`]),
+  ];
+}
 
 export const updateNodes: Command = async ({ operator }, call) => {
   if (call.by === 'program')
@@ -35,10 +49,8 @@ export const updateNodes: Command = async ({ operator }, call) => {
   const result = await withProgress(`Updating ${name}`, (context) =>
     updates.update(id, { ...context, confirmMisfits }, only),
   );
-  if (result.skipped.length === 0) tell(call, `The nodes of ${name} are updated.`);
-  else if (call.by === 'user')
-    void showWarning(
-      `Not updated, because down: ${result.skipped.join(', ')}. The other nodes of ${name} are updated.`,
-    );
+  const gaps = describeGaps(result);
+  if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
+  else if (call.by === 'user') void showWarning(gaps.join(' '));
   return result;
 };

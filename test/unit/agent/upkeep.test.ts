@@ -8,7 +8,7 @@ import type { SwarmMember } from '../../../src/agent/cluster/members';
 import type { TurnRecord } from '../../../src/agent/cluster/records';
 import { findStuck } from '../../../src/agent/cluster/sessionGuard';
 import { countTwins, planAvailability } from '../../../src/agent/upkeep/placement';
-import { findWork, withTurn } from '../../../src/agent/upkeep/turn';
+import { findWork, judgeUpdate, withTurn } from '../../../src/agent/upkeep/turn';
 
 const member = (id: string, changes: Partial<SwarmMember> = {}): SwarmMember => ({
   ...{ id, hostname: id, address: id, isManager: true, isLeader: false, isReachable: true, state: 'ready' },
@@ -59,6 +59,30 @@ describe('The turn to go down', () => {
       2,
     );
     assert.deepEqual([purposes, drains], [['reboot', 'updates'], true]);
+  });
+});
+
+describe('An automatic update of node a', () => {
+  const judge = (nodes: string, down: string, unproven?: string) =>
+    judgeUpdate(new Map([...nodes].map((id) => [id, down.includes(id) ? `${id} is down` : undefined])), 'a', {
+      unproven,
+    });
+
+  it('is complete while the others have a quorum without it', () => {
+    assert.deepEqual(
+      [judge('abc', ''), judge('abc', 'a'), judge('abcde', 'e'), judge('abcde', 'e', 'e')],
+      [{}, {}, {}, {}],
+    );
+  });
+
+  it('leaves its vote alone if the quorum needs it', () => {
+    assert.deepEqual(judge('abc', 'c'), { neededBecause: 'c is down' });
+    assert.deepEqual(judge('abcd', 'c', 'b'), { neededBecause: 'c is down' });
+    assert.deepEqual(judge('abcde', 'de'), { neededBecause: 'd is down, e is down' });
+  });
+
+  it('does not risk the quorum with updates after which another node went down', () => {
+    assert.equal(judge('abc', 'c', 'c').refusal, 'c is down after its own update');
   });
 });
 

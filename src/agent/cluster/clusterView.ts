@@ -4,8 +4,10 @@ import { hasCode } from '../errors';
 import { Member } from '../protocol';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { Changes, now, Queue, SECOND } from '../system/timing';
+import type { SwarmFailure } from '../upkeepProtocol';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { readState, State, withLastReadable } from './records';
+import { findSwarmFailure } from './swarmFailure';
 
 const FILE = `${STATE_FOLDER}/known.json`;
 const READ_MS = 3 * SECOND;
@@ -50,6 +52,7 @@ export class ClusterView {
   #saved: string;
   #majorityAt = -Infinity;
   #hasMissedRead = false;
+  #failure: SwarmFailure | undefined;
 
   constructor(known: Known, answers: (address: string) => boolean, onChange: () => void) {
     this.#answers = answers;
@@ -60,6 +63,10 @@ export class ClusterView {
 
   get known(): Known {
     return this.#known;
+  }
+
+  get failure(): SwarmFailure | undefined {
+    return this.#failure;
   }
 
   get hasQuorum(): boolean {
@@ -76,6 +83,11 @@ export class ClusterView {
     return this.hasQuorum && this.#known.members.some(({ id, isLeader }) => isLeader && id === this.#known.nodeId);
   }
 
+  /** Keeps what is known while `work` takes Docker out of its swarm for a moment. */
+  whileFrozen(work: () => Promise<void>): Promise<void> {
+    return this.#reads.run(work);
+  }
+
   refresh(): Promise<void> {
     return this.#reads.run(async () => {
       try {
@@ -84,12 +96,14 @@ export class ClusterView {
         const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
         this.#majorityAt = hasMajority(members) ? now() : -Infinity;
         this.#hasMissedRead = false;
+        this.#failure = undefined;
         await this.#keep({ nodeId, members, state: withLastReadable(state, this.#known.state) });
       } catch (error) {
         this.#hasMissedRead = true;
         if (!hasCode(error, 'noQuorum')) this.#majorityAt = -Infinity;
-        if (hasCode(error, 'notMember') && (await readOwnSwarm()).LocalNodeState === 'inactive')
-          await this.#keep(NOTHING);
+        const own = hasCode(error, 'noQuorum') ? undefined : await readOwnSwarm();
+        this.#failure = await findSwarmFailure(own);
+        if (hasCode(error, 'notMember') && own?.LocalNodeState === 'inactive') await this.#keep(NOTHING);
         else throw error;
       }
     });

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Labels, readDocker, Version } from '../docker/api';
+import { Labels, readDocker, tellDocker, Version } from '../docker/api';
 import type { Member } from '../protocol';
 
 /** On a node that the leader has paused or drained. */
@@ -17,6 +17,15 @@ export const SwarmNode = v.object({
     v.object({ Leader: v.optional(v.boolean(), false), Reachability: v.string(), Addr: v.string() }),
   ),
 });
+
+type NodeSpec = v.InferOutput<typeof SwarmNode>['Spec'];
+
+/** `edit` returns the fields to change. Swarm refuses the write if the node has changed since the read. */
+export async function updateNode(id: string, edit: (spec: NodeSpec) => Partial<NodeSpec>): Promise<void> {
+  const node = await readDocker(SwarmNode, `/nodes/${id}`);
+  const json = { ...node.Spec, ...edit(node.Spec) };
+  await tellDocker(`/nodes/${id}/update`, { query: { version: node.Version.Index }, json });
+}
 
 export type SwarmMember = Omit<Member, 'answers'>;
 
@@ -51,11 +60,12 @@ const Info = v.object({
   Swarm: v.object({
     NodeID: v.string(),
     LocalNodeState: v.string(),
+    Error: v.optional(v.string(), ''),
     ControlAvailable: v.boolean(),
     Cluster: v.nullish(v.object({ ID: v.string() })),
   }),
 });
+export type OwnSwarm = v.InferOutput<typeof Info>['Swarm'];
 
 /** This node's own part in a swarm. Answers without quorum too, but slowly. */
-export const readOwnSwarm = async (): Promise<v.InferOutput<typeof Info>['Swarm']> =>
-  (await readDocker(Info, '/info', { idleMs: 20_000 })).Swarm;
+export const readOwnSwarm = async (): Promise<OwnSwarm> => (await readDocker(Info, '/info', { idleMs: 20_000 })).Swarm;

@@ -1,11 +1,17 @@
+import { rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
+import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
+import { LABEL } from '../docker/containers';
 import { AgentError } from '../errors';
-import { PORTS, type Input, type Result } from '../protocol';
+import { PORTS, UNITS, type Input, type Result } from '../protocol';
+import { mustRun } from '../system/program';
 import { every, MINUTE, Queue, SECOND } from '../system/timing';
-import { readMembers, readOwnSwarm, SwarmNode } from './members';
+import { SWARM_FOLDER } from '../upkeepProtocol';
+import { readMembers, readOwnSwarm, SwarmNode, updateNode } from './members';
 import { createClusterRecord, storeRecovery } from './records';
 import type { ClusterView } from './clusterView';
+import { hasFailed } from './swarmFailure';
+import { FIRST_SETTINGS, storeSwarmSettings } from './swarmSettings';
 
 const SLOW = { idleMs: 100 * SECOND };
 
@@ -39,18 +45,9 @@ const waitUntilManager = (): Promise<void> =>
     );
   });
 
-const SWARM_SETTINGS = {
-  // An old task, its failed successor with its log, and the next try.
-  Orchestration: { TaskHistoryRetentionLimit: 3 },
-  // With the default of 5 s, the processes of a dead node return about 18 s later.
-  Dispatcher: { HeartbeatPeriod: 2e9 },
-};
-
-/** Docker's init stores them last, and only tries once. If another write comes between, it fails and leaves a swarm without them. */
-async function storeSwarmSettings(): Promise<void> {
-  const swarm = await readDocker(v.object({ Version, Spec: v.looseObject({}) }), '/swarm');
-  const json = { ...swarm.Spec, ...SWARM_SETTINGS };
-  await tellDocker('/swarm/update', { query: { version: swarm.Version.Index }, json });
+/** An init that ends with a conflict has started the swarm, and has only failed to store its settings. */
+function ignoreConflict(error: unknown): void {
+  if (!isConflict(error)) throw error;
 }
 
 export async function initSwarm(address: string): Promise<void> {
@@ -61,17 +58,29 @@ export async function initSwarm(address: string): Promise<void> {
       DefaultAddrPool: ['198.18.0.0/16'],
       // Without it Swarm's allocator does not start, and no task gets its port.
       SubnetSize: 24,
-      Spec: SWARM_SETTINGS,
+      Spec: FIRST_SETTINGS,
     };
-    await tellDocker('/swarm/init', { json, ...SLOW }).catch((error: unknown) => {
-      if (!isConflict(error)) throw error;
-    });
+    await tellDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
   }
   await waitUntilManager();
-  await patiently(storeSwarmSettings);
+  await patiently(() => storeSwarmSettings(FIRST_SETTINGS));
   await patiently(createClusterRecord);
   // It needs IPVS, and nothing here uses it.
   await removeFromDocker('/networks/ingress');
+}
+
+const Swarm = v.object({
+  ID: v.string(),
+  JoinTokens: v.object({ Manager: v.string() }),
+  RootRotationInProgress: v.boolean(),
+});
+
+/** The join token changes when a rotation of the certificate authority ends. That takes seconds, unless it waits for a node that is down. */
+async function waitForLastingToken(): Promise<void> {
+  for await (const waited of every(100)) {
+    if (!(await readDocker(Swarm, '/swarm')).RootRotationInProgress || waited > 20 * SECOND) return;
+    if ((await readMembers()).some(({ state }) => state === 'down')) return;
+  }
 }
 
 /** Raft adds one member at a time, so the answer waits until the node at `after` has its vote. */
@@ -81,7 +90,8 @@ export async function invite(address: string, after?: string): Promise<Result<'i
       (await readMembers()).some((member) => member.address === after && member.isReachable),
     );
   }
-  const swarm = await readDocker(v.object({ ID: v.string(), JoinTokens: v.object({ Manager: v.string() }) }), '/swarm');
+  await waitForLastingToken();
+  const swarm = await readDocker(Swarm, '/swarm');
   return { swarmId: swarm.ID, token: swarm.JoinTokens.Manager, address };
 }
 
@@ -108,8 +118,7 @@ export async function removeMember(nodeId: string): Promise<void> {
     const node = await read();
     // After a forced start the others are managers without a vote, and Swarm refuses to demote those.
     if (node?.ManagerStatus === undefined || node.Spec.Role !== 'manager') return;
-    const json = { ...node.Spec, Role: 'worker' };
-    await tellDocker(`/nodes/${nodeId}/update`, { query: { version: node.Version.Index }, json });
+    await updateNode(nodeId, () => ({ Role: 'worker' }));
   });
   // Swarm refuses to remove a node that still has a vote.
   await waitUntil('The node did not give up its vote', async () => (await read())?.ManagerStatus === undefined);
@@ -117,16 +126,45 @@ export async function removeMember(nodeId: string): Promise<void> {
 }
 
 export async function leaveSwarm(): Promise<void> {
-  if ((await readOwnSwarm()).LocalNodeState !== 'inactive')
-    await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
+  const own = await readOwnSwarm();
+  if (own.LocalNodeState !== 'inactive') await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
+  // Docker removes the stopped containers of the apps only if Swarm was running.
+  if (hasFailed(own))
+    await tellDocker('/containers/prune', {
+      filters: { label: [LABEL.app, 'com.docker.swarm.task.id'] },
+      ...SLOW,
+    }).catch(() => undefined);
+}
+
+/**
+ * A forced start accepts an expired certificate and renews it, but Docker refuses one after Swarm has failed. Without this one file, Docker
+ * does not try to start Swarm, and leaves its data alone. The forced start writes the file again.
+ */
+async function withoutFailedSwarm(forceStart: () => Promise<void>): Promise<void> {
+  const file = `${SWARM_FOLDER}/docker-state.json`;
+  const restartDocker = () => mustRun(['systemctl', 'restart', UNITS.docker]);
+  await rename(file, `${file}.aside`);
+  try {
+    await restartDocker();
+    await forceStart();
+  } catch (error) {
+    await rename(`${file}.aside`, file);
+    await restartDocker();
+    throw error;
+  }
+  await rm(`${file}.aside`);
 }
 
 export async function recoverQuorum(view: ClusterView, address: string, at: number): Promise<void> {
   if (view.hasQuorum && (view.known.state.cluster?.recoveredAt ?? 0) >= at) return;
-  await tellDocker('/swarm/init', { json: { ...addresses(address), ForceNewCluster: true }, ...SLOW });
+  const json = { ...addresses(address), ForceNewCluster: true };
+  const forceStart = () => tellDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
+  await (hasFailed(await readOwnSwarm()) ? view.whileFrozen(() => withoutFailedSwarm(forceStart)) : forceStart());
   await waitUntilManager();
   const { NodeID } = await readOwnSwarm();
   for (const { id } of await patiently(readMembers)) if (id !== NodeID) await removeMember(id);
+  // Before the first invitation, because it may change the join token.
+  await patiently(storeSwarmSettings);
   // Last, so that no old manager reads it and takes itself for a member.
   await patiently(() => storeRecovery(at));
 }

@@ -10,6 +10,7 @@ import type { ClusterView } from './clusterView';
 import { readMembers } from './members';
 import { changeMembers, invite, joinSwarm, leaveSwarm } from './membership';
 import { askPeer, type Peers } from './peers';
+import { keepStateCopy } from './stateCopy';
 
 /** Swarm takes one new manager at a time. */
 const TURN_MS = 30 * SECOND;
@@ -30,6 +31,7 @@ export async function rejoinAfterRecovery({ address, view, peers }: OwnNode): Pr
     const reply = await askPeer(ahead, '/invitation', { address }, { headers: { authorization: secret } });
     const invitation = v.parse(CALLS.invite.result, await readJson(reply));
     log(`The cluster was recovered without this node. Joining it through ${ahead}.`);
+    await keepStateCopy(view.known, peers.lastReport(ahead)?.recoveredAt ?? Date.now());
     await leaveSwarm();
     // Once the node has left, it knows no peer to ask again.
     for (let tries = 1; ; tries++) {

@@ -1,11 +1,10 @@
 /** Old and new agents run side by side, and any node may become the leader. So a feature is used only when every node knows it. */
 import { joinNames } from '../../core/model/joinNames';
-import { readDocker, tellDocker } from '../docker/api';
 import { AgentError } from '../errors';
 import { VERSION } from '../protocol';
 import { oldAgentsMessage } from '../rules';
 import type { ClusterView } from './clusterView';
-import { AGENT_LABEL, SwarmNode } from './members';
+import { AGENT_LABEL, updateNode } from './members';
 import type { Peers } from './peers';
 
 interface Cluster {
@@ -30,7 +29,5 @@ export function requireAgents(cluster: Cluster, version: number, feature: string
 export async function publishVersion({ view }: Cluster): Promise<void> {
   const own = view.known.members.find(({ id }) => id === view.known.nodeId);
   if (!view.hasQuorum || own === undefined || own.agentVersion === VERSION) return;
-  const { Spec, Version } = await readDocker(SwarmNode, `/nodes/${own.id}`);
-  const json = { ...Spec, Labels: { ...Spec.Labels, [AGENT_LABEL]: `${VERSION}` } };
-  await tellDocker(`/nodes/${own.id}/update`, { query: { version: Version.Index }, json });
+  await updateNode(own.id, ({ Labels }) => ({ Labels: { ...Labels, [AGENT_LABEL]: `${VERSION}` } }));
 }

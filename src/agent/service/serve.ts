@@ -25,6 +25,8 @@ import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../cluster/rejoin';
 import { SessionGuard } from '../cluster/sessionGuard';
+import { mirrorConfigs } from '../cluster/stateCopy';
+import { SwarmGuard } from '../cluster/swarmGuard';
 import { publishVersion } from '../cluster/versions';
 import { readReported } from '../cluster/reported';
 import { HealthWatch } from '../health/healthWatch';
@@ -106,6 +108,9 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   const guard = new SessionGuard(view, () => images.isFull());
   repeat('session', 5 * SECOND, () => guard.run());
+  const swarmGuard = new SwarmGuard(view, () => images.isFull());
+  repeat('swarm', 2 * SECOND, () => swarmGuard.run());
+  repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
   repeat('version', 5 * SECOND, () => publishVersion(agent));
   startLimits(agent);
   repeat('commands', 30 * SECOND, removeAbandonedCommands);

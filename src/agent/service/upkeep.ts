@@ -8,7 +8,7 @@ import {
   type Task,
 } from '../apps/services';
 import type { Agent } from '../apps/agent';
-import { shortenRaftLog } from '../cluster/raftLog';
+import { storeSwarmSettings } from '../cluster/swarmSettings';
 import { readReported } from '../cluster/reported';
 import { nextRestartSeconds, recentEnds, RESTART_SECONDS } from '../health/crashLoop';
 import { isConflict } from '../docker/api';
@@ -73,7 +73,7 @@ export class Upkeep {
       turn,
     );
     if (now() - this.#sweptAt > 10 * MINUTE) {
-      await shortenRaftLog();
+      await storeSwarmSettings();
       await removeUnusedReleases();
       this.#sweptAt = now();
     }

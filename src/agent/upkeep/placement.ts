@@ -4,9 +4,8 @@
  */
 import type { Agent } from '../apps/agent';
 import type { Service, Task } from '../apps/services';
-import { HELD_LABEL, SwarmNode, type SwarmMember } from '../cluster/members';
+import { HELD_LABEL, updateNode, type SwarmMember } from '../cluster/members';
 import { updateTurn, type AppRecord, type TurnRecord } from '../cluster/records';
-import { readDocker, tellDocker } from '../docker/api';
 import { Durations, log } from '../system/timing';
 import { TURN } from '../upkeepProtocol';
 import { withoutTurn } from './turn';
@@ -58,12 +57,10 @@ export function planAvailability(
 }
 
 async function setAvailability({ id, hostname }: SwarmMember, Availability: string): Promise<void> {
-  const { Spec, Version } = await readDocker(SwarmNode, `/nodes/${id}`);
-  const others = Object.entries(Spec.Labels).filter(([name]) => name !== HELD_LABEL);
-  const Labels = Object.fromEntries(Availability === 'active' ? others : [...others, [HELD_LABEL, 'true']]);
-  await tellDocker(`/nodes/${id}/update`, {
-    query: { version: Version.Index },
-    json: { ...Spec, Labels, Availability },
+  await updateNode(id, (spec) => {
+    const others = Object.entries(spec.Labels).filter(([name]) => name !== HELD_LABEL);
+    const Labels = Object.fromEntries(Availability === 'active' ? others : [...others, [HELD_LABEL, 'true']]);
+    return { Labels, Availability };
   });
   log(`The availability of ${hostname} is now ${Availability}.`);
 }

@@ -55,6 +55,7 @@ export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepS
     isRebootDue: await isRebootDue(),
     areSettingsDue: existsSync(SETTINGS_DUE),
     updateFailure: await readUpdateFailure(),
+    swarmFailure: view.failure,
     isDiskFull: await images.isFull(),
     missingPackages: await findMissingPackages().catch(() => []),
     turn:

@@ -30,7 +30,7 @@ export interface QuorumLoss {
 
 /** True if the cluster would recover without data loss once these nodes are back. */
 export const canReturn = ({ survivors, mayReturn, members }: QuorumLoss): boolean =>
-  survivors.length + mayReturn.length >= quorumSize(members);
+  survivors.filter(({ isExpired }) => isExpired !== true).length + mayReturn.length >= quorumSize(members);
 
 /** The platform stores three copies of all data on any three nodes: the number of such sets. */
 const triples = (nodes: number): number => (nodes * (nodes - 1) * (nodes - 2)) / 6;

@@ -14,6 +14,8 @@ export interface RecoveryForecast extends QuorumLoss {
   readonly lostData: number;
   /** True if an interrupted recovery continues with the data it chose. */
   readonly isUnderWay: boolean;
+  /** What to check afterwards. */
+  readonly advice?: string;
   /** The provider's time. */
   readonly now: number;
 }
@@ -35,8 +37,10 @@ export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperatio
     const isUnderWay =
       recovery !== undefined && (loss.hasQuorum || ![...loss.gone, ...loss.left].includes(recovery.newest));
     if (!isUnderWay) refuseRecovery(run.platform, loss, true);
+    const { advice } = run.platform.recovery;
     return {
       ...loss,
+      ...(advice !== undefined && { advice }),
       canReturn: canReturn(loss),
       wouldSaveData: wouldSaveData(loss),
       lostData: lostData(loss, true),

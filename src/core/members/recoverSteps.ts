@@ -2,6 +2,7 @@ import { ensureSameAccount } from '../machines/account';
 import { readMemberStatus } from '../machines/memberStatus';
 import { ClusterError } from '../model/errors';
 import type { Journal } from '../model/journal';
+import { ENOUGH_NODES } from '../model/quorum';
 import type { Platform } from '../ports/platform';
 import { record, type Run, type Step } from '../ports/step';
 import { canReturn, findGone, findQuorumLoss, wouldSaveData, type QuorumLoss } from './quorumLoss';
@@ -13,7 +14,7 @@ const OTHERWISE = 'If that is not possible, run Recover Quorum and confirm the l
 export const recoverPlan = (platform: Platform, force: boolean): Step[] => [
   beginStep(platform, force),
   ...platform.recovery.steps,
-  finishStep,
+  finishStep(platform),
 ];
 
 type RecoveryRecord = NonNullable<Journal['recovery']>;
@@ -93,6 +94,8 @@ export function refuseRecovery({ consensus }: Platform, loss: QuorumLoss, force:
     });
   }
   if (canReturn(loss) && !force) {
+    if (loss.mayReturn.length === 0)
+      throw new ClusterError(ENOUGH_NODES, { code: 'quorumLost', remedy: 'repairCluster' });
     const names = loss.mayReturn.join(', ');
     throw new ClusterError(
       `${names} may still have the newest data. Power on or reboot ${names}: ${consensus} then recovers by itself without data loss. ${OTHERWISE}`,
@@ -120,9 +123,13 @@ export async function endRecovery(run: Run): Promise<ClusterError> {
   );
 }
 
-const finishStep: Step = {
+const finishStep = ({ recovery: { advice } }: Platform): Step => ({
   id: 'recover.finish',
   title: 'Update the records',
   observe: (run) => Promise.resolve(run.journal.data.recovery === undefined),
-  apply: forgetRecovery,
-};
+  async apply(run) {
+    // Programs and Resume Setup show no message of Recover Quorum.
+    if (advice !== undefined) run.log.warn(`${run.clusterId}: ${advice}`);
+    await forgetRecovery(run);
+  },
+});

@@ -22,3 +22,6 @@ export function describeTolerance(members: number, up: number): string {
   if (tolerance <= 0) return 'none may fail';
   return up === members ? `${tolerance} may fail` : `${tolerance} more may fail`;
 }
+
+export const ENOUGH_NODES =
+  'Enough nodes are running, but they have no leader. Run Repair Cluster first, and check the network between them.';

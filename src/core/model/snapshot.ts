@@ -42,6 +42,8 @@ export interface NodeUpkeep {
   readonly isRebootDue?: true;
   /** `since` is in milliseconds since the epoch. */
   readonly updateFailure?: { readonly since: number; readonly reason: string };
+  /** Why the program that votes can't start on it. */
+  readonly startFailure?: string;
   /** The platform's program on the node is not the one that comes with the extension. */
   readonly isAgentOld?: true;
   /** New settings wait for Update Nodes, because applying them would interrupt apps. */

@@ -7,6 +7,8 @@ export interface StateCopy {
   readonly raftIndex: number;
   /** Milliseconds since the epoch. */
   readonly writtenAt?: number;
+  /** The node's certificate has expired. Its copy can be recovered, but it will never vote again by itself. */
+  readonly isExpired?: boolean;
 }
 
 /** What a node that answers has left. `mayReturn`: it has a copy, but the program that reads it is down. */
@@ -26,4 +28,6 @@ export interface Recovery {
   readonly hasStore?: (run: Run, node: NodeConnection) => Promise<boolean>;
   /** Restart the cluster from the node `journal.recovery.newest`, and add the others. */
   readonly steps: readonly Step[];
+  /** Sentences on what to check after a recovery, and where discarded state is kept. */
+  readonly advice?: string;
 }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/members/recoverQuorum';
+import { ENOUGH_NODES } from '../../core/model/quorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
 import { confirm, showInfo } from '../dialogs';
@@ -23,20 +24,25 @@ export const recoverQuorum: Command = async ({ operator }, call) => {
   if (found === undefined) return undefined;
   const { cluster } = found;
   const { recovery } = await operator.get();
-  let force = false;
+  let forecast: RecoveryForecast | undefined;
   if (call.by === 'user') {
-    const forecast = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
-      recovery.forecast(cluster.id, signal),
-    );
+    forecast = await withProgress(`Checking ${cluster.name}`, ({ signal }) => recovery.forecast(cluster.id, signal));
     if (!(await isConfirmed(cluster, forecast))) return undefined;
-    force = forecast.canReturn || forecast.wouldSaveData;
   }
+  const force = forecast !== undefined && (forecast.canReturn || forecast.wouldSaveData);
   const recovered = await withProgress(`Recovering quorum of ${cluster.name}`, (context) =>
     recovery.recover(cluster.id, context, { force }),
   );
   if (call.by === 'program') return recovered;
-  const message = `${cluster.name} has quorum again. Replace the lost nodes one by one.`;
-  void showInfo(message, REPLACE).then((chosen) => {
+  const hasLostNodes = forecast?.survivors.length !== cluster.nodes.length;
+  const message = [
+    `${cluster.name} has quorum again.`,
+    hasLostNodes && 'Replace the lost nodes one by one.',
+    forecast?.advice,
+  ]
+    .filter(Boolean)
+    .join(' ');
+  void showInfo(message, ...(hasLostNodes ? [REPLACE] : [])).then((chosen) => {
     if (chosen === REPLACE) void vscode.commands.executeCommand('deis.node.replace', new Target(cluster.id));
   });
   return undefined;
@@ -57,20 +63,24 @@ function describe(forecast: RecoveryForecast, consensus: string): string {
   }
   const { survivors, gone, mayReturn, now } = forecast;
   const [newest] = survivors;
+  const expired = survivors.filter(({ isExpired }) => isExpired === true).map(({ node }) => node);
   const minutes =
     newest?.writtenAt === undefined ? undefined : Math.max(0, Math.round((now - newest.writtenAt) / 60_000));
   const age = minutes === undefined ? '' : `, last written ${minutes} ${minutes === 1 ? 'minute' : 'minutes'} ago`;
   return [
     ...(gone.length === 0 ? [] : [`Permanently lost: ${gone.join(', ')}.`]),
     ...(mayReturn.length === 0 ? [] : [`Unreachable, but may still have data: ${mayReturn.join(', ')}.`]),
+    ...(expired.length === 0 ? [] : [`The recovery renews the expired certificates of ${expired.join(', ')}.`]),
     ...adviceOnUnreachable(forecast, consensus),
     `${consensus} continues with the newest remaining data: ${newest?.node ?? ''}${age}.`,
-    'The latest changes may be lost. A backup of the data is kept on the node.',
+    'The latest changes may be lost. That node keeps a backup of its own data.',
+    ...(forecast.advice === undefined ? [] : [forecast.advice]),
     ...adviceOnCeph(forecast),
   ].join('\n\n');
 }
 
-function adviceOnUnreachable({ canReturn, wouldSaveData }: RecoveryForecast, consensus: string): string[] {
+function adviceOnUnreachable({ canReturn, wouldSaveData, mayReturn }: RecoveryForecast, consensus: string): string[] {
+  if (canReturn && mayReturn.length === 0) return [ENOUGH_NODES];
   if (canReturn) {
     return [`Power these nodes on or reboot them first. ${consensus} then recovers by itself, without data loss.`];
   }

@@ -19,8 +19,11 @@ const DRAINS: Record<NonNullable<NodeUpkeep['drainedFor']>, string> = {
 };
 
 function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
-  const { drainedFor, isDiskFull, updateFailure, isRebootDue, isAgentOld, areSettingsDue } = upkeep;
+  const { drainedFor, isDiskFull, updateFailure, isRebootDue, isAgentOld, areSettingsDue, startFailure } = upkeep;
   const notices: (Notice | undefined)[] = [
+    startFailure === undefined
+      ? undefined
+      : { word: 'start failed', sentence: `The node can't join the others: ${startFailure}. Run Repair Cluster.` },
     drainedFor && { word: 'drained', sentence: DRAINS[drainedFor] },
     isDiskFull && {
       word: 'disk full',

@@ -12,6 +12,7 @@ import { runCommand } from '../../../src/core/nodes/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, readStatus, readStatusInQuorum, runJob } from '../../../src/platforms/swarm/client';
 import { run } from '../../base/program';
+import { assertCertificatesLast } from '../1-setup/certificates';
 import { underRequests } from '../1-setup/underRequests';
 import { deploy } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
@@ -113,6 +114,7 @@ it(`A cluster of release ${RELEASE}`, { skip: process.env['CI'] !== 'true' && wh
     assert.deepEqual([configNames, domains], [['GREETING'], [DOMAIN]]);
     assert.equal((await operator.git.listKeys(id, signal)).length, 1);
     await assertServes('one hello');
+    await assertCertificatesLast(cluster, 90);
     await assert.rejects(operator.apps.setSettings(id, 'site', { compression: true }, context), {
       remedy: 'updateNodes',
     });
@@ -187,7 +189,8 @@ it(`A cluster of release ${RELEASE}`, { skip: process.env['CI'] !== 'true' && wh
     await assertUpkeep(() => undefined);
   });
 
-  await story.test("then has today's settings for Docker, for its processes and for Raft", async () => {
+  await story.test("then has today's settings for Docker, for its processes and for Swarm", async () => {
+    await assertCertificatesLast(cluster);
     await eventually(async () => {
       const settings = await onAll(
         'docker',

@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { appPortAt, publishedPorts } from '../../../src/providers/local/addresses';
+import { assertCertificatesLast } from '../1-setup/certificates';
 import { assertFormed, namesOf } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
@@ -42,6 +43,8 @@ describe('The nodes of a Swarm cluster', () => {
     const nodes = (await cluster.look()).nodes.filter(({ name }) => names.includes(name));
     await Promise.all(nodes.map(({ dropletId }) => containers.power(dropletId, verb)));
   }
+
+  it('have certificates for ten years', () => assertCertificatesLast(cluster));
 
   it('Repair Cluster starts parts that were stopped, and makes a demoted node a manager again', async () => {
     await cluster.onNode('shared-2', 'sudo', 'systemctl', 'stop', 'docker-registry');
@@ -164,5 +167,7 @@ describe('The nodes of a Swarm cluster', () => {
     const names = (name: string) => cluster.onNode(name, 'docker', 'config', 'ls', '--format={{.Name}}');
     for (const name of lost) assert.match(await names(name), /after-recovery/);
     await cluster.onNode('shared-2', 'docker', 'config', 'rm', 'after-recovery');
+    const readCopy = 'cat /var/lib/docker/swarm-before-recovery-*/summary.txt';
+    for (const name of lost) assert.match(await cluster.onNode(name, 'sudo', 'sh', '-c', readCopy), /App stays/);
   });
 });

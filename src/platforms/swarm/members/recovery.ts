@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../../agent/protocol';
+import { recoveryCopyFolder, SWARM_FOLDER } from '../../../agent/upkeepProtocol';
 import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/members/recoverSteps';
 import { runCommand } from '../../../core/nodes/command';
 import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
@@ -7,7 +8,6 @@ import type { Run, Step } from '../../../core/ports/step';
 import { callAgent, failedWith, readStatus } from '../client';
 import { readNodeStatus, rejoin } from './rejoin';
 
-const SWARM_DATA = '/var/lib/docker/swarm';
 /** Copies the folder $1 to $2 once. Without quorum, nothing in it changes but the count of elections. */
 const BACK_UP = 'test -d "$2" || { rm -rf "$2.part" && cp -a --sparse=always "$1" "$2.part" && mv "$2.part" "$2"; }';
 
@@ -29,7 +29,7 @@ const forceStep: Step = {
     // A node that has quorum after a forced start may owe it to that start, which then has to be completed.
     if (inQuorum.length > 0 && !(isForced && inQuorum.includes(newest))) throw await endRecovery(run);
     await withNode(run, newest, async (node) => {
-      const backUp = ['sudo', 'sh', '-c', BACK_UP, 'sh', SWARM_DATA, `${SWARM_DATA}-before-recovery-${startedAt}`];
+      const backUp = ['sudo', 'sh', '-c', BACK_UP, 'sh', SWARM_FOLDER, recoveryCopyFolder(startedAt)];
       await runCommand(node, backUp, { signal, timeoutMs: 2 * 60_000 });
       await updateRecovery(run, { isForced: true });
       await callAgent(node, 'recover', { at: startedAt }, signal);
@@ -70,8 +70,10 @@ export const swarmRecovery: Recovery = {
     if (status?.parts.docker !== true) return { is: 'mayReturn' };
     const { hasQuorum, nodeId, members, changedAt = 0 } = status;
     if (hasQuorum || nodeId === undefined) return { is: hasQuorum ? 'healthy' : 'empty' };
+    const failure = status.upkeep?.swarmFailure;
+    if (failure?.isExpired === false) return { is: 'mayReturn' };
     // Swarm tells no index without a leader. The node that has last seen a change has the newest copy.
-    const copy = { raftIndex: changedAt, writtenAt: changedAt };
+    const copy = { raftIndex: changedAt, writtenAt: changedAt, ...(failure && { isExpired: true }) };
     return {
       is: 'survivor',
       copy,
@@ -79,4 +81,7 @@ export const swarmRecovery: Recovery = {
     };
   },
   steps: [forceStep, rejoinStep],
+  advice:
+    'Recent removals may be undone: check the git keys, the apps and their configuration, the domains and the reserved IP token. ' +
+    `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there.`,
 };

@@ -19,10 +19,11 @@ export const readClusterStatus = (run: Run, except?: string): Promise<NodeStatus
     return await readStatusInQuorum(node, run.signal);
   });
 
-export const isManagerIn = (cluster: NodeStatus, { nodeId }: NodeStatus): boolean =>
-  cluster.members.some(({ id, isManager }) => isManager && id === nodeId);
+/** The others still list a node whose Swarm has failed. */
+export const isManagerIn = (cluster: NodeStatus, { nodeId, upkeep }: NodeStatus): boolean =>
+  upkeep?.swarmFailure === undefined && cluster.members.some(({ id, isManager }) => isManager && id === nodeId);
 
-/** Makes a node a manager again that has left, or was demoted, removed or left behind by Recover Quorum. */
+/** Makes a node a manager again that has left or failed to start, or was demoted, removed or left behind by Recover Quorum. */
 export async function rejoin(run: Run, name: string): Promise<void> {
   // In this order: a node that joins meanwhile is in the later list.
   const own = await readNodeStatus(run, name);
@@ -35,7 +36,8 @@ export async function rejoin(run: Run, name: string): Promise<void> {
         id === own.nodeId || (address === own.address && (isManager ? !isReachable : state === 'down')),
     );
     for (const { id } of old) await callCluster(run, 'removeMember', { nodeId: id });
-    if (own.nodeId !== undefined) await withNode(run, name, (node) => callAgent(node, 'leave', {}, run.signal));
+    if (own.nodeId !== undefined || own.upkeep?.swarmFailure !== undefined)
+      await withNode(run, name, (node) => callAgent(node, 'leave', {}, run.signal));
     await joinStep.apply({ ...run, scope: [name] });
   }
   const hasJoined = async (): Promise<boolean> => {

@@ -34,6 +34,20 @@ async function findFaults(run: Run): Promise<{ name: string; faults: string[] | 
   );
 }
 
+/** A node whose Swarm has failed joins anew, which needs a quorum of the others and room on its disk. */
+async function describeStranded(run: Run): Promise<string[]> {
+  const nodes = (await readNodes(run)).flatMap((each) => ('value' in each ? { name: each.name, ...each.value } : []));
+  const hasQuorum = nodes.some((node) => node.hasQuorum);
+  const causes = nodes.flatMap(({ name, upkeep }) => {
+    if (upkeep?.swarmFailure === undefined) return [];
+    if (upkeep.isDiskFull) return `Swarm can't start on ${name}, because its disk is full. Free some space.`;
+    return hasQuorum ? [] : `Swarm can't start on ${name}: ${upkeep.swarmFailure.reason}.`;
+  });
+  return hasQuorum || causes.length === 0
+    ? causes
+    : [...causes, 'Power on all nodes. If that brings no quorum, run Recover Quorum.'];
+}
+
 /** Needs no quorum: a Docker that was stopped may be the reason why there is none. */
 const nodeParts: Part = {
   id: 'nodeParts',
@@ -44,9 +58,9 @@ const nodeParts: Part = {
     const nodes = await findFaults(run);
     return {
       missing: nodes.flatMap(({ faults = [] }) => faults),
-      left: nodes.flatMap(({ name, faults }) =>
-        faults === undefined ? `Can't check ${name}: it does not answer.` : [],
-      ),
+      left: nodes
+        .flatMap(({ name, faults }) => (faults === undefined ? `Can't check ${name}: it does not answer.` : []))
+        .concat(await describeStranded(run)),
     };
   },
 
@@ -59,7 +73,10 @@ const nodeParts: Part = {
 async function findOutsiders(run: Run): Promise<string[]> {
   const nodes = await readNodes(run);
   const cluster = await readClusterStatus(run);
-  return nodes.flatMap((each) => ('value' in each && !isManagerIn(cluster, each.value) ? each.name : []));
+  const canJoin = ({ upkeep }: NodeStatus): boolean => upkeep?.swarmFailure === undefined || !upkeep.isDiskFull;
+  return nodes.flatMap((each) =>
+    'value' in each && !isManagerIn(cluster, each.value) && canJoin(each.value) ? each.name : [],
+  );
 }
 
 const managers: Part = {

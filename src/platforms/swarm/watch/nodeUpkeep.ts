@@ -9,6 +9,7 @@ const flag = v.exactOptional(v.literal(true));
 export const nodeUpkeep = v.object({
   isRebootDue: flag,
   updateFailure: v.exactOptional(UpdateFailure),
+  startFailure: v.exactOptional(v.string()),
   isAgentOld: flag,
   areSettingsDue: flag,
   isDiskFull: flag,
@@ -23,11 +24,12 @@ function findDrain({ upkeep, address, members, nodeId }: NodeStatus): NodeUpkeep
 
 /** Undefined if the node needs nothing. */
 export async function readUpkeep(status: NodeStatus): Promise<NodeUpkeep | undefined> {
-  const { isRebootDue, updateFailure, areSettingsDue, isDiskFull } = status.upkeep ?? {};
+  const { isRebootDue, updateFailure, areSettingsDue, isDiskFull, swarmFailure } = status.upkeep ?? {};
   const drainedFor = findDrain(status);
   const upkeep: NodeUpkeep = {
     ...(isRebootDue === true && { isRebootDue }),
     ...(updateFailure !== undefined && { updateFailure }),
+    ...(swarmFailure !== undefined && { startFailure: swarmFailure.reason }),
     ...((await isOutdated(status).catch(() => false)) && { isAgentOld: true }),
     ...(areSettingsDue === true && { areSettingsDue }),
     ...(isDiskFull === true && { isDiskFull }),

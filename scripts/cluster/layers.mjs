@@ -67,9 +67,10 @@ export async function prepareLayers(nodePackages) {
   // The rig's own computer also has a certificate authority.
   const [pebble] = addLayer('pebble', minimal, ['pebble'], '');
   const server = addLayer('server', minimal, OF_SERVERS, forServers(nodePackages));
+  const firewalls = addLayer('firewalls', droplet, ['nftables', 'ufw'], '');
   await once(worker, 'exit');
   const languages = addLanguages();
-  return { minimal, node, droplet, languages, server, computer: [...node.slice(0, -1), pebble, ...minimal] };
+  return { minimal, node, droplet, languages, server, firewalls, computer: [...node.slice(0, -1), pebble, ...minimal] };
 }
 
 const addLanguages = () => addLayer('languages', [minimalTree()], LANGUAGES, FOR_LANGUAGES);

@@ -32,6 +32,7 @@ export async function withRig(work) {
       groups: makeGroups({ withCpuset: true }),
       dropletLayers: trusting(layers.droplet),
       serverLayers: trusting(layers.server),
+      firewallLayers: trusting(layers.firewalls),
     };
     const [program, ...args] = [...contained('--net'), 'bash', path.join(ROOT, 'scripts', 'cluster', 'rig.sh')];
     const env = {

@@ -7,6 +7,8 @@ import type { Operator } from '../../src/core/operator';
 import { readArguments } from '../../src/ui/arguments';
 import type { Services } from '../../src/ui/calls/services';
 import { addNode } from '../../src/ui/commands/addNode';
+import { destroyCluster } from '../../src/ui/commands/destroyCluster';
+import { removeNode } from '../../src/ui/commands/removeNode';
 import { replaceNode } from '../../src/ui/commands/replaceNode';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
@@ -49,7 +51,14 @@ describe('Another server for a cluster', () => {
     refresh: () => Promise.resolve(),
     onDidChange: () => ({ dispose: () => undefined }),
     dns: partOf<Operator['dns']>({ changedRecords: () => [], danglingRecords: () => [] }),
+    clusters: partOf<Operator['clusters']>({
+      async destroy(_, { onNotUndone }) {
+        do done.push(String(await onNotUndone?.(['web2 does not answer.'])));
+        while (done.at(-1) === 'retry');
+      },
+    }),
     servers: {
+      findKept: () => Promise.resolve(['web2: Docker stays, with your container db.']),
       listHosts: () => Promise.resolve([]),
       arriving: () => arriving,
       logIn: (servers) => Promise.resolve({ logins: servers.map(({ host }) => loginTo(host)), problems: [] }),
@@ -98,8 +107,23 @@ describe('Another server for a cluster', () => {
 
     assert.deepEqual(boxes.shown[0]?.complaints, ['Name one server.']);
     assert.match(boxes.shown[1]?.text ?? '', /Can't use small: 1 problem\n.*too little memory/);
-    assert.match(plans.join(), /old server is not deleted[^]*1 may fail[^]*Changes on large/);
+    assert.match(plans.join(), /old server is not deleted[^]*container db[^]*1 may fail[^]*Changes on large/);
     assert.deepEqual(done, ['deis-2 on large']);
+  });
+
+  it("Remove Node names the user's containers", async () => {
+    answer(0);
+    await removeNode(services(), { by: 'user', target: new Target(cluster.id, 'deis-2') });
+    assert.match(boxes.shown[0]?.text ?? '', /container db/);
+  });
+
+  it("Destroy Cluster names the user's containers, and offers Retry and Forget Cluster", async () => {
+    answer(0, 'deis', 'Retry', 'Forget Cluster');
+    await destroyCluster(services(), onCluster);
+    assert.match(boxes.shown[0]?.text ?? '', /container db/);
+    assert.match(boxes.shown[1]?.text ?? '', /apps may still run[^]*web2 does not answer/);
+    assert.deepEqual(boxes.shown[1]?.buttons, ['Retry', 'Forget Cluster']);
+    assert.deepEqual(done, ['retry', 'forget']);
   });
 
   it('Add Node changes nothing if the plan is cancelled', async () => {

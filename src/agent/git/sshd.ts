@@ -31,6 +31,9 @@ MaxAuthTries 30
 LoginGraceTime 60
 # Many users may share an address, as behind the port of a local cluster. One wrong key would lock them all out.
 PerSourcePenalties no
+# Scanners hold logins open. By default, ten of them make pushes fail at random.
+MaxStartups 50:30:100
+PerSourceMaxStartups 10
 
 ForceCommand exec /usr/bin/node ${AGENT_PATH} git-session
 DisableForwarding yes
@@ -51,9 +54,12 @@ Description=SSH server for git push
 ConditionPathExists=${HOST_KEY_FILE}
 # An update of OpenSSH restarts the node's own sshd. An old listener may not work with the new programs.
 PartOf=ssh.service
+After=ssh.service
 StartLimitIntervalSec=0
 
 [Service]
+# If the node's own sshd is moved to this port, it must get it. Otherwise the owner would be locked out.
+ExecCondition=+/bin/sh -c '! { /usr/sbin/sshd -G; systemctl cat ssh.socket; } 2> /dev/null | grep -qxE "(listenaddress |ListenStream=)(.*:)?${PORTS.git}"'
 ExecStart=/usr/sbin/sshd -D -e -f ${CONFIG_FILE}
 User=${GIT_USER}
 Restart=always

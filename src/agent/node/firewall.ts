@@ -64,12 +64,26 @@ const downloadRules = (members: readonly string[]): string[] => [
   ].map((target) => `-p tcp ${target} -j REJECT --reject-with tcp-reset`),
 ];
 
+const jump = (verb: string, { table, name, entry }: Chain): string[] => [
+  'iptables',
+  '--wait',
+  '-t',
+  table,
+  verb,
+  ...entry,
+  '-j',
+  name,
+];
+const isEntered = async (chain: Chain): Promise<boolean> => (await runProgram(jump('--check', chain))) === 0;
+
+export const hasAppRules = (): Promise<boolean> => isEntered(APPS);
+
 /** Replaces the rules in one step. */
-async function applyChain({ table, name, entry }: Chain, rules: readonly string[]): Promise<void> {
+async function applyChain(chain: Chain, rules: readonly string[]): Promise<void> {
+  const { table, name } = chain;
   const lines = [`*${table}`, `:${name} - [0:0]`, ...rules.map((rule) => `-A ${name} ${rule}`), 'COMMIT', ''];
   await mustRun(['iptables-restore', '--wait', '--noflush'], { stdin: [lines.join('\n')] });
-  const jump = (verb: string): string[] => ['iptables', '--wait', '-t', table, verb, ...entry, '-j', name];
-  if ((await runProgram(jump('--check'))) !== 0) await mustRun(jump('--insert'));
+  if (!(await isEntered(chain))) await mustRun(jump('--insert', chain));
 }
 
 export async function applyFirewall(members: readonly string[]): Promise<void> {

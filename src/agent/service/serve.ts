@@ -14,6 +14,7 @@ import { OwnCertificates } from '../https/ownCertificates';
 import { Builder } from '../images/builder';
 import { ImageStore } from '../images/imageStore';
 import { applyFirewall } from '../node/firewall';
+import { keepFirewall } from '../node/keepFirewall';
 import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
 import { OwnContainers } from '../routing/ownContainers';
@@ -122,6 +123,7 @@ export async function serve(address: string, user: string): Promise<void> {
     walledOff = wanted;
   };
   repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
+  keepFirewall(view);
   serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });

@@ -46,7 +46,7 @@ export async function destroyCluster(
     context,
     steps: ({ data }) =>
       isOnServers(data.spec)
-        ? [undoServersStep(deletions, context.onLeft), deleteSecrets]
+        ? [undoServersStep(deletions, context), deleteSecrets]
         : [
             ...(mayHaveReservedIp(data) ? [deleteReservedIpStep(deletions, addresses, teller)] : []),
             ...destroyPlan(deletions, addresses),

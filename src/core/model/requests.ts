@@ -12,6 +12,8 @@ export interface OperationContext {
   readonly onCreated?: (clusterId: string) => void;
   /** A destroy or a resumed node change calls it for each thing that is left, on a server of the user or in the account, with what to do. */
   readonly onLeft?: (note: string) => void;
+  /** A destroy asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
+  readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
 }
 
 /** What the provider offers for a new cluster, without what the platform can't use. */

@@ -1,6 +1,9 @@
 /** On each server of the user. It keeps the firewall, and undoes the cluster's changes without the extension. */
 export const SERVER_TOOL = '/usr/local/sbin/deis-server';
 export const UNDO_COMMAND = 'sudo deis-server undo';
+/** The copy on a server is renewed only when the extension reaches that server. */
+export const OLD_UNDO_WARNING =
+  'First run "sudo deis-server kept" there. If that prints "Usage", the server has an older undo, which also deletes your own Docker data and may remove sudo, git and nodejs.';
 
 /** After this time a timer on the node starts the services that a drill has stopped. */
 export const DRILL_TIMER_MINUTES = 5;

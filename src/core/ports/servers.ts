@@ -7,6 +7,15 @@ import type { NodeConnection } from './nodeConnection';
 export interface ServerSoftware {
   /** Debian packages. Those that a server has already are left as they are. */
   readonly packages: readonly string[];
+  /** Those of them that always stay. The others stay if the user has come to use them. */
+  readonly generalPackages: readonly string[];
+  /** What is the platform's in Docker: containers with one of the labels, images of the repositories, and a wrapper of runc. */
+  readonly docker: {
+    readonly labels: readonly string[];
+    readonly repository: string;
+    readonly stagingRepository: string;
+    readonly runtime: string;
+  };
   /** The users and groups that packages add and leave behind when they are purged, each with its package. */
   readonly accounts: Readonly<Record<string, string>>;
   /** A bash script that installs the packages in its arguments. */
@@ -15,7 +24,7 @@ export interface ServerSoftware {
   readonly readyFile: string;
   /** The units of these packages that the platform runs. Its own units are named `deis-*`. */
   readonly units: readonly string[];
-  /** Where they keep their data. A server must have none there, because all of it is deleted at the end. */
+  /** Where they keep their data. A new server must have none there. */
   readonly dataFolders: readonly string[];
   /** Removes what the platform has added after the packages. Not run if `program` is missing. */
   readonly uninstall: { readonly program: string; readonly command: readonly string[] };
@@ -73,7 +82,9 @@ export interface Server {
   isProtected(admitted: Admitted): Promise<boolean>;
   /** Keeps the new firewall only if a new login succeeds. Otherwise a timer on the server undoes it. */
   protect(admitted: Admitted): Promise<void>;
-  /** Undoes all changes of this cluster, if it has made any. Resolves with what the user must know, a sentence each. */
+  /** What `undo` would leave because the user has come to use it, a sentence each. */
+  readKept(): Promise<string[]>;
+  /** Undoes all other changes of this cluster, if it has made any. Resolves with what the user must know, a sentence each. */
   undo(): Promise<string[]>;
 }
 

@@ -33,7 +33,7 @@ export const releaseStep = (name: string, { onLeft }: ServerChange): Step => ({
   async apply(run) {
     await followReinstall(run, name);
     const node = serverNodes(run.journal.data).find((each) => each.name === name);
-    const left = node === undefined ? [] : await undoServer(run, node);
+    const left = node === undefined ? [] : (await undoServer(run, node)).notes;
     await run.journal.change(({ nodeChange }) => {
       if (nodeChange !== undefined) nodeChange.leaving = { ...nodeChange.leaving, left };
     });

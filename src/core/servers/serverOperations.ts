@@ -7,6 +7,7 @@ import type { NamedServer } from '../model/serverNames';
 import type { Platform } from '../ports/platform';
 import type { Provider } from '../ports/provider';
 import type { ConfiguredHost, LoginAnswers, ServerLogins } from '../ports/serverLogins';
+import { findKept } from './findKept';
 import { serverNodes, serversOf } from './withServer';
 
 /** What servers are chosen for: a new cluster with this platform, or one that exists. */
@@ -34,6 +35,8 @@ export interface ServerOperations {
     answers: LoginAnswers,
     context: OperationContext,
   ): Promise<TriedServers>;
+  /** What the user has come to use on the cluster's servers, or on that of one node. It stays when they leave. */
+  findKept(clusterId: string, node: string | undefined, signal: AbortSignal): Promise<string[]>;
   /** The server of an interrupted Add or Replace Node. */
   arriving(clusterId: string): ServerLogin | undefined;
 }
@@ -50,6 +53,15 @@ export function createServerOperations(
   return {
     listHosts: async () => await loginsOf(await deps.openProvider('servers')).listHosts(),
     arriving: (clusterId) => journals.get(clusterId)?.nodeChange?.arriving?.login,
+
+    async findKept(clusterId, node, signal) {
+      const journal = journals.get(clusterId);
+      if (journal === undefined) return [];
+      const provider = await deps.openProvider('servers');
+      const [servers, software] = serversOf(provider, deps.platformOf(journal.spec).planning);
+      const members = serverNodes(journal).filter(({ name }) => name === (node ?? name));
+      return await findKept({ clusterId, logins: loginsOf(provider), servers, software }, members, signal);
+    },
 
     async logIn(servers, purpose, answers, context) {
       const provider = await deps.openProvider('servers');

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { ClusterError } from '../../core/model/errors';
 import { obstacle, warning } from '../../core/model/obstacles';
@@ -8,9 +9,10 @@ import type { FitServer, ServerCheck, ServerSoftware, WantedServers } from '../.
 import { isPrivate, privateCards, publicAddressOf } from './addresses';
 import { describeChanges, describeServers } from './describe';
 import { readFacts } from './facts';
-import { callListeners, listen } from './links';
-import { chooseNetwork, isNew, type Network, type Peer } from './network';
+import { callListeners, exchangeDatagrams, listen } from './links';
+import { chooseNetwork, isNew, type LinkBetween, type Network, type Peer } from './network';
 import { checkServer, checkTogether, isSameMachine } from './rules';
+import { hasFirewall } from './userFirewall';
 
 export interface CheckDeps {
   readonly logins: Pick<ServerLogins, 'connect'>;
@@ -99,6 +101,21 @@ async function evaluate(
   };
 }
 
+const isGuarded = (peer: Peer): boolean => isNew(peer) && hasFirewall(peer.facts);
+
+/** A server's own firewall lets no call in before the setup, and the check must not change it. */
+async function tryDatagrams(peers: readonly Reached[], signal: AbortSignal): Promise<LinkBetween> {
+  const port = randomInt(20_000, 30_000);
+  const indexOf = (peer: Peer): number => peers.findIndex((each) => each === peer);
+  const arrived = await Promise.all(
+    peers.map((peer, index) => {
+      const others = peers.flatMap((other) => (other === peer ? [] : privateCards(other.facts)));
+      return exchangeDatagrams(peer.node, { port, name: String(index) }, others, signal);
+    }),
+  );
+  return (from, to, address) => (isGuarded(to) ? arrived[indexOf(to)]?.get(`${indexOf(from)}@${address}`) : undefined);
+}
+
 /** Each new server listens, and all the others call it at each of its private addresses. */
 async function tryNetwork(peers: readonly Reached[], software: ServerSoftware, signal: AbortSignal): Promise<Network> {
   const listeners = new Map(
@@ -118,7 +135,9 @@ async function tryNetwork(peers: readonly Reached[], software: ServerSoftware, s
         peers.map(async (from) => [from as Peer, await callListeners(from.node, placesFor(from), signal)] as const),
       ),
     );
-    return chooseNetwork(peers, (from, to, address) => links.get(from)?.get(listeners.get(to)?.at(address) ?? ''));
+    const called: LinkBetween = (from, to, address) => links.get(from)?.get(listeners.get(to)?.at(address) ?? '');
+    const heard = peers.some(isGuarded) && peers.length > 1 ? await tryDatagrams(peers, signal) : undefined;
+    return chooseNetwork(peers, (...way) => called(...way) ?? heard?.(...way));
   } finally {
     await Promise.all([...listeners.values()].map((listener) => listener.close()));
   }

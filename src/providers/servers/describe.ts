@@ -8,6 +8,8 @@ import type { Card } from './facts';
 import { privateTcp, type Probed } from './rules';
 import { TRIAL_SECONDS } from './server';
 import { groupBy } from './groupBy';
+import { SPARE_NETWORK } from './tool';
+import { hasFirewall } from './userFirewall';
 
 type Placed = Probed & { readonly card: Card | undefined; readonly publicAddress: string | undefined };
 
@@ -37,6 +39,7 @@ export function describeChanges(servers: readonly Placed[], software: ServerSoft
   const narrow = servers.filter(({ card, facts }) =>
     facts.cards.some((each) => each.mtu < FULL_MTU && (each.isOuter || each.address === card?.address)),
   );
+  const guarded = servers.filter(({ facts }) => hasFirewall(facts));
   const { ports } = software;
   return [
     `A record of how the server is now goes to \`/var/lib/deis-server\`, and the program that undoes all changes to \`${SERVER_TOOL}\`.`,
@@ -46,9 +49,15 @@ export function describeChanges(servers: readonly Placed[], software: ServerSoft
         `Debian's packages ${list} are installed on ${namesOf(some)}, with the packages and system users that they need.`,
     ),
     ...(withBusybox.length === 0 ? [] : [`busybox-static takes the place of busybox on ${namesOf(withBusybox)}.`]),
-    `A host firewall (\`deis-firewall.service\`) closes ${listPorts(privateTcp(software))}, UDP ${listPorts(ports.privateUdp)}, and all ports that Docker publishes, to all but the nodes, on IPv4 and IPv6. SSH and your own services stay open. A timer undoes it after ${TRIAL_SECONDS} s unless a new login succeeds.`,
+    `A host firewall (\`deis-firewall.service\`) closes ${listPorts(privateTcp(software))}, UDP ${listPorts(ports.privateUdp)}, and all ports that Docker publishes, to all but the nodes, on IPv4 and IPv6. It does not affect SSH or your other services. A timer undoes it after ${TRIAL_SECONDS} s unless a new login succeeds.`,
     `The cluster listens on ${listPorts(ports.public)}, at all addresses.`,
+    ...(guarded.length === 0
+      ? []
+      : [
+          `Your firewall on ${namesOf(guarded)} stays on, and its files are not changed. Rules named \`DEIS-OPEN\` let in visitors at these ports and the nodes at the cluster's ports, and let containers connect out.`,
+        ]),
     ...software.changes,
+    `On a server that talks to addresses in 172.16.0.0/12, Docker takes its networks from ${SPARE_NETWORK}.`,
     ...(narrow.length === 0 ? [] : [`Docker's containers get the smaller MTU of the network on ${namesOf(narrow)}.`]),
   ];
 }

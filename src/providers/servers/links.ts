@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { splitLines } from '../../core/parse/lines';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
+import type { Card } from './facts';
 
 /** Greets with a name, then returns what it gets. It ends with its input. Arguments: the port to prefer, the name. */
 const LISTEN = String.raw`use IO::Socket::INET; use IO::Select; $| = 1; $SIG{CHLD} = "IGNORE"; alarm 120;
@@ -35,6 +36,26 @@ for (@ARGV) {
   exit;
 }
 1 while wait > 0;`;
+
+/**
+ * Sends small and full datagrams to the other servers, and prints each kind that arrives with its source. A firewall takes them for
+ * replies, because both sides send from the same port. Arguments: the port, the own name, ADDRESS=MTU each.
+ */
+const EXCHANGE = String.raw`use IO::Socket::INET; $| = 1; alarm 30;
+my ($port, $name, @places) = @ARGV;
+my $socket = IO::Socket::INET->new(Proto => "udp", LocalPort => $port, Blocking => 0) or exit;
+for (1 .. 20) {
+  for (@places) {
+    my ($address, $mtu) = split /=/;
+    my $to = pack_sockaddr_in($port, inet_aton($address));
+    send($socket, $_, 0, $to) for "small $name\@$address", pack("A" . ($mtu - 28), "large $name\@$address");
+  }
+  select undef, undef, undef, 0.2;
+  while (my $from = recv($socket, my $text, 100, 0)) {
+    $seen{"deis:$1 " . inet_ntoa((unpack_sockaddr_in($from))[1]) . "\n"} = 1 if $text =~ /^(\w+ \w+\@[\d.]+)/;
+  }
+}
+print reverse sort keys %seen;`;
 
 export interface Listener {
   /** Where it answers, for `callListeners`. */
@@ -80,6 +101,22 @@ export async function callListeners(
   signal: AbortSignal,
 ): Promise<Map<string, Link>> {
   const { stdout } = await node.exec(['perl', '-e', CALL, ...places], { signal });
+  return parseLinks(stdout);
+}
+
+/** All servers must call this at the same time. Resolves with what has arrived here, by `SENDER'S NAME@OWN ADDRESS`. */
+export async function exchangeDatagrams(
+  node: NodeConnection,
+  own: { readonly port: number; readonly name: string },
+  others: readonly Card[],
+  signal: AbortSignal,
+): Promise<Map<string, Link>> {
+  const places = others.map(({ address, mtu }) => `${address}=${mtu}`);
+  const { stdout } = await node.exec(['perl', '-e', EXCHANGE, String(own.port), own.name, ...places], { signal });
+  return parseLinks(stdout);
+}
+
+function parseLinks(stdout: string): Map<string, Link> {
   return new Map(
     splitLines(stdout).flatMap((line) => {
       const [, size, place, source = ''] = /^deis:(small|large) (\S+) ([\d.]+)$/.exec(line) ?? [];

@@ -4,6 +4,7 @@ import type { Card } from './facts';
 import type { Link } from './links';
 import type { Probed } from './rules';
 import { groupBy } from './groupBy';
+import { hasFirewall } from './userFirewall';
 
 /** `privateAddress`: it is a node already. Its firewall lets no new server in, so only its own calls count. */
 export type Peer = Probed & { readonly privateAddress?: string };
@@ -31,6 +32,11 @@ export function chooseNetwork(peers: readonly Peer[], link: LinkBetween): Networ
   const [best] = tried.toSorted((a, b) => a.apart.length - b.apart.length);
   const { cards = new Map<Peer, Card>(), apart = [] } = best ?? {};
   const joined = others.filter((peer) => !apart.includes(peer));
+  const guarded = others.filter((peer) => isNew(peer) && hasFirewall(peer.facts));
+  const outgoing =
+    guarded.length === 0
+      ? ''
+      : ` Leave the firewall of ${namesOf(guarded)} on. It only has to allow outgoing traffic to the other servers, and the replies.`;
   return {
     cards,
     obstacles: [
@@ -39,7 +45,7 @@ export function chooseNetwork(peers: readonly Peer[], link: LinkBetween): Networ
         ? []
         : [
             obstacle(
-              `No private network connects ${namesOf(apart)} with ${namesOf(joined)}. ${JOIN}, and allow all traffic between them.`,
+              `No private network connects ${namesOf(apart)} with ${namesOf(joined)}. ${JOIN}, and allow all traffic between them at the vendor.${outgoing}`,
             ),
           ]),
       ...checkMtu(joined, cards, link),

@@ -34,6 +34,14 @@ for name; do
     *) ! systemctl -q is-active "$name" || echo "$name" | say active ;;
   esac
 done
+# A web server that is only stopped starts again at the next boot, and so does a socket unit.
+for name in apache2 nginx caddy lighttpd openresty traefik h2o lshttpd mini-httpd pound hitch sslh sniproxy; do
+  [ "$(systemctl is-enabled $name.service)" != enabled ] || systemctl -q is-active $name.service || echo $name
+done | say stopped
+for link in /etc/systemd/system/sockets.target.wants/*; do
+  name=${link##*/}
+  systemctl -q is-active "$name" || ! systemctl show -P Listen "$name" | grep -qE ':(80|443) ' || echo "$name"
+done | say stopped
 command -v dockerd | say dockerd
 [ ! -e /snap/bin/docker ] || echo /snap/bin/docker | say dockerd
 grep -oE '"(data-root|hosts)"|"live-restore" *: *true|"(iptables|ip-forward)" *: *false' /etc/docker/daemon.json | say daemon

@@ -1,9 +1,10 @@
 import { obstacle, warning, type Obstacle } from '../../core/model/obstacles';
 import type { ServerLogin } from '../../core/model/serverLogin';
-import { UNDO_COMMAND } from '../../core/model/servers';
+import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../../core/model/servers';
 import type { ServerSoftware } from '../../core/ports/servers';
 import type { Facts } from './facts';
 import { groupBy } from './groupBy';
+import { checkFirewall } from './userFirewall';
 
 export interface Probed {
   readonly login: ServerLogin;
@@ -27,15 +28,16 @@ export function checkServer(server: Probed, software: ServerSoftware, isLeaving 
   const general = [...checkSystem(server), ...checkLogin(server), ...checkClock(server)];
   if (isLeaving && cluster !== '') return general;
   if (cluster !== '') {
-    const advice = `Remove it from that cluster, or run "${UNDO_COMMAND}" on it.`;
+    const advice = `Remove it from that cluster, or run "${UNDO_COMMAND}" on it. ${OLD_UNDO_WARNING}`;
     return [...general, obstacle(`${name} already belongs to the cluster ${cluster}. ${advice}`)];
   }
   return [
     ...general,
     ...checkRoom(server),
     ...checkPorts(server, software),
+    ...checkStopped(server),
     ...checkDocker(server),
-    ...checkFirewall(server),
+    ...checkFirewall(name, server.facts, [...software.ports.public, ...privateTcp(software)]),
   ];
 }
 
@@ -117,13 +119,22 @@ function checkPorts({ login, facts }: Probed, software: ServerSoftware): Obstacl
       const inUse = `${protocol === 'udp' ? 'UDP port' : 'Port'} ${port} of ${login.name} is in use by ${line.split(' ')[2] ?? 'a program'}`;
       const lost = ports.optional.find((each) => each.port === port)?.purpose;
       return lost === undefined
-        ? obstacle(`${inUse}. Stop it, or move it to another port.`)
+        ? obstacle(`${inUse}. Stop and disable it, or move it to another port.`)
         : warning(`${inUse}, so this node takes no ${lost}. The other nodes do.`);
     }),
   );
 }
 
-/** The cluster's Docker is restarted, killed in a drill and emptied at the end, so it can't be one that the user has in use. */
+const checkStopped = ({ login: { name }, facts }: Probed): Obstacle[] =>
+  facts
+    .all('stopped')
+    .map((unit) =>
+      obstacle(
+        `${unit} on ${name} is stopped but still enabled, so it may take port 80 or 443 at the next boot. Run "sudo systemctl disable ${unit}", or start it on other ports.`,
+      ),
+    );
+
+/** The cluster's Docker is reconfigured, restarted, and killed in a drill, so it can't be one that the user has in use. */
 function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
   const hasDocker = facts.one('dockerd') !== '';
   const isDebians = facts.all('package').includes('docker.io');
@@ -147,7 +158,7 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
     ...when(
       data.length > 0,
       obstacle(
-        `${name} has data of Docker in ${data.join(', ')}, which the cluster would delete when it leaves. Move it away, or use another server.`,
+        `${name} has data of Docker in ${data.join(', ')}, and the cluster needs an unused Docker. Move it away, or use another server.`,
       ),
     ),
     ...when(
@@ -157,29 +168,6 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
   ];
   const unused = `${name} has Docker installed, but unused. The cluster takes it over, and leaves it installed at the end.`;
   return problems.length > 0 ? problems : when(isDebians, warning(unused));
-}
-
-/** The cluster's rules can close ports, but can't open what other rules close. */
-function checkFirewall({ login: { name }, facts }: Probed): Obstacle[] {
-  const rules = [...facts.all('nft'), ...facts.all('iptables')].filter((rule) => !/DOCKER|docker0/.test(rule));
-  // Docker sets the policy of FORWARD itself, and gets around that of iptables.
-  const closesAll = rules.some((rule) =>
-    /hook input .*policy drop|^:INPUT DROP|^-A INPUT -j (?:DROP|REJECT)|^(?:counter packets \d+ bytes \d+ |counter |)(?:drop|reject)\b/.test(
-      rule,
-    ),
-  );
-  const manager = facts.one('manager') || (closesAll ? 'rules that drop all other traffic' : '');
-  if (manager !== '') {
-    return [
-      obstacle(
-        `${name} has a firewall (${manager}), which would block the cluster. Turn it off, or use another server. The cluster's own firewall closes only the cluster's ports.`,
-      ),
-    ];
-  }
-  return when(
-    rules.some((rule) => /\b(?:drop|reject)\b/i.test(rule)),
-    warning(`${name} has firewall rules. They stay, and must not block the other nodes or Docker's containers.`),
-  );
 }
 
 /** The problems of the servers as a group. `members` already belong to the cluster. */

@@ -10,6 +10,9 @@ export const TRIAL_SECONDS = 90;
 const PACKAGES_MS = 30 * 60_000;
 const COMMAND_MS = 2 * 60_000;
 
+const notesOf = (lines: readonly string[]): string[] =>
+  lines.flatMap((line) => /^note (.{1,2000})/.exec(line)?.[1] ?? []);
+
 export function openServer(
   logins: Pick<ServerLogins, 'connect'>,
   ...[node, { clusterId, login, software }, signal]: Parameters<Servers['open']>
@@ -41,6 +44,7 @@ export function openServer(
       });
       await call('keep-firewall', [], COMMAND_MS, fresh).finally(() => fresh.dispose());
     },
-    undo: async () => (await call('undo', [], PACKAGES_MS)).flatMap((line) => /^note (.+)$/.exec(line)?.[1] ?? []),
+    readKept: async () => notesOf(await call('kept')),
+    undo: async () => notesOf(await call('undo', [], PACKAGES_MS)),
   };
 }

@@ -6,17 +6,31 @@ import { splitLines } from '../../core/parse/lines';
 import { excerpt } from '../../core/parse/reply';
 import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
 import type { ServerSoftware } from '../../core/ports/servers';
+import exemptions from './exemptions.sh';
 import { asRoot } from './facts';
+import firewall from './firewall.sh';
+import kept from './kept.sh';
 import { privateTcp } from './rules';
-import script from './server.sh';
+import server from './server.sh';
+import undo from './undo.sh';
 
-/** The text of `deis-server`: `server.sh` with the platform's values. */
+/** For Docker's networks where its usual ones are in use. It is reserved for benchmarks, so no real host has such an address. */
+export const SPARE_NETWORK = '198.19.0.0/16';
+
+/** The text of `deis-server`: the scripts of this folder with the platform's values. */
 export function renderTool(software: ServerSoftware): string {
   const list = (words: readonly (string | number)[]): string =>
     `(${words.map((word) => quote(String(word))).join(' ')})`;
+  const { labels, repository, stagingRepository, runtime } = software.docker;
   const values = {
     TOOL: quote(SERVER_TOOL),
     PACKAGES: list(software.packages),
+    GENERAL_PACKAGES: list(software.generalPackages),
+    OWN_LABELS: quote(labels.join('|')),
+    OWN_IMAGES: quote(`^(${repository}|${stagingRepository})[:@]`),
+    OWN_REPOSITORY: quote(repository.slice(repository.indexOf('/') + 1)),
+    RUNTIME: quote(runtime),
+    SPARE_NETWORK,
     ACCOUNTS: list(Object.entries(software.accounts).map((entry) => entry.join(' '))),
     SETUP: quote(software.setup),
     READY_FILE: quote(software.readyFile),
@@ -26,10 +40,13 @@ export function renderTool(software: ServerSoftware): string {
     UNINSTALL_PROGRAM: quote(software.uninstall.program),
     UNINSTALL: list(software.uninstall.command),
     OPTIONAL: list(software.ports.optional.map(({ port, unit }) => `${port} ${unit}`)),
+    PUBLIC_TCP: list(software.ports.public),
+    LOOPBACK_TCP: list(software.ports.loopback),
     PRIVATE_TCP: list(privateTcp(software)),
     PRIVATE_UDP: list(software.ports.privateUdp),
   };
-  return ['#!/bin/bash', ...Object.entries(values).map(([name, value]) => `${name}=${value}`), '', script].join('\n');
+  const variables = Object.entries(values).map(([name, value]) => `${name}=${value}`);
+  return ['#!/bin/bash', ...variables, '', server, firewall, exemptions, kept, undo, 'main "$@"'].join('\n');
 }
 
 /** Runs the text on stdin, which need not be on the server and can read itself. */

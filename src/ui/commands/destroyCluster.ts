@@ -8,6 +8,7 @@ import { choose, showInfo, showWarning } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
+import { describeKept } from '../servers/describeKept';
 import { clusterItem, resolveTarget, Target } from '../target';
 import { count } from '../words';
 import { confirmByTyping } from './confirmLoss';
@@ -34,7 +35,7 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
     return await destroyUnknown(core, given, isInteractive);
   }
   const found = await resolveTarget(operator, call, { question: QUESTION });
-  if (found === undefined || (isInteractive && !(await isConfirmed(found.cluster)))) {
+  if (found === undefined || (isInteractive && !(await isConfirmed(core, found.cluster)))) {
     return undefined;
   }
   const { cluster } = found;
@@ -62,12 +63,23 @@ async function destroy(
 ): Promise<Left> {
   const notes: string[] = [];
   const onLeft = (note: string): void => void notes.push(note);
+  const asks = isInteractive && { onNotUndone: (reasons: readonly string[]) => askToRetry(name, reasons) };
   try {
-    await withProgress(`Destroying ${name}`, (context) => core.clusters.destroy(id, { ...context, onLeft }));
+    await withProgress(`Destroying ${name}`, (context) => core.clusters.destroy(id, { ...context, ...asks, onLeft }));
   } finally {
     if (isInteractive && notes.length > 0) void showWarning(notes.join(' '), 'OK');
   }
   return notes.length === 0 ? undefined : { notes };
+}
+
+async function askToRetry(name: string, reasons: readonly string[]): Promise<'retry' | 'forget' | undefined> {
+  const detail = [
+    ...reasons,
+    'Check your network, VPN and SSH agent, then retry. Forget Cluster removes the cluster from this computer only, and you must then clean up these servers yourself.',
+  ].join('\n\n');
+  const message = `${name} could not be removed from ${count(reasons.length, 'server')}. Its apps may still run there.`;
+  const chosen = await showWarning(message, { modal: true, detail }, 'Retry', 'Forget Cluster');
+  return chosen && (chosen === 'Retry' ? 'retry' : 'forget');
 }
 
 async function offerToRemoveImage(core: Operator, { name, provider }: ClusterSnapshot): Promise<void> {
@@ -130,15 +142,16 @@ function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
   void showInfo(`${name} is destroyed. All its droplets are ${droplets}.${leftovers}`);
 }
 
-async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
+async function isConfirmed(core: Operator, cluster: ClusterSnapshot): Promise<boolean> {
   const { name, nodes } = cluster;
   const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
   const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const address = cluster.reservedIp === undefined ? '' : `, and the reserved IP ${cluster.reservedIp.address}`;
   const effect = isOnServers(cluster)
-    ? `This permanently deletes all apps, and undoes the cluster's changes on ${count(nodes.length, kind)}. No server and none of your files is deleted.`
+    ? `This permanently deletes all apps, and undoes the cluster's changes on ${count(nodes.length, kind)}. No server is deleted, and your own files and containers stay.`
     : `This permanently deletes ${droplets}${address}. ${describeSavings(cluster)}`;
-  const prompt = `${effect} Type ${name} to confirm.`;
+  const kept = isOnServers(cluster) ? await describeKept(core, cluster.id) : [];
+  const prompt = [effect, ...kept, `Type ${name} to confirm.`].join(' ');
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);
 }
 

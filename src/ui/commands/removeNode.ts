@@ -3,6 +3,7 @@ import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
+import { describeKept } from '../servers/describeKept';
 import { resolveTarget } from '../target';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
@@ -19,16 +20,18 @@ export const removeNode: Command = async ({ operator }, call) => {
   });
   if (found?.node === undefined) return undefined;
   const { cluster, node } = found;
-  const { members, dns } = await operator.get();
+  const engine = await operator.get();
+  const { members, dns } = engine;
   if (call.by === 'user') {
     const forecast = await forecastChange(members, cluster, 'remove', node.name);
     const { routersLost } = forecast;
     const sentences = [
       isOnServers(cluster)
-        ? "The cluster's changes and data on its server are removed. The server and your files stay."
+        ? "The cluster's changes and data on its server are removed. The server stays, with your own files and containers."
         : node.state === 'gone'
           ? `Its ${machineWord(cluster)} no longer exists.`
           : `This permanently deletes ${nameMachine(cluster, node)} and all its data. Its price: ${describePrice(cluster, forecast)}.`,
+      ...(isOnServers(cluster) ? await describeKept(engine, cluster.id, node.name) : []),
       routersLost === 0
         ? undefined
         : `This also removes ${count(routersLost, 'router')} of the platform, because no node is left for it.`,

@@ -4,6 +4,7 @@ import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseServer';
+import { describeKept } from '../servers/describeKept';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 
@@ -31,6 +32,9 @@ export const replaceNode: Command = async ({ operator, documents }, call) => {
     ensurePossible(cluster, forecast);
     const sentences = [
       `It takes the place of ${node.name}. The old server is not deleted. If it answers, the cluster's changes and data on it are removed.`,
+      // The plan is markdown, and these sentences come from the server.
+      ...(await describeKept(engine, cluster.id, node.name)).map((text) => text.replaceAll(/[\\`*[\]<]/g, '\\$&')),
+      'If the new server is the old one, its Docker is restarted.',
       forecast.sentence,
     ];
     const question = { operator: engine, documents, cluster, replaced: node.name, sentences };

@@ -12,6 +12,7 @@ import { context, storageOf } from '../rig/window';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 
 const { signal } = context;
+const APACHE = '/etc/systemd/system/apache2.service';
 
 /** A neighbour on a card of its own, with IPv4 and IPv6. */
 const ADD_NEIGHBOUR = `ip netns add near; ip link add near type veth peer name far netns near
@@ -46,10 +47,15 @@ it('One server of the user', async (story) => {
 
   await story.test('has all its problems listed at once, and is not changed by that', async () => {
     await web.sh(`${listenOn(80)}; mkdir -p /var/lib/containerd/mine; ip link set eth1 mtu 1200`);
+    await web.sh(
+      `printf '[Service]\\nExecStart=sleep 9\\n[Install]\\nWantedBy=multi-user.target' > ${APACHE}; systemctl enable apache2`,
+    );
     const found = await problems([web.login, { ...web.login, name: 'again' }]);
     for (const expected of [/Port 80 of web10 is in use by perl/, /data of Docker/, /same machine/, /MTU of 1200/]) {
       assert.match(found.join('\n'), expected);
     }
+    assert.match(found.join('\n'), /apache2 on web10 is stopped but still enabled/);
+    await web.sh(`systemctl disable apache2; rm ${APACHE}`);
     await web.sh('systemctl stop own-80; rm -r /var/lib/containerd; ip link set eth1 mtu 1450');
     assert.deepEqual(await problems(), []);
     await assertAsBefore(web, before);
@@ -87,7 +93,7 @@ it('One server of the user', async (story) => {
     await web.machine.shutDown();
     await web.machine.powerOn();
     await eventually(() => web.sh('docker info'));
-    await web.sh(`${listenOn(2377)}; ${listenOn(40_000)}; docker run -d -p 0.0.0.0:8080:80 -v mine:/data httpd
+    await web.sh(`${listenOn(2377)}; ${listenOn(40_000)}; docker run -d --name db -p 0.0.0.0:8080:80 -v mine:/data httpd
       ${ADD_NEIGHBOUR}
       echo kept > /var/lib/docker/volumes/mine/_data/file`);
     assert.equal(await web.sh('cat /sys/class/net/docker0/mtu'), '1450');
@@ -97,7 +103,7 @@ it('One server of the user', async (story) => {
     const again = (await open()).server;
     assert.equal(await again.isProtected(admitted), true);
     await web.sh(
-      'for tool in iptables ip6tables; do $tool -t mangle -F DEIS-HOST; $tool -t mangle -F DEIS-PUBLISHED; done',
+      'systemctl stop deis-firewall-watch; for tool in iptables ip6tables; do $tool -t mangle -F DEIS-HOST; $tool -t mangle -F DEIS-PUBLISHED; done',
     );
     assert.equal(await again.isProtected(admitted), false);
     await eventually(
@@ -119,13 +125,18 @@ it('One server of the user', async (story) => {
     );
   });
 
-  await story.test("is as before after an undo without the extension, and keeps the user's volume", async () => {
-    assert.match(await web.sh('deis-server undo'), /moved to \/var\/backups\/docker-volumes-one/);
-    assert.equal(
-      await web.sh('cat /var/backups/docker-volumes-one/mine/_data/file; rm -r /var/backups/docker-*'),
-      'kept',
-    );
-    await assertAsBefore(web, before);
-    assert.equal(await web.sh('cat /etc/docker/daemon.json'), '{ "debug": false }');
+  await story.test("names the user's container, which runs again after the drill", async () => {
+    await eventually(async () => assert.equal(await web.sh('docker exec db cat /data/file'), 'kept'), 30_000);
+    assert.match(await web.sh('deis-server kept'), /Docker stays.* container db; volume mine; image httpd\./);
   });
+
+  await story.test(
+    'is as before after an undo without the extension, once Docker has nothing of the user',
+    async () => {
+      await web.sh('docker rm -f db; docker volume rm mine; docker rmi httpd');
+      assert.equal(await web.sh('deis-server undo'), "The cluster's changes are undone.");
+      await assertAsBefore(web, before);
+      assert.equal(await web.sh('cat /etc/docker/daemon.json'), '{ "debug": false }');
+    },
+  );
 });

@@ -8,6 +8,7 @@ import { eventually } from '../rig/eventually';
 import {
   assertAsBefore,
   describeServer,
+  findOpen,
   listenOn,
   startRelay,
   startServer,
@@ -26,12 +27,6 @@ const CUT_STEPS = [
 ];
 
 const visit = ({ publicAddress }: TestServer) => visitRouter(publicAddress, 'site.example.com');
-
-/** Those of the ports that answer `from` over the private network. */
-const findOpen = (from: TestServer, to: TestServer, ports: readonly string[]): Promise<string> =>
-  from.sh(`for port in ${ports.join(' ')}; do
-    (timeout 3 bash -c "< /dev/tcp/${to.privateAddress}/$port" && echo $port) &
-  done | sort -n | xargs`);
 
 it("A cluster on the user's servers", async (story) => {
   const operator = await openOperator('servers');
@@ -145,7 +140,10 @@ it("A cluster on the user's servers", async (story) => {
   await story.test('adds a node and removes another, and the firewalls follow', async () => {
     await operator.members.add(id, context, hidden.login);
     await assertHealthy([bare, second, spare, hidden]);
-    assert.equal((await operator.members.remove(id, 'own-1', context)).notes, undefined);
+    const { notes = [] } = await operator.members.remove(id, 'own-1', context);
+    assert.match(notes.join('\n'), /^.*These packages stay.*: git, iptables, nodejs, sudo, xz-utils\.$/);
+    await bare.sh(`SUDO_FORCE_REMOVE=yes apt-get -qy -o APT::AutoRemove::RecommendsImportant=false \\
+      -o APT::AutoRemove::SuggestsImportant=false autopurge git iptables nodejs sudo xz-utils`);
     await assertHealthy([second, spare, hidden]);
     await assertLeft(bare);
     assert.equal(await findOpen(bare, hidden, ['80', '2377', '5003']), '80');

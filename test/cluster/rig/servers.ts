@@ -27,6 +27,8 @@ export interface TestServer {
 export interface ServerOptions {
   /** It lacks a node's packages and sudo, and its apt really installs them. Its login is root. Otherwise that is `ada`. */
   readonly isBare?: boolean;
+  /** It has ufw and nftables, both turned off. */
+  readonly hasFirewalls?: boolean;
   readonly port?: number;
   /** It is reached through this one, at its private address. */
   readonly behind?: Promise<TestServer>;
@@ -36,7 +38,7 @@ export const testLogins = createServerLogins({ clock: createClock(), secrets: se
 
 /** `number`: 1 to 50. Resolves when it has booted. Remove its machine afterwards. */
 export async function startServer(number: number, options: ServerOptions = {}): Promise<TestServer> {
-  const { isBare = false, port = 22 } = options;
+  const { isBare = false, hasFirewalls = false, port = 22 } = options;
   const [name, publicAddress, privateAddress] = [`web${number}`, `203.0.113.${200 + number}`, `10.132.9.${number}`];
   const [hostKey, userKey] = await Promise.all([generateHostKey(), generateHostKey()]);
   const keyFile = path.join(mkdtempSync(path.join(stage.folder, 'key-')), 'id_ed25519');
@@ -54,7 +56,8 @@ export async function startServer(number: number, options: ServerOptions = {}): 
     write_files: [{ path: '/etc/ssh/sshd_config.d/port.conf', content: `Port ${port}\n` }],
   });
   const addressing = addressingOf({ dropletId: 9000 + number, publicAddress, privateAddress });
-  const machine = new Machine({ name, addressing, userData, ...(isBare && { layers: stage.serverLayers }) });
+  const layers = isBare ? stage.serverLayers : hasFirewalls ? stage.firewallLayers : stage.dropletLayers;
+  const machine = new Machine({ name, addressing, userData, layers });
   await machine.powerOn();
   const jump = await options.behind;
   const login: ServerLogin = {
@@ -80,7 +83,7 @@ export const describeServer = (server: TestServer): Promise<string> =>
     systemctl list-unit-files --no-legend --state=enabled,disabled,static,masked,indirect,bad | tr -s ' '
     systemctl list-units --plain --no-legend --state=running,failed,listening,waiting | cut -d' ' -f1 | grep -E 'deis|docker|container|haproxy|ssh'
     cat /etc/passwd /etc/group /etc/hostname /proc/sys/net/ipv4/ip_forward
-    nft list ruleset; (iptables-save; ip6tables-save) | grep -v '^#' | sed 's/ \[.*//'
+    nft -s list ruleset; (iptables-save; ip6tables-save) | grep -v '^#' | sed 's/ \[.*//'
     ls /sys/class/net; findmnt -rno TARGET | grep -E 'docker|containerd'
     find /etc/ssh /root/.ssh /home -type f -exec sha256sum {} + | sort
     find /etc /opt /root /usr/local /var/lib /var/backups -xdev | grep -E 'deis|docker|containerd|haproxy|policy-rc' | sort; true`);
@@ -90,6 +93,16 @@ export async function assertAsBefore(server: TestServer, before: string): Promis
   const changes = { added: now.filter((line) => !old.includes(line)), lost: old.filter((line) => !now.includes(line)) };
   assert.equal(JSON.stringify(changes), '{"added":[],"lost":[]}');
 }
+
+/** Those of the ports that answer `from` over the private network. */
+export const findOpen = (
+  from: TestServer,
+  to: Pick<TestServer, 'privateAddress'>,
+  ports: readonly string[],
+): Promise<string> =>
+  from.sh(`for port in ${ports.join(' ')}; do
+    (timeout 3 bash -c "< /dev/tcp/${to.privateAddress}/$port" && echo $port) &
+  done | sort -n | xargs`);
 
 /** A script that starts a service of the user, `own-PORT`, on IPv4 and IPv6. */
 export const listenOn = (port: number): string =>

@@ -9,6 +9,8 @@ const schema = v.object({
   dropletLayers: v.string(),
   /** That of a server without a node's packages. A lab that was started earlier has none. */
   serverLayers: v.optional(v.string(), ''),
+  /** That of a droplet with ufw and nftables, both turned off. */
+  firewallLayers: v.optional(v.string(), ''),
 });
 
 const given = process.env['DEIS_TEST_CLUSTER'];

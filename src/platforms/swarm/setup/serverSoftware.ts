@@ -1,6 +1,6 @@
 import { AGENT_PATH, PORTS, UNITS } from '../../../agent/protocol';
 import type { ServerSoftware } from '../../../core/ports/servers';
-import { NODE_PACKAGES } from './nodePackages';
+import { GENERAL_PACKAGES, NODE_PACKAGES } from './nodePackages';
 import { SWARM_PORTS } from './setup';
 import setup from './setup.sh';
 import { GIT_UNIT } from '../../../agent/git/sshd';
@@ -10,6 +10,14 @@ const VXLAN_PORT = 4789;
 /** What a Swarm node has on a server of the user. The agent keeps to these folders, and to names that begin with `deis`. */
 export const SERVER_SOFTWARE: ServerSoftware = {
   packages: NODE_PACKAGES,
+  generalPackages: GENERAL_PACKAGES,
+  // Importing these would load the agent's modules into the extension.
+  docker: {
+    labels: ['deis.app', 'deis.owner'],
+    repository: `127.0.0.1:${PORTS.registry}/apps`,
+    stagingRepository: 'deis-staging',
+    runtime: '/usr/local/lib/deis/runc',
+  },
   accounts: { docker: 'docker.io', 'docker-registry': 'docker-registry', haproxy: 'haproxy', messagebus: 'dbus' },
   setup,
   readyFile: '/var/lib/deis-base-ready',

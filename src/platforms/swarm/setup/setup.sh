@@ -32,7 +32,9 @@ options=(-o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold --no-inst
 for pause in 2 4 8 16 32 0; do
   # Finishes an install that a reboot has cut off.
   dpkg --configure -a || true
-  if apt-get -q update && apt-get -qy "${options[@]}" install "$@"; then break; fi
+  # One broken source of another vendor fails the update, although Debian's lists have arrived.
+  apt-get -q update || true
+  if apt-get -qy "${options[@]}" install "$@"; then break; fi
   [ "$pause" != 0 ] || give_up "the packages cannot be installed from Debian's mirrors"
   sleep "$pause"
 done

@@ -50,6 +50,7 @@ class TinyServers implements Servers {
           : Promise.resolve(),
       isProtected: ({ members }) => Promise.resolve(this.claimed.get(name) === rulesOf(members)),
       protect: ({ members }) => Promise.resolve(void this.claimed.set(name, rulesOf(members))),
+      readKept: () => Promise.resolve([]),
       undo: () => {
         this.claimed.delete(name);
         this.undoneWith.push(`${name} ${hostKeys.join()}`);
@@ -137,12 +138,36 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
     assert.ok(world.club.has(addressOf(7)));
   });
 
+  await story.test(
+    'keeps the cluster when no server answers a destroy, and the user retries and then cancels',
+    async () => {
+      const numbers = [2, 3, 5, 6, 7, 8];
+      await Promise.all(numbers.map((number) => power(number, 'power_off')));
+      const asked: number[] = [];
+      const onNotUndone = (reasons: readonly string[]) =>
+        Promise.resolve(asked.push(reasons.length) === 1 ? ('retry' as const) : undefined);
+
+      await assert.rejects(operator.clusters.destroy(id, { ...context, onNotUndone }), { name: 'AbortError' });
+
+      assert.deepEqual(asked, [6, 6]);
+      await Promise.all(numbers.map((number) => power(number, 'power_on')));
+      assert.deepEqual((await operator.repairs.find(id, context)).missing, []);
+    },
+  );
+
   await story.test('does not set up again what a destroy has begun to undo', async () => {
     const stop = new AbortController();
     const report = (message: string): void => void (message.includes('1 of 6') && stop.abort());
     await assert.rejects(operator.clusters.destroy(id, { signal: stop.signal, report }));
     await assert.rejects(operator.clusters.resume(id, context), /partly deleted/);
-    await operator.clusters.destroy(id, context);
+  });
+
+  await story.test('tells a program that apps may still run on a server that did not answer', async () => {
+    await power(2, 'power_off');
+    const notes: string[] = [];
+    await operator.clusters.destroy(id, { ...context, onLeft: (note) => notes.push(note) });
+    assert.match(notes.join('\n'), /^.*\(tiny-2\).*apps may still run.*$/);
+    assert.deepEqual(operator.snapshots(), []);
     assert.deepEqual([...servers.claimed.keys()], ['web1']);
   });
 });

@@ -10,6 +10,8 @@ const textsOf = (found: readonly Obstacle[]): string[] =>
 const check = (said: Said, isLeaving = false): string[] =>
   textsOf(checkServer(probed(1, said), SERVER_SOFTWARE, isLeaving));
 
+const STAYS_ON = /^Warning: web1 has firewall rules\. They stay on/;
+
 const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ system: 'debian 12', title: 'Debian 12' }, /^Problem: web1 runs Debian 12\. Install Debian 13/],
   [{ architecture: 'riscv64' }, /^Problem: .*riscv64\. Use a server with amd64 or arm64/],
@@ -23,7 +25,10 @@ const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ disk: '900' }, /^Problem: web1 has 900 MB of free disk/],
   [{ time: String(NOW / 1000 - 600) }, /^Problem: The clock of web1 is 600 s behind/],
   [{ time: String(NOW / 1000 + 62) }, /^Problem: The clock of web1 is 60 s ahead of/],
-  [{ port: 'tcp 443 nginx' }, /^Problem: Port 443 of web1 is in use by nginx/],
+  [{ port: 'tcp 443 nginx' }, /^Problem: Port 443 of web1 is in use by nginx\. Stop and disable it/],
+  [{ stopped: 'apache2' }, /^Problem: apache2 on web1 is stopped but still enabled.*systemctl disable apache2/],
+  [{ manager: 'firewalld' }, /^Problem: web1 runs firewalld.*Leave it on/],
+  [{ nft: 'tcp dport { 80, 443, 5432 } drop' }, /^Warning: .*A rule blocks ports 80 and 443,/],
   [{ port: 'tcp 5000' }, /^Problem: Port 5000 of web1 is in use by a program/],
   [{ port: 'udp 7946 serf' }, /^Problem: UDP port 7946/],
   [{ port: 'tcp 2222 sshd' }, /^Warning: Port 2222 .* takes no git push/],
@@ -32,10 +37,10 @@ const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ data: '/var/lib/docker' }, /^Problem: .*data of Docker in \/var\/lib\/docker/],
   [{ daemon: '"data-root"' }, /^Problem: .*daemon\.json on web1 sets "data-root"/],
   [{ dockerd: '/usr/sbin/dockerd', package: 'docker.io', active: 'docker.socket' }, /^Warning: .*but unused/],
-  [{ manager: 'ufw' }, /^Problem: web1 has a firewall \(ufw\)/],
-  [{ nft: 'type filter hook input priority filter; policy drop;' }, /^Problem: web1 has a firewall/],
-  [{ nft: 'counter packets 3 bytes 180 drop' }, /^Problem: web1 has a firewall/],
-  [{ iptables: '-A INPUT -j REJECT --reject-with icmp-host-prohibited' }, /^Problem: web1 has a firewall/],
+  [{ manager: 'ufw' }, STAYS_ON],
+  [{ nft: 'type filter hook input priority filter; policy drop;' }, STAYS_ON],
+  [{ nft: 'counter packets 3 bytes 180 drop' }, STAYS_ON],
+  [{ iptables: '-A INPUT -j REJECT --reject-with icmp-host-prohibited' }, STAYS_ON],
   [{ nft: 'tcp dport 22 ip saddr @addr-set-sshd reject' }, /^Warning: web1 has firewall rules/],
   [{ cluster: 'old-abcde', port: 'tcp 80 haproxy' }, /^Problem: .*cluster old-abcde.*"sudo deis-server undo"/],
 ];

@@ -8,6 +8,7 @@ import { limitFiles, RUNTIME_PATH } from '../limits/limitFiles';
 import { AGENT_PATH, UNITS } from '../protocol';
 import { HAPROXY_CONFIG, MASTER_SOCKET } from '../routing/haproxyConfig';
 import { STATE_FOLDER } from '../system/files';
+import { LOCAL_FILES } from './localFiles';
 import { UPDATE_TIMER, updateFiles } from './updateFiles';
 
 export const DAEMON_JSON = '/etc/docker/daemon.json';
@@ -140,6 +141,7 @@ export const nodeFiles = ({ address, user, docker, relaysNames }: NodeSettings):
   { path: dropIn(UNITS.router), text: ROUTER_DROP_IN, unit: UNITS.router },
   { path: `/etc/systemd/system/${UNITS.agent}`, text: agentUnit(address, user), unit: UNITS.agent },
   ...GIT_FILES,
+  ...(readNodeKind() === 'local' ? LOCAL_FILES : []),
   ...updateFiles(address),
   {
     path: '/etc/systemd/journald.conf.d/deis.conf',

@@ -1,3 +1,4 @@
+import { LOCAL_FILES } from '../../../agent/node/localFiles';
 import boot from './boot.sh';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';
@@ -5,6 +6,9 @@ import setup from './setup.sh';
 /** They would act on the kernel, the consoles or the disks of the computer, or make host keys that no client asks for. */
 const MASKED = [
   'getty.target',
+  'getty@.service',
+  'autovt@.service',
+  'systemd-logind.service',
   'console-getty.service',
   'systemd-sysctl.service',
   'systemd-binfmt.service',
@@ -16,6 +20,11 @@ const MASKED = [
   'sshd-keygen.service',
 ];
 
+/** Docker's usual 172.17.0.0/16 would hide a company's hosts from builds and apps. This range lies above the subnets of clusters. */
+const DOCKER_SETTINGS = { 'default-address-pools': [{ base: '10.213.128.0/17', size: 20 }] };
+
+const FILES = [...LOCAL_FILES, { path: '/etc/docker/daemon.json', text: JSON.stringify(DOCKER_SETTINGS) }];
+
 /** The password `*` matches nothing. Each container makes a machine id of its own. */
 const DOCKERFILE = `FROM debian:13
 COPY setup boot /opt/deis/
@@ -25,10 +34,16 @@ RUN bash /opt/deis/setup ${NODE_PACKAGES.join(' ')} \\
  && systemctl mask ${MASKED.join(' ')} \\
  && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /usr/sbin/policy-rc.d \\
  && : > /etc/machine-id
+COPY etc /etc
 ENV container=docker SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
 STOPSIGNAL SIGRTMIN+3
 CMD ["bash", "/opt/deis/boot"]
 `;
 
 /** The build context of the nodes on this computer, by file name. A container takes HOST_KEY and AUTHORIZED_KEYS. */
-export const NODE_IMAGE: Readonly<Record<string, string>> = { Dockerfile: DOCKERFILE, setup, boot };
+export const NODE_IMAGE: Readonly<Record<string, string>> = {
+  Dockerfile: DOCKERFILE,
+  setup,
+  boot,
+  ...Object.fromEntries(FILES.map(({ path, text }) => [path.slice(1), text])),
+};

@@ -1,5 +1,6 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
+import { unescape } from 'node:querystring';
 import { findUses, namesOf, secretsOf } from '../../core/apps/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
@@ -79,6 +80,18 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
       namesOf(allowed).filter((name) => !passed.includes(name)),
     ),
     redact: redacting(passed.flatMap((name) => (isPublicName(name) ? [] : (values[name] ?? [])))),
+  };
+}
+
+/** The docker command itself fetches the tokens of registries, so it needs the proxy too. A step may print the proxy's password. */
+export function withProxy(inputs: BuildInputs, proxy: Values): BuildInputs {
+  const passwords = Object.values(proxy).flatMap((url) => (URL.canParse(url) && new URL(url).password) || []);
+  const hide = redacting(passwords.flatMap((password) => [password, unescape(password)]));
+  return {
+    ...inputs,
+    env: { ...proxy, ...inputs.env },
+    redact: (line) =>
+      hide(passwords.reduce((text, word) => text.replaceAll(`:${word}@`, ':***@'), inputs.redact(line))),
   };
 }
 

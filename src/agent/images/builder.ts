@@ -1,19 +1,22 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { LOGIN_FOLDER, withLoginFile } from './loginFile';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Job } from '../job';
+import { readNodeKind } from '../limits/budget';
 import { BUILD_GROUP } from '../limits/groups';
 import type { Input } from '../protocol';
 import { asksForLogin, LIMITS } from '../rules';
-import { readDisk, STATE_FOLDER } from '../system/files';
+import { readDisk, readIfPresent, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
-import { planBuildInputs, type AppValues, type BuildInputs } from './buildInputs';
+import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
+import { explainDownload, isImageDownload } from './explainDownload';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -70,7 +73,8 @@ export class Builder {
       const dockerfile = await readUnpacked(context, 'Dockerfile');
       if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
       const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
-      const inputs = planBuildInputs(withoutSyntaxDownload(dockerfile), values);
+      const { proxy } = parseNodeNetwork(await readIfPresent(NODE_NETWORK_FILE));
+      const inputs = withProxy(planBuildInputs(withoutSyntaxDownload(dockerfile), values), proxy);
       for (const text of inputs.notes) job.send({ event: 'output', text });
       for (const text of inputs.warnings) job.send({ event: 'warning', text });
       await writeFile(`${folder}/Dockerfile`, inputs.dockerfile);
@@ -78,7 +82,7 @@ export class Builder {
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(job, 'build', 'Building the image', (signal) =>
-        withLoginFile(logins, () => runBuild(job, folder, id, inputs, signal)),
+        withLoginFile(logins, proxy, () => runBuild(job, folder, id, inputs, signal)),
       );
       return { procfile, exposedPort: lastExposedPort(dockerfile) };
     } finally {
@@ -96,7 +100,7 @@ export class Builder {
         await tagImage(image, STAGING, id);
         if (!wasHere) await untagImage(image);
       } catch (error) {
-        throw explainPull(image, messageOf(error));
+        throw explainDownload(messageOf(error), readNodeKind()) ?? explainPull(image, messageOf(error));
       }
     });
     return { procfile };
@@ -138,12 +142,15 @@ async function runBuild(job: Job, folder: string, id: string, inputs: BuildInput
   ];
   const options = { signal, env: inputs.env, onLine: (line: string) => onLine(inputs.redact(line)) };
   if ((await runProgram(command, options)) === 0) return;
+  const reason = last.findLast((line) => line.startsWith('ERROR: '))?.slice(7) ?? 'see its output.';
+  const download = isImageDownload(reason) ? explainDownload(reason, readNodeKind()) : undefined;
+  if (download !== undefined) throw download;
   const advice = adviseOnSyntax(inputs.dockerfile);
   if (advice !== undefined) job.send({ event: 'warning', text: advice });
   const isKilled = last.some((line) => /exit code: 137|heap out of memory|cannot allocate memory/i.test(line));
   const message = isKilled
     ? 'The build ran out of memory. Use larger nodes, or build the image elsewhere and deploy that.'
-    : `The build failed: ${last.findLast((line) => line.startsWith('ERROR: '))?.slice(7) ?? 'see its output.'}`;
+    : `The build failed: ${reason}`;
   throw new AgentError('buildFailed', message, last);
 }
 

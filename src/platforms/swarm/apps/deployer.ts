@@ -15,7 +15,7 @@ import type { Run } from '../../../core/ports/step';
 import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
 import { checkBuilder, offerUnlisted } from './buildValues';
-import { registryOf, withLogins, type Login } from './registryLogins';
+import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -92,6 +92,8 @@ async function deployFolder(
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
+    // A build fails in this way at a rate limit, which a login raises.
+    if (failedWith(error, 'loginRejected')) return findNamedImage(images, error.lines);
     if (!(error instanceof BuildFailure) || !asksForLogin(error.message)) return undefined;
     // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.
     const mayNeedLogin = (name: string): boolean =>
@@ -156,7 +158,7 @@ async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal)
 
 function explain(error: unknown, app: string, node: NodeConnection): unknown {
   if (ClusterError.is(error, 'sshClosed')) {
-    const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless that was complete, ${app} keeps its last release. Deploy again.`;
+    const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless that was complete, ${app} keeps its last release. A release command that has started runs to its end. Deploy again.`;
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
   }
   if (!failedWith(error, 'buildFailed')) return error;

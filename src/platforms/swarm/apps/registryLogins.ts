@@ -14,6 +14,11 @@ export function registryOf(image: string): string {
   return isHost && first !== 'index.docker.io' ? first.toLowerCase() : 'docker.io';
 }
 
+/** The first of the images whose registry Docker's `lines` name. If they name none, a mirror of Docker Hub has answered. */
+export const findNamedImage = (images: readonly string[], lines: readonly string[]): string | undefined =>
+  images.find((image) => lines.some((line) => line.includes(`${registryOf(image)}/`))) ??
+  images.find((image) => registryOf(image) === 'docker.io');
+
 async function readLogins({ secrets, clusterId }: Run): Promise<Login[]> {
   return parseReply(schema, (await secrets.get(registryLoginsSecret(clusterId))) ?? '[]', 'the stored logins');
 }

@@ -125,7 +125,7 @@ function local(options: EngineOptions, nodeImage: Readonly<Record<string, string
   const { cloud, dialer, faults, resolve } = parts;
   const provider = {
     ...assemble({ clock, cloud, dialer, faults, resolve, ...internet(options) }, () => KEEPALIVE_MS),
-    computer: createComputer(parts),
+    computer: createComputer(parts, () => options.settings().caFile ?? ''),
   };
   let marking: Promise<unknown> | undefined;
   return {

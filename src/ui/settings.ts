@@ -11,6 +11,7 @@ interface Settings {
   'deisctl.installerUrl': string;
   'https.directoryUrl': string;
   mirrorUrl: string;
+  'local.caFile': string;
   'deisctl.release': string;
   'practice.speed': number | string;
   'practice.catalogue': EngineSettings['practiceCatalogue'];
@@ -36,6 +37,7 @@ export function readEngineSettings(): EngineSettings {
     discoveryUrl: readSetting('bootstrap.discoveryUrl'),
     installerUrl: readSetting('deisctl.installerUrl'),
     mirrorUrl: readSetting('mirrorUrl'),
+    caFile: readSetting('local.caFile'),
     // Accept a number that is written as a string in settings.json.
     practiceSpeed: speed === 'max' ? 'max' : Number(speed) || 60,
     practiceCatalogue: readSetting('practice.catalogue'),

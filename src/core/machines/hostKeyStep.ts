@@ -1,9 +1,12 @@
 import { OWN_HOST_KEYS_MARKER } from '../keys/hostKey';
+import { clusterTag } from '../model/cluster';
 import { ClusterError, type Remedy } from '../model/errors';
 import { runCommand } from '../nodes/command';
 import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../nodes/nodes';
 import { splitLines } from '../parse/lines';
 import { waitUntil, WHILE_BOOTING } from '../plan/poll';
+import { Stopwatch } from '../plan/stopwatch';
+import type { ComputerNetwork } from '../ports/computer';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Run, Step } from '../ports/step';
 import { noticeLostQuorum } from './noticeLostQuorum';
@@ -11,7 +14,8 @@ import { noticeLostQuorum } from './noticeLostQuorum';
 /** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
 const TIMEOUT_MS = 10 * 60_000;
 /** A container boots in a second or two. */
-const WHILE_CONTAINERS_BOOT = { firstWaitMs: 150, maxWaitMs: 150, frequentForMs: 30_000 };
+const WHILE_CONTAINERS_BOOT = { firstWaitMs: 150, maxWaitMs: 150, timeoutMs: 45_000 };
+const BOOT_CHECK_MS = 4_000;
 
 /**
  * The first login verifies the host key from the user data. Over this connection the node generates a new host key,
@@ -29,22 +33,29 @@ export const hostKeyStep: Step = {
     let done = 0;
     const names = nodesInScope(run).map(({ name }) => name);
     run.report(`0 of ${names.length} answer`);
+    // It is read while the nodes boot. A failure is reported when the first node needs it.
+    const network = run.provider.computer?.readNetwork(clusterTag(run.clusterId), run.signal);
+    const noted = network?.then(({ notes }) => notes.forEach((note) => run.log.warn(note))).catch(() => undefined);
     // After a failure, the other nodes still finish.
     const results = await Promise.allSettled(
       names.map(async (name) => {
-        const logIn = noticeLostQuorum(run, () => tryLogin(run, name));
+        const logIn = noticeLostQuorum(
+          run,
+          noticeFailedBoot(run, name, () => tryLogin(run, name, network)),
+        );
         await waitUntil(logIn, {
           ...WHILE_BOOTING,
+          timeoutMs: TIMEOUT_MS,
           ...(run.provider.computer !== undefined && WHILE_CONTAINERS_BOOT),
           clock: run.provider.clock,
           signal: run.signal,
-          timeoutMs: TIMEOUT_MS,
-          onTimeout: (error) => describeFailure(name, error),
+          onTimeout: (error) => describeFailure(run, name, error),
         });
         done += 1;
         run.report(`${done} of ${names.length} answer`);
       }),
     );
+    await noted;
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) {
       throw failed.reason;
@@ -71,7 +82,21 @@ const unwrapError = (error: unknown): unknown =>
     ? error.cause
     : error;
 
-function describeFailure(name: string, error: unknown): { message: string; remedy?: Remedy } {
+/** On this computer, the returned probe rejects as soon as the node is known not to boot. */
+function noticeFailedBoot<T>(run: Run, name: string, probe: () => Promise<T>): () => Promise<T> {
+  const { computer, clock } = run.provider;
+  if (computer === undefined) return probe;
+  const sinceCheck = new Stopwatch(clock);
+  return async () => {
+    if (sinceCheck.elapsedMs >= BOOT_CHECK_MS) {
+      await computer.checkBoot(clusterTag(run.clusterId), name, run.signal);
+      sinceCheck.reset();
+    }
+    return await probe();
+  };
+}
+
+async function describeFailure(run: Run, name: string, error: unknown): Promise<{ message: string; remedy?: Remedy }> {
   const reason = unwrapError(error);
   if (ClusterError.is(reason, 'hostKeyChanged')) {
     return {
@@ -81,18 +106,24 @@ function describeFailure(name: string, error: unknown): { message: string; remed
       remedy: 'destroyCluster',
     };
   }
-  return {
-    message: `SSH login to ${name} failed for 10 minutes${error instanceof Error ? `: ${error.message}` : '.'} Run Resume Setup to keep waiting.`,
-  };
+  const said = error instanceof Error ? `: ${error.message}` : '.';
+  const known = await run.provider.computer?.explainNoLogin(clusterTag(run.clusterId), name, run.signal);
+  const details =
+    known === undefined ? `10 minutes${said} ` : `${WHILE_CONTAINERS_BOOT.timeoutMs / 1000} seconds${said} ${known}\n`;
+  return { message: `SSH login to ${name} failed for ${details}Run Resume Setup to keep waiting.` };
 }
 
 /** Undefined: try again later. */
-async function tryLogin(run: Run, name: string): Promise<true | undefined> {
+async function tryLogin(run: Run, name: string, network?: Promise<ComputerNetwork>): Promise<true | undefined> {
   if (hasOwnKeys(run, name)) {
     return true;
   }
   try {
-    await withNode(run, name, (node) => makeOwnKeys(run, name, node));
+    await withNode(run, name, async (node) => {
+      // This comes first, because the node's own key marks the step as done.
+      await (await network)?.applyTo(name);
+      await makeOwnKeys(run, name, node);
+    });
     return true;
   } catch (error) {
     // A node that reboots may drop its connections silently.

@@ -14,6 +14,8 @@ export interface EngineSettings {
   readonly installerUrl: string;
   /** `deis.mirrorUrl`; empty: none. */
   readonly mirrorUrl: string;
+  /** `deis.local.caFile`; empty or absent: none. */
+  readonly caFile?: string;
   /** VS Code's own setting `git.path`. Absent: git on the PATH. */
   readonly gitPaths?: readonly string[];
   readonly practiceSpeed: number | 'max';

@@ -73,10 +73,10 @@ function conclude(verdicts: readonly Verdict[], spec: ClusterSpec, { platform }:
 async function evaluateEngine(computer: Computer, { instances }: ClusterSpec, signal: AbortSignal): Promise<Verdict> {
   const found = await computer.check(instances, signal).catch((error: unknown) => {
     if (signal.aborted || !ClusterError.is(error)) throw error;
-    return { title: 'Docker', problem: error.message };
+    return { title: 'Docker', problem: error.message, warnings: [] };
   });
   return evaluate({ subject: 'Container engine', name: found.title }, { value: found.problem }, (problem) =>
-    problem === undefined ? [] : [obstacle(problem)],
+    problem === undefined ? (found.warnings ?? []).map((text) => warning(text)) : [obstacle(problem)],
   );
 }
 

@@ -17,6 +17,7 @@ import type { Platform, PlatformRun } from '../ports/platform';
 import type { PlatformSetup } from '../ports/platformSetup';
 import type { Findings, Part } from '../ports/repairs';
 import type { OpenJournal, Run, Step } from '../ports/step';
+import { nodeNetworkPart } from '../machines/nodeNetworkPart';
 import { hostFirewallPart } from '../servers/hostFirewall';
 import { frontPart } from './frontPart';
 import { addressNamePart, reservedIpPart } from './reservedIpParts';
@@ -79,6 +80,7 @@ const partsOf = ({ repairs, settings }: Platform, { data }: OpenJournal): Part[]
   firewallPart,
   hostFirewallPart,
   frontPart,
+  nodeNetworkPart,
   ...(mayHaveReservedIp(data) ? [reservedIpPart, ...repairs.parts, addressNamePart(settings)] : repairs.parts),
 ];
 

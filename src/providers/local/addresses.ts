@@ -23,6 +23,12 @@ const OFFSETS = new Map([
 
 export const subnetOf = (block: number): string => `${PREFIX}.${block}.0/24`;
 
+/** The address that Docker's machine has in the subnet. */
+export const gatewayOf = (block: number): string => `${PREFIX}.${block}.1`;
+
+/** All blocks, and the bridges inside the nodes. */
+export const OWN_RANGE = `${PREFIX}.0.0/16`;
+
 export const addressesOf = (block: number): string[] =>
   Array.from({ length: MAX_NODES }, (_, index) => `${PREFIX}.${block}.${FIRST_HOST + index}`);
 

@@ -1,15 +1,37 @@
-import type { Computer } from '../../core/ports/computer';
-import { appPortAt } from './addresses';
-import { checkEngine, describeNeeds, memoryProblem } from './engine';
-import { ensureGitFront, isFrontCurrent, renewFront } from './front';
+import { isDeepStrictEqual } from 'node:util';
+import { ClusterError, messageOf } from '../../core/model/errors';
+import type { Computer, ComputerNetwork } from '../../core/ports/computer';
+import { appPortAt, blockOf } from './addresses';
+import { applyNetwork, readAppliedNetwork } from './applyNetwork';
+import { readAuthorities } from './authorities';
+import { checkBoot, explainNoLogin } from './checkBoot';
+import type { Container } from './containers';
+import type { Docker } from './docker';
+import { checkEngine, describeNeeds, kernelWarnings, memoryProblem, readInotifyLimit } from './engine';
+import { ensureGitFront, isFrontCurrent, readPlace, renewFront } from './front';
 import type { createLocal } from './local';
+import { readNetwork } from './readNetwork';
 
-/** The user's Docker as core knows it. */
-export const createComputer = ({ docker, image, containers }: ReturnType<typeof createLocal>): Computer => ({
+/** The user's Docker as core knows it. `caFile` reads the setting of that name. */
+export const createComputer = (
+  { docker, image, containers, dialer }: ReturnType<typeof createLocal>,
+  caFile = (): string => '',
+): Computer => ({
   async check(nodes, signal) {
     const engine = await checkEngine(docker, signal);
-    return { id: engine.id, title: `Docker ${engine.version}`, problem: memoryProblem(engine, nodes) };
+    const others = nodes === 0 ? [] : (await containers.list(undefined, signal)).filter(isOn);
+    return {
+      id: engine.id,
+      title: `Docker ${engine.version}`,
+      problem: memoryProblem(engine, nodes) ?? (await readAuthorities(caFile()).then(() => undefined, messageOf)),
+      warnings: kernelWarnings(engine, nodes + others.length, await readInotifyLimit(engine)),
+    };
   },
+  checkBoot: async (tag, name, signal) => checkBoot(docker, named(await containers.list(tag, signal), name), signal),
+  explainNoLogin: async (tag, name, signal) =>
+    explainNoLogin(docker, dialer, named(await containers.list(tag, signal), name), signal),
+  readNetwork: async (tag, signal) =>
+    openNetwork(docker, { tag, nodes: await containers.list(tag, signal) }, caFile(), signal),
   describe: describeNeeds,
   appPort: appPortAt,
   openGitPort: (cluster, signal) => ensureGitFront(docker, cluster, signal),
@@ -21,3 +43,36 @@ export const createComputer = ({ docker, image, containers }: ReturnType<typeof 
   removeAll: (tag, signal) => containers.destroy(tag, signal),
   image,
 });
+
+const isOn = ({ status }: Container): boolean => status === 'active';
+
+function named(nodes: readonly Container[], name: string): Container {
+  const node = nodes.find((each) => each.name === name);
+  if (node === undefined)
+    throw new ClusterError(`The container of ${name} is gone. Run Replace Node.`, { code: 'notFound' });
+  return node;
+}
+
+async function openNetwork(
+  docker: Docker,
+  { tag, nodes }: { readonly tag: string; readonly nodes: readonly Container[] },
+  caFile: string,
+  signal: AbortSignal,
+): Promise<ComputerNetwork> {
+  const place = await readPlace(docker, tag, blockOf(nodes[0]?.address ?? ''), signal);
+  const { notes, ...settings } = await readNetwork(docker, place, signal);
+  const wanted = { ...settings, authorities: await readAuthorities(caFile) };
+  return {
+    notes,
+    async findOutdated() {
+      const running = nodes.filter(isOn);
+      const applied = await Promise.all(running.map((node) => readAppliedNetwork(docker, node, signal)));
+      return running.filter((_, index) => !isDeepStrictEqual(applied[index], wanted)).map(({ name }) => name);
+    },
+    async applyTo(name) {
+      const node = named(nodes, name);
+      const applied = await readAppliedNetwork(docker, node, signal);
+      if (!isDeepStrictEqual(applied, wanted)) await applyNetwork(docker, node, { applied, wanted }, signal);
+    },
+  };
+}

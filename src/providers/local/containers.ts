@@ -156,6 +156,8 @@ export class Containers {
       ...['--privileged', '--cgroupns=private'],
       // systemd must be the first process, also where the user's Docker adds one by default.
       ...['--init=false', '--tmpfs=/run:exec,mode=755'],
+      // systemd writes its boot messages only to a terminal.
+      '--tty',
       // Docker's overlays can't stand on an overlay.
       `--mount=type=volume,destination=/var/lib/docker,volume-label=${LABELS.cluster}=${tag}`,
       // The address is fixed, because Raft remembers it.

@@ -29,12 +29,17 @@ export type Docker = (args: readonly string[], call?: DockerCall) => Promise<str
 
 /** The command line, because it knows the user's contexts and Docker Desktop's sockets. */
 export const createDocker =
-  (environment: NodeJS.ProcessEnv = process.env): Docker =>
+  (environment?: NodeJS.ProcessEnv): Docker =>
   async (args, call = {}) => {
     const { signal, timeoutMs = TIMEOUT_MS, files, onLine } = call;
     const input = files === undefined ? '' : await archive(files);
     signal?.throwIfAborted();
-    const env = { ...environment, ...call.environment };
+    // DOCKER_DEFAULT_PLATFORM would make emulated nodes, in which Docker does not run.
+    const env = {
+      ...(environment ?? withUsualFolders(process.env)),
+      ...call.environment,
+      DOCKER_DEFAULT_PLATFORM: undefined,
+    };
     const child = spawn('docker', args, { env, windowsHide: true, ...(signal && { signal }) });
     child.stdin.on('error', () => undefined).end(input); // docker may end before it has read all.
     const [output, errors] = [
@@ -53,11 +58,29 @@ export const createDocker =
     if (child.exitCode === 0) return output;
     if (child.killed)
       throw unusable(`Docker did not answer within ${timeoutMs / 1000} seconds. Restart Docker, then try again.`);
-    throw failure(args[0] ?? '', errors.join('\n'));
+    // In WSL, Docker Desktop's placeholder explains itself on stdout. What a container prints there may be a secret.
+    const [command = ''] = args;
+    const said = errors.length > 0 || ['run', 'exec'].includes(command) ? errors : output.slice(-ERROR_LINES);
+    throw failure(command, said.join('\n') || `exit code ${String(child.exitCode)}`);
   };
 
+/** VS Code may have started without the PATH of the user's shell, or before Docker was installed. */
+export function withUsualFolders(env: NodeJS.ProcessEnv, platform = process.platform): NodeJS.ProcessEnv {
+  const name = Object.keys(env).find((key) => key.toUpperCase() === 'PATH') ?? 'PATH';
+  const add = (delimiter: string, folders: string[]) => ({
+    ...env,
+    [name]: [env[name], ...folders].filter(Boolean).join(delimiter),
+  });
+  if (platform === 'win32')
+    return add(';', [`${env['ProgramFiles'] ?? 'C:\\Program Files'}\\Docker\\Docker\\resources\\bin`]);
+  if (platform !== 'darwin') return env;
+  const own = ['.docker', '.orbstack', '.rd'].map((folder) => `${env['HOME'] ?? ''}/${folder}/bin`);
+  return add(':', [...own, '/usr/local/bin', '/opt/homebrew/bin', '/Applications/Docker.app/Contents/Resources/bin']);
+}
+
 const NOT_INSTALLED =
-  'Docker was not found on this computer. Install Docker Desktop or Docker Engine from docs.docker.com/get-docker, then restart VS Code.';
+  'Docker was not found on this computer. Install Docker Desktop or Docker Engine from docs.docker.com/get-docker, then restart VS Code. ' +
+  'If it is installed, start VS Code from a terminal that has docker on its PATH. The Flatpak of VS Code does not see it.';
 
 export const unusable = (message: string): ClusterError => new ClusterError(message, { code: 'cloudUnavailable' });
 
@@ -69,6 +92,11 @@ function failure(command: string, said: string): ClusterError {
   }
   if (/cannot connect to the docker daemon|error during connect|failed to connect to the docker API/i.test(first)) {
     return unusable('Docker is not running. Start Docker Desktop or the Docker service, then try again.');
+  }
+  if (/could not be found in this WSL/i.test(first)) {
+    return unusable(
+      'Docker is not available in this WSL distro. Start Docker Desktop, and turn on the WSL integration in its settings.',
+    );
   }
   return new ClusterError(`docker ${command} failed: ${said}`, { code: 'cloudRefused' });
 }
@@ -101,7 +129,7 @@ export function parseLine<S extends v.GenericSchema>(schema: S, line: string | u
 function collect(stream: NodeJS.ReadableStream, limit: number, onLine?: (line: string) => void): string[] {
   const lines: string[] = [];
   createInterface({ input: stream }).on('line', (line) => {
-    if (line === '') return;
+    if (line.trim() === '') return;
     onLine?.(line);
     if (lines.push(line) > limit) lines.shift();
   });

@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { release } from 'node:os';
 import * as v from 'valibot';
 import { isLoopback } from '../../adapters/net/serviceUrl';
 import { asJson, parseLine, unusable, type Docker } from './docker';
@@ -14,10 +16,13 @@ const Info = v.object({
   version: v.string(),
   system: v.string(),
   memory: v.number(),
+  kernel: v.optional(v.string(), ''),
+  cgroups: v.optional(v.string(), ''),
+  distribution: v.optional(v.string(), ''),
   security: v.nullable(v.array(v.string())),
 });
 
-export interface Engine {
+export interface Engine extends Readonly<Pick<v.InferOutput<typeof Info>, 'kernel' | 'cgroups' | 'distribution'>> {
   /** Differs between the engines of one computer, such as Docker Desktop's and the system's. */
   readonly id: string;
   readonly version: string;
@@ -42,18 +47,24 @@ export async function checkEngine(docker: Docker, signal?: AbortSignal): Promise
   }
 
   // `info` succeeds without an engine in some versions.
-  await docker(['version'], call);
+  if ((await docker(['version'], call)).some((line) => /podman engine/i.test(line)))
+    throw unusable(
+      'The engine behind the docker command is Podman. Install Docker Desktop or Docker Engine, and choose it with "docker context use".',
+    );
   const fields = {
     id: '.ID',
     version: '.ServerVersion',
     system: '.OSType',
     memory: '.MemTotal',
+    kernel: '.KernelVersion',
+    cgroups: '.CgroupVersion',
+    distribution: '.OperatingSystem',
     security: '.SecurityOptions',
   };
   const info = parseLine(Info, (await docker(['info', asJson(fields)], call))[0]);
   const problem = problemOf(info);
   if (problem !== undefined) throw unusable(problem);
-  return { id: info.id, version: info.version, memoryMb: Math.floor(info.memory / 2 ** 20) };
+  return { ...info, memoryMb: Math.floor(info.memory / 2 ** 20) };
 }
 
 const isOnThisComputer = (host: string): boolean =>
@@ -77,6 +88,36 @@ export function memoryProblem({ memoryMb }: Engine, nodes: number): string | und
   return needed > memoryMb
     ? `Docker has too little memory: ${memoryMb} MB, ${needed} MB needed for ${nodes} nodes. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
     : undefined;
+}
+
+/** An estimate for a node with a few app processes. All root processes of a computer share one limit. */
+const INOTIFY_OF_NODE = 16;
+export const MORE_INOTIFY =
+  'Run "sudo sysctl fs.inotify.max_user_instances=1024" on the machine on which Docker runs, and add the setting to /etc/sysctl.d.';
+
+/** Undefined if the engine has another kernel than VS Code. */
+export const readInotifyLimit = async ({ kernel }: Engine): Promise<number | undefined> =>
+  kernel === release()
+    ? await readFile('/proc/sys/fs/inotify/max_user_instances', 'utf8').then(Number, () => undefined)
+    : undefined;
+
+/** What may keep nodes from booting. `nodes` includes those of other clusters. */
+export function kernelWarnings(
+  { kernel, cgroups, distribution }: Engine,
+  nodes: number,
+  inotifyLimit = Infinity,
+): string[] {
+  const warnings = [];
+  if (nodes * INOTIFY_OF_NODE > inotifyLimit)
+    warnings.push(
+      `This computer allows ${inotifyLimit} inotify instances, which may be too few for ${nodes} nodes. ${MORE_INOTIFY}`,
+    );
+  // These systems lack the hierarchy that systemd needs under cgroup v1.
+  if (cgroups === '1' && /microsoft|alpine|rancher/i.test(kernel + distribution))
+    warnings.push(
+      'Docker uses cgroup v1 here, so the nodes may not boot. Update WSL ("wsl --update") or the program that runs Docker.',
+    );
+  return warnings;
 }
 
 /** What the plan must say before a cluster is created, a sentence each. */

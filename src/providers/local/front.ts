@@ -91,7 +91,7 @@ export async function ensureGitFront(
 }
 
 /** A front runs the image that the cluster has already. */
-async function readPlace(docker: Docker, tag: string, block: number | undefined, signal?: AbortSignal) {
+export async function readPlace(docker: Docker, tag: string, block: number | undefined, signal?: AbortSignal) {
   const [image] = await docker(['ps', '--all', '--format={{.Image}}', withLabel('cluster', tag)], { signal });
   if (block === undefined || image === undefined)
     throw new ClusterError('The containers of the cluster are gone. Create a new cluster.', { code: 'notFound' });

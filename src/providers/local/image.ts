@@ -23,9 +23,16 @@ export class NodeImage {
   /** Does nothing if the image is there. */
   async build(call: Pick<DockerCall, 'signal' | 'onLine'> = {}): Promise<void> {
     if (await this.isBuilt(call.signal)) return;
-    // A builder that the user has chosen may keep its result to itself.
-    const environment = { BUILDKIT_PROGRESS: 'plain', BUILDX_BUILDER: '' };
-    const args = ['build', `--tag=${this.name}`, label('image', 1), '-'];
+    const { signal } = call;
+    const [[context = ''], [architecture]] = await Promise.all([
+      this.docker(['context', 'inspect', '--format={{.Name}}'], { signal }),
+      this.docker(['version', '--format={{.Server.Arch}}'], { signal }),
+    ]);
+    // The engine's own builder has the name of the context. One that the user has chosen may keep its result to itself.
+    const environment = { BUILDKIT_PROGRESS: 'plain', BUILDX_BUILDER: context };
+    // The engine may have the base image for another processor.
+    const platform = architecture === undefined ? [] : [`--platform=linux/${architecture}`];
+    const args = ['build', `--tag=${this.name}`, ...platform, label('image', 1), '-'];
     await this.docker(args, { ...call, environment, files: this.files, timeoutMs: BUILD_MS });
   }
 

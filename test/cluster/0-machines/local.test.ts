@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { isRefused } from '../../../src/core/model/isRefused';
 import { appPortAt, appPortOf } from '../../../src/providers/local/addresses';
+import { checkBoot, explainNoLogin } from '../../../src/providers/local/checkBoot';
 import type { Container } from '../../../src/providers/local/containers';
 import { createDocker } from '../../../src/providers/local/docker';
 import { checkEngine } from '../../../src/providers/local/engine';
@@ -67,6 +68,22 @@ describe('Nodes on this computer', () => {
     assert.equal(await onNode(first, 'sudo', 'sh', '-c', script), 'no\nyes');
   });
 
+  it("offer no password login, and leave the computer's watchdog, consoles and address ranges alone", async () => {
+    const script = `sshd -T | grep ^passwordauth; systemctl show --value --property=RebootWatchdogUSec
+      systemctl is-enabled systemd-logind autovt@tty6; find /dev -name 'tty[0-9]*' -o -name 'watchdog*'
+      ip route show dev docker0 | cut -d ' ' -f 1`;
+    assert.equal(
+      await onNode(first, 'sudo', 'sh', '-c', script),
+      'passwordauthentication no\n0\nmasked\nmasked\n10.213.128.0/20',
+    );
+  });
+
+  it('are told from nodes that do not boot when only their ports are out of reach', async () => {
+    await checkBoot(docker, first, signal);
+    const elsewhere = { ...dialer, probe: () => Promise.resolve(false) };
+    assert.match(await explainNoLogin(docker, elsewhere, first, signal), /Dev Container[^]*Reached target/);
+  });
+
   it('take ports that are free, on 127.0.0.1 only', async () => {
     assert.notEqual(appPortAt(first.address), appPortOf(0));
     const ports = (await docker(['ps', `--filter=label=deis.cluster=${tag}`, '--format={{.Ports}}'])).flatMap((line) =>
@@ -122,6 +139,14 @@ describe('Nodes on this computer', () => {
     await eventually(async () => assert.deepEqual(await visitors(), ['node-2', 'node-3']));
     assert.deepEqual(await statuses(), ['off', 'active', 'active']);
     assert.equal(await onNode(third, 'hostname'), 'node-3');
+  });
+
+  it('show their log and stop restarting when they cannot boot', async () => {
+    await docker(['cp', '-', `${third.container}:/opt/deis`], { files: { boot: 'echo No cgroups. >&2; exit 1' } });
+    await onNode(third, 'sudo', 'systemd-run', '--on-active=1', '--timer-property=AccuracySec=1', 'reboot');
+    await eventually(async () => assert.match((await docker(['logs', third.container])).join(), /No cgroups/), 60_000);
+    await eventually(() => assert.rejects(checkBoot(docker, third, signal), /stopped while it booted[^]*No cgroups/));
+    assert.deepEqual(await statuses(), ['off', 'active', 'off']);
   });
 
   it('are refused on the engine of another machine', async () => {

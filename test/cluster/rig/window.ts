@@ -7,6 +7,7 @@ import type { OperationContext } from '../../../src/core/model/requests';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { runCommand } from '../../../src/core/nodes/command';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
+import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { SecretStore } from '../../../src/core/ports/secrets';
 import { stage } from './stage';
 
@@ -38,7 +39,12 @@ export function secretsOf(user: string): SecretStore {
 }
 
 /** Opens a window of the build in `dist`. Those of one user, in any process of the rig, see the same clusters. Dispose it. */
-export async function openOperator(user: string, apiUrl = 'http://127.0.0.1:9', dist = 'dist'): Promise<Operator> {
+export async function openOperator(
+  user: string,
+  apiUrl = 'http://127.0.0.1:9',
+  dist = 'dist',
+  settings: Partial<EngineSettings> = {},
+): Promise<Operator> {
   const { createEngine } = createRequire(import.meta.url)(path.resolve(dist, 'engine.js')) as {
     createEngine: CreateEngine;
   };
@@ -54,6 +60,7 @@ export async function openOperator(user: string, apiUrl = 'http://127.0.0.1:9', 
       mirrorUrl: '',
       practiceSpeed: 1,
       practiceCatalogue: 'today',
+      ...settings,
     }),
     secrets: secretsOf(user),
     log: { debug: write, info: write, warn: write, error: write },

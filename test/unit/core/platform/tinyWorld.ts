@@ -95,6 +95,10 @@ export class TinyWorld {
     cloud: this.#cloud,
     computer: {
       check: () => Promise.resolve({ id: this.engine, title: 'Tiny', problem: undefined }),
+      checkBoot: () => Promise.resolve(),
+      explainNoLogin: () => Promise.resolve(''),
+      readNetwork: () =>
+        Promise.resolve({ notes: [], findOutdated: () => Promise.resolve([]), applyTo: () => Promise.resolve() }),
       describe: none,
       has: () => Promise.resolve(this.machines.size > 0),
       removeAll: () => Promise.resolve(),

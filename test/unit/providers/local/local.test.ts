@@ -6,8 +6,8 @@ import { describe, it, type TestContext } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { addressesOf, appPortOf, BLOCKS, publishedPorts } from '../../../../src/providers/local/addresses';
 import { Containers } from '../../../../src/providers/local/containers';
-import { createDocker, type Docker } from '../../../../src/providers/local/docker';
-import { checkEngine, describeNeeds, memoryProblem } from '../../../../src/providers/local/engine';
+import { createDocker, withUsualFolders, type Docker } from '../../../../src/providers/local/docker';
+import { checkEngine, describeNeeds, kernelWarnings, memoryProblem } from '../../../../src/providers/local/engine';
 import { NodeImage } from '../../../../src/providers/local/image';
 import { createMachines } from '../../../../src/providers/local/machines';
 import { createSplits } from '../../../../src/providers/local/splits';
@@ -17,18 +17,20 @@ function dockerThatRuns(test: TestContext, script?: string): Docker {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-docker-'));
   test.after(() => rmSync(folder, { recursive: true }));
   if (script !== undefined) writeFileSync(path.join(folder, 'docker'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  return createDocker({ PATH: folder });
+  return createDocker({ PATH: folder, DOCKER_DEFAULT_PLATFORM: 'linux/amd64' });
 }
 
 function engineWith({
   client = 'Docker version 28.2.2',
   host = 'unix:///var/run/docker.sock',
+  server = 'Engine:',
   ...info
 }: Record<string, unknown>): Docker {
   const usual = { id: 'a', version: '28.2.2', system: 'linux', memory: 2 ** 33, security: ['name=cgroupns'] };
   const answers: Record<string, unknown> = {
     '--version': client,
     context: host,
+    version: server,
     info: JSON.stringify({ ...usual, ...info }),
   };
   return ([command = '']) => Promise.resolve([String(answers[command])]);
@@ -53,6 +55,42 @@ describe('The Docker of this computer', () => {
     await assert.rejects(checkEngine(docker), /usermod -aG docker/);
   });
 
+  it('is explained by what it prints on stdout, as in WSL', withShell, async (test) => {
+    const saying = (text: string) => checkEngine(dockerThatRuns(test, `echo "${text}"; exit 1`));
+    await assert.rejects(
+      saying("The command 'docker' could not be found in this WSL 2 distro."),
+      /Start Docker Desktop/,
+    );
+    await assert.rejects(saying('Other words'), /failed: Other words/);
+  });
+
+  it(
+    'builds for its own processor with its own builder, whatever DOCKER_DEFAULT_PLATFORM says',
+    withShell,
+    async (test) => {
+      const script =
+        'case $1 in context) echo colima;; version) echo arm64;; build) echo "$BUILDX_BUILDER ${DOCKER_DEFAULT_PLATFORM-unset} $*";; esac';
+      let built = '';
+      await new NodeImage(dockerThatRuns(test, script), {}).build({ onLine: (line) => (built = line) });
+      assert.match(built, /^colima unset .*--platform=linux\/arm64/);
+    },
+  );
+
+  it('is also looked for in its usual folders, after the PATH', () => {
+    assert.match(
+      withUsualFolders({ PATH: '/bin', HOME: '/ann' }, 'darwin')['PATH'] ?? '',
+      /^\/bin:\/ann\/\.docker\/bin:/,
+    );
+    assert.match(withUsualFolders({ Path: 'D:' }, 'win32')['Path'] ?? '', /^D:;C:.*Docker/);
+  });
+
+  it('warns of too few inotify instances, and of cgroup v1 in WSL', async () => {
+    const engine = await checkEngine(engineWith({ kernel: '5.15-microsoft-standard-WSL2', cgroups: '2' }));
+    assert.deepEqual(kernelWarnings(engine, 5, 128), []);
+    assert.match(kernelWarnings(engine, 10, 128).join(), /fs\.inotify\.max_user_instances/);
+    assert.match(kernelWarnings({ ...engine, cgroups: '1' }, 5).join(), /wsl --update/);
+  });
+
   it('is given up when it hangs, and can be cancelled', withShell, async (test) => {
     const docker = dockerThatRuns(test, 'echo started; exec /bin/sleep 600');
     await assert.rejects(docker(['ps'], { timeoutMs: 50 }), /did not answer.*Restart Docker/);
@@ -65,6 +103,7 @@ describe('The Docker of this computer', () => {
     [{ host: 'tcp://localhost.example.com:2376' }, /another machine/],
     [{ host: 'npipe:////server/pipe/docker_engine' }, /another machine/],
     [{ client: 'podman version 5.4.2' }, /is Podman/],
+    [{ server: ' Podman Engine:', version: '5.4.2' }, /is Podman/],
     [{ system: 'windows' }, /Switch to Linux containers/],
     [{ version: '19.03.15' }, /19\.03\.15 is too old/],
     [{ security: ['name=rootless'] }, /rootless/],

@@ -9,7 +9,6 @@ import { privateTcp, type Probed } from './rules';
 import { TRIAL_SECONDS } from './server';
 import { groupBy } from './groupBy';
 import { SPARE_NETWORK } from './tool';
-import { hasFirewall } from './userFirewall';
 
 type Placed = Probed & { readonly card: Card | undefined; readonly publicAddress: string | undefined };
 
@@ -39,7 +38,6 @@ export function describeChanges(servers: readonly Placed[], software: ServerSoft
   const narrow = servers.filter(({ card, facts }) =>
     facts.cards.some((each) => each.mtu < FULL_MTU && (each.isOuter || each.address === card?.address)),
   );
-  const guarded = servers.filter(({ facts }) => hasFirewall(facts));
   const { ports } = software;
   return [
     `A record of how the server is now goes to \`/var/lib/deis-server\`, and the program that undoes all changes to \`${SERVER_TOOL}\`.`,
@@ -51,11 +49,7 @@ export function describeChanges(servers: readonly Placed[], software: ServerSoft
     ...(withBusybox.length === 0 ? [] : [`busybox-static takes the place of busybox on ${namesOf(withBusybox)}.`]),
     `A host firewall (\`deis-firewall.service\`) closes ${listPorts(privateTcp(software))}, UDP ${listPorts(ports.privateUdp)}, and all ports that Docker publishes, to all but the nodes, on IPv4 and IPv6. It does not affect SSH or your other services. A timer undoes it after ${TRIAL_SECONDS} s unless a new login succeeds.`,
     `The cluster listens on ${listPorts(ports.public)}, at all addresses.`,
-    ...(guarded.length === 0
-      ? []
-      : [
-          `Your firewall on ${namesOf(guarded)} stays on, and its files are not changed. Rules named \`DEIS-OPEN\` let in visitors at these ports and the nodes at the cluster's ports, and let containers connect out.`,
-        ]),
+    "A firewall of your own stays on, and its files are not changed. Rules named `DEIS-OPEN` let in visitors at these ports, unless you allow a port only for certain senders. They also let the nodes reach the cluster's ports, and containers connect out.",
     ...software.changes,
     `On a server that talks to addresses in 172.16.0.0/12, Docker takes its networks from ${SPARE_NETWORK}.`,
     ...(narrow.length === 0 ? [] : [`Docker's containers get the smaller MTU of the network on ${namesOf(narrow)}.`]),

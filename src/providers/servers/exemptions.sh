@@ -1,46 +1,5 @@
-# Lets the cluster through the user's own firewall. A packet must pass every table, so a table of ours could not open a port. Instead the
-# cluster's connections get a mark, and one rule accepts that mark wherever the user's rules drop "everything else". These rules are
-# only in the kernel: no file of ufw or nftables changes. The cluster listens on IPv4 only, so nothing is opened for IPv6.
-OPEN_MARK=0x08000000
-# Docker picks them from the kernel's range for outgoing connections.
-PUBLISHED_PORTS=$(tr -s '\t' : < /proc/sys/net/ipv4/ip_local_port_range)
-
-# Without this check, the legacy tool would load its kernel modules.
-uses_legacy() { grep -qsx filter /proc/net/ip_tables_names; }
-
-# Arguments: a port, its unit. Whether another program listens there.
-is_taken() { [ -n "$(ss -Hltnp "sport = $1" | grep -v "pid=$(main_pid "$2"),")" ]; }
-
-public_ports() {
-  for port in "${PUBLIC_TCP[@]}"; do
-    for entry in "${OPTIONAL[@]}"; do
-      if [ "${entry% *}" = "$port" ] && { [ -e "/etc/systemd/system/${entry#* }.d/spare.conf" ] || is_taken $entry; }; then continue 2; fi
-    done
-    echo "$port"
-  done
-}
-
-# Arguments: the private card, the addresses of the nodes.
-marking_rules() {
-  local public
-  public=$(public_ports | paste -sd ,)
-  local IFS=,
-  local nodes="${*:2}"
-  echo '*mangle'
-  printf ':DEIS-OPEN-%s - [0:0]\n' INPUT FORWARD OUTPUT
-  printf -- "-A DEIS-OPEN-%s -m conntrack --ctdir ORIGINAL -m conntrack ! --ctstate INVALID -j CONNMARK --or-mark $OPEN_MARK\n" \
-    "INPUT -p tcp -m multiport --dports $public" \
-    "INPUT -i $1 -s $nodes -p tcp -m multiport --dports ${PRIVATE_TCP[*]}" \
-    "INPUT -i $1 -s $nodes -p udp -m multiport --dports ${PRIVATE_UDP[*]}" \
-    "FORWARD -i $1 -s $nodes -o docker0 -m conntrack --ctstate DNAT" \
-    'FORWARD -i docker0' \
-    "OUTPUT -d $nodes -p tcp -m multiport --dports $public,${PRIVATE_TCP[*]},$PUBLISHED_PORTS" \
-    "OUTPUT -d $nodes -p udp -m multiport --dports ${PRIVATE_UDP[*]}" \
-    "OUTPUT -o lo -p tcp -m multiport --dports $public,${LOOPBACK_TCP[*]}"
-  echo COMMIT
-}
-
-# Argument: add or remove.
+# Reads the user's rules, and places the rule that accepts the mark of marks.sh among them. Argument: add, remove, or list-limited,
+# which only prints those of $PORTS that the user allows for certain senders or cards.
 place_exemptions() {
   local tools=()
   if has iptables; then tools+=(iptables-nft); if uses_legacy; then tools+=(iptables-legacy); fi; fi
@@ -81,6 +40,27 @@ sub find_places {
   $chain->{place} //= $place;
 }
 
+# $path has the rules that lead to this chain. The kernel allows no loops.
+sub list_limited {
+  my ($chains, $chain, $path) = @_;
+  for my $text (map { $_->{text} =~ s/comment "[^"]*"//r } @{ $chain ? $chain->{rules} : [] }) {
+    list_limited($chains, $chains->{$_}, $text =~ /vmap/ ? $path : $text . $path) for $text =~ / (?:jump|goto|-j|-g) ([^\s,]+)/g;
+    my $whole = $text . $path;
+    next if $text !~ / accept\b/i || $whole !~ /saddr| iif| (-s|-i|--src-range|--match-set) / || $whole =~ /udp dport|-p udp|ip6 /;
+    my ($ports) = $whole =~ /dports? (\{[^}]*|[\d,:-]+)/ or next;
+    next if $whole =~ /! --dport/;
+    while ($ports =~ /(\d+)(?:[:-](\d+))?/g) {
+      my ($first, $last) = ($1, $2 // $1);
+      print "$_\n" for grep { $first <= $_ && $_ <= $last } split ' ', $ENV{PORTS};
+    }
+  }
+}
+
+sub read_set {
+  open my $listing, '-|', 'nft', "list set @_" or return '';
+  return join(' ', <$listing>) =~ /elements = (\{[^}]*\})/ ? $1 : '{ }';
+}
+
 sub add_rule {
   my ($chain, $text, $handle) = @_;
   push @{ $chain->{ $text =~ /comment "?$name/ ? 'ours' : 'rules' } }, { text => " $text ", handle => $handle, index => scalar @{ $chain->{rules} } };
@@ -88,6 +68,10 @@ sub add_rule {
 
 sub update {
   my ($chains, $delete, $insert) = @_;
+  if ($verb eq 'list-limited') {
+    list_limited($chains, $_, '') for grep { $_->{hook} eq 'input' } values %$chains;
+    return;
+  }
   if ($verb eq 'add') { find_places($chains, $_, $_->{hook}) for grep { $_->{hook} } values %$chains }
   while (my ($title, $chain) = each %$chains) {
     my ($place, @ours) = ($chain->{place}, @{ $chain->{ours} || [] });
@@ -124,7 +108,7 @@ for (`nft -ast list ruleset 2> /dev/null`) {
   }
   elsif (/^\t\}/ || !$chain) { undef $chain }
   elsif (/^\t\ttype filter hook (input|forward|output) .*policy (\w+)/) { @$chain{qw(hook drops)} = ($1, $2 eq 'drop') }
-  elsif (/^\t\t(\S.*) # handle (\d+)$/) { add_rule($chain, "$1", "$2") }
+  elsif (my ($text, $handle) = /^\t\t(\S.*) # handle (\d+)$/) { add_rule($chain, $text =~ s/dport \K@(\S+)/read_set($table, "$1")/er, $handle) }
 }
 for my $table (keys %tables) {
   my $rule = qq(ct mark & $mark == $mark accept comment "$name");

@@ -64,7 +64,7 @@ claim() {
     fail "This server belongs to the cluster $(cat $RECORD/cluster). Run \"sudo deis-server undo\" on it first"
   fi
   store_tool
-  [ -e $RECORD/cluster ] || { note_before; echo "$1" | save $RECORD/cluster; }
+  [ -e $RECORD/cluster ] || { note_before; touch $RECORD/opens-ports; echo "$1" | save $RECORD/cluster; }
   fit_mtu "$2"
   avoid_used_networks
   spare_ports

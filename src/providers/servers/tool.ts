@@ -10,6 +10,7 @@ import exemptions from './exemptions.sh';
 import { asRoot } from './facts';
 import firewall from './firewall.sh';
 import kept from './kept.sh';
+import marks from './marks.sh';
 import { privateTcp } from './rules';
 import server from './server.sh';
 import undo from './undo.sh';
@@ -46,7 +47,7 @@ export function renderTool(software: ServerSoftware): string {
     PRIVATE_UDP: list(software.ports.privateUdp),
   };
   const variables = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  return ['#!/bin/bash', ...variables, '', server, firewall, exemptions, kept, undo, 'main "$@"'].join('\n');
+  return ['#!/bin/bash', ...variables, '', server, firewall, marks, exemptions, kept, undo, 'main "$@"'].join('\n');
 }
 
 /** Runs the text on stdin, which need not be on the server and can read itself. */

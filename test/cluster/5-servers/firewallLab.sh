@@ -8,7 +8,7 @@ exec chroot root env PATH=/usr/sbin:/usr/bin bash -euc '
   near() { nsenter --net=/run/netns/near "$@"; }
   ip address add 10.0.0.1/24 dev eth1; near ip link set far up
   for host in 2 3 4; do near ip address add 10.0.0.$host/24 dev far; done
-  mkdir -p /var/lib/deis-server/before; touch /var/lib/deis-server/before/ip{,6}tables
+  mkdir -p /var/lib/deis-server/before; touch /var/lib/deis-server/{before/ip{,6}tables,opens-ports}
   perl -MIO::Socket::INET -e "my @all = map { IO::Socket::INET->new(LocalPort => \$_, Listen => 99) } 22, 80, 2222, 2377, 5432; fork or sleep 300" > /dev/null 2>&1
 
   # Without systemd, the tool complains that it cannot start its watch.

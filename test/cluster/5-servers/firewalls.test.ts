@@ -38,27 +38,39 @@ const FIREWALLS = {
   'legacy iptables': iptables('iptables-legacy'),
 };
 
-describe(
-  "The user's firewall lets in the cluster's traffic and nothing else, and is as before afterwards",
-  { concurrency: 3 },
-  () => {
-    for (const [name, setUp] of Object.entries(FIREWALLS)) {
-      it(name, async () => {
-        const script = `{ ${setUp}\n} > /dev/null; user_rules > /before
-        protect; user_rules > /once; protect; user_rules | diff /once - || true
-        find_open; unprotect; user_rules | diff /before - || true`;
-        const output = await run(
-          ...(['unshare', '--mount', '--net', '--pid', '--fork', '--kill-child', 'bash', '-euc', lab, 'bash'] as const),
-          ...[
-            mkdtempSync(path.join(stage.folder, 'firewall-')),
-            stage.firewallLayers,
-            renderTool(SERVER_SOFTWARE),
-            script,
-          ],
-        );
-        // Host 2 is a node and host 3 a visitor. A program of the user has port 2222.
-        assert.equal(output.trim(), '2:22 2:80 2:2377 3:22 3:80');
-      });
-    }
-  },
-);
+/** Host 4 is the office. */
+const NOT_PUBLIC = {
+  'ufw allows only the office': 'ufw allow from 10.0.0.4 to any port 80,443 proto tcp; ufw --force enable',
+  'nftables allows only the office, in a chain for a set of ports': nft(
+    'inet filter',
+    'input',
+    'policy drop; tcp dport @web jump office',
+    'set web { type inet_service; elements = { 80, 443 }; }\nchain office { ip saddr 10.0.0.4 accept; }',
+  ),
+  'the server joined with a plan that opened no port': `rm /var/lib/deis-server/opens-ports
+    iptables -A INPUT -s 10.0.0.4 -p tcp ! --dport 2000:6000 -m multiport ! --dports 22 -j ACCEPT; iptables -P INPUT DROP`,
+};
+
+/** Gives the connections that get through, and any rule that a second load or the removal leaves changed. */
+async function tryFirewall(setUp: string): Promise<string> {
+  const script = `{ ${setUp}\n} > /dev/null; user_rules > /before
+    protect; user_rules > /once; protect; user_rules | diff /once - || true
+    find_open; unprotect; user_rules | diff /before - || true`;
+  const alone = ['--mount', '--net', '--pid', '--fork', '--kill-child', 'bash', '-euc', lab, 'bash'];
+  const folder = mkdtempSync(path.join(stage.folder, 'firewall-'));
+  return (await run('unshare', ...alone, folder, stage.firewallLayers, renderTool(SERVER_SOFTWARE), script)).trim();
+}
+
+// Host 2 is a node and host 3 a visitor. A program of the user has port 2222.
+describe("The user's firewall", { concurrency: 3 }, () => {
+  for (const [name, setUp] of Object.entries(FIREWALLS)) {
+    it(`lets in the cluster's traffic and nothing else: ${name}`, async () => {
+      assert.equal(await tryFirewall(setUp), '2:22 2:80 2:2377 3:22 3:80');
+    });
+  }
+  for (const [name, setUp] of Object.entries(NOT_PUBLIC)) {
+    it(`keeps visitors out if ${name}`, async () => {
+      assert.equal(await tryFirewall(setUp), '2:80 2:2377 4:80');
+    });
+  }
+});

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -35,8 +36,13 @@ it("Certificates with Debian's uacme and pebble", { concurrency: true, timeout: 
   const rig = await startDigitalOcean();
   await secretsOf('certificates').store(tokenSecret('digitalocean'), rig.token);
   const operator = await openOperator('certificates', rig.apiUrl);
-  t.after(() => operator.dispose());
-  t.after(() => rig.close());
+  t.after(async () => {
+    operator.dispose();
+    // If a node loses power before it has closed an SSH connection, that keeps the test's process alive.
+    const open = () => execFileSync('ss', ['-Htn', 'dport', '=', ':22']).toString();
+    await eventually(() => Promise.resolve(assert.equal(open(), '')), 5_000).catch(() => undefined);
+    await rig.close();
+  });
   const pebble = await startPebble(LIFE_SECONDS);
   t.after(() => pebble.close());
   let unluckyOrders = 5;

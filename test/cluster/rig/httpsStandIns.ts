@@ -31,6 +31,7 @@ function forward(
     path,
     headers,
     agent: false,
+    signal: AbortSignal.timeout(20_000),
     rejectUnauthorized: false,
     ...to,
   });

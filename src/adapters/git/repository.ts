@@ -26,15 +26,21 @@ export async function checkVersion(run: GitRun): Promise<void> {
   }
 }
 
-/** Undefined if the folder is in no repository, or its repository ignores all of it, as it may `dist`. */
-export async function readGitFolder(run: GitRun): Promise<GitFolder | undefined> {
+/** The folder's place in its repository. Undefined if it is in none. */
+export async function readPrefix(run: GitRun): Promise<string | undefined> {
   const found = await runGit(['rev-parse', '--show-prefix'], { ...run, environment: { LC_ALL: 'C' } });
   if (found.exitCode !== 0) {
     // Also said of a repository that belongs to another user: git then names the setting to change.
     if (/not a git repository/i.test(found.stderr)) return undefined;
     throw gitFailed(found);
   }
-  const prefix = found.stdout.replace(/\r?\n$/, '');
+  return found.stdout.replace(/\r?\n$/, '');
+}
+
+/** Undefined if the folder is in no repository, or its repository ignores all of it, as it may `dist`. */
+export async function readGitFolder(run: GitRun): Promise<GitFolder | undefined> {
+  const prefix = await readPrefix(run);
+  if (prefix === undefined) return undefined;
   const hasCommits = (await runGit(['rev-parse', '--verify', '--quiet', `HEAD:${prefix}`], run)).exitCode === 0;
   if (!hasCommits && prefix !== '' && (await listFiles(run)).length === 0) return undefined;
   return { prefix, hasCommits, isWhole: hasCommits && prefix === '' && !(await lacksHistory(run)) };

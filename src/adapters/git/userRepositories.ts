@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { invalidInput } from '../../core/model/errors';
 import type { Repository, UserRepositories } from '../../core/ports/userTools';
-import { checkVersion, readGitFolder, runGitOrThrow } from './repository';
+import { checkVersion, readPrefix, runGitOrThrow } from './repository';
 import { runGit, type GitRun } from './runGit';
 
 /** `findProgram` resolves with the path of git, or with its name if it is on the PATH. */
@@ -25,9 +25,9 @@ async function read(run: GitRun): Promise<Repository> {
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
     throw invalidInput(`${folder} is not a folder. Choose the folder of the app.`);
   await checkVersion(run);
-  const found = await readGitFolder(run);
-  if (found === undefined) throw invalidInput(`${folder} is not a git repository. Run git init there, and commit.`);
-  if (found.prefix !== '')
+  const prefix = await readPrefix(run);
+  if (prefix === undefined) throw invalidInput(`${folder} is not a git repository. Run git init there, and commit.`);
+  if (prefix !== '')
     throw invalidInput(
       `${folder} is only a part of a repository, and git push sends all of it. Choose the repository's top, or use Deploy App.`,
     );

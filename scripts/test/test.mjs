@@ -53,13 +53,13 @@ const NEED_BUILD = [
   'kernel',
 ];
 /**
- * The parts of a group run side by side, because each waits for much of its time. They start in this order: the longest first, and at
- * the end the checks, which fill the time until the last test has ended.
+ * The parts of a group run side by side, because each waits for much of its time. The longest starts first. The checks run while
+ * `cluster` builds the images of its machines, which takes only one core.
  */
 const GROUPS = [
   ['unit'],
-  ['cluster'],
-  ['ui', 'integration', 'base', 'practice', 'host', 'lint', 'faults', 'format', 'types'],
+  ['cluster', 'lint', 'types', 'format'],
+  ['ui', 'integration', 'base', 'practice', 'host', 'faults'],
   ['clients'],
   ['cluster-faults'],
   ['kernel'],

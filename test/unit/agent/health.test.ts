@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isUnderstood, parseState, withLastReadable } from '../../../src/agent/cluster/records';
+import { describeChecks } from '../../../src/agent/health/checkOutput';
 import { nextRestartSeconds } from '../../../src/agent/health/crashLoop';
 import { HealthWatch } from '../../../src/agent/health/healthWatch';
 import { Incidents } from '../../../src/agent/cluster/incidents';
@@ -86,4 +87,10 @@ describe('A record that the agent cannot read', () => {
       assert.deepEqual([state.unreadable, isUnderstood(state), isUnderstood(last)], [['deis.app.shop'], false, true]);
       assert.equal(withLastReadable(state, last).apps[0]?.name, 'shop');
     });
+});
+
+it('A check that was killed with its container does not hide the check that failed', () => {
+  const killed = { ExitCode: 137, Output: '' };
+  assert.deepEqual(describeChecks([{ ExitCode: 1, Output: 'no answer\n' }, killed]), ['no answer']);
+  assert.deepEqual(describeChecks([killed, killed]), ['The check ended with exit code 137.']);
 });

@@ -30,6 +30,7 @@ import { setToken } from './ui/commands/setToken';
 import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/commands/units';
 import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
+import { deployApp, deployAppTo } from './ui/deploy/deploy';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
 import { addGitRemote } from './ui/git/addGitRemote';
@@ -41,7 +42,7 @@ import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
 import { updateNodes } from './ui/commands/updateNodes';
-import { giveAddressToken, withdrawAddressToken } from './ui/commands/addressToken';
+import { giveReservedIpToken, withdrawReservedIpToken } from './ui/commands/reservedIpToken';
 
 export { dashboardPanels, quorumPanels };
 
@@ -61,8 +62,8 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.node.remove': removeNode,
   'deis.cluster.addNode': addNode,
   'deis.cluster.updateNodes': updateNodes,
-  'deis.reservedIp.giveToken': giveAddressToken,
-  'deis.reservedIp.withdrawToken': withdrawAddressToken,
+  'deis.reservedIp.giveToken': giveReservedIpToken,
+  'deis.reservedIp.withdrawToken': withdrawReservedIpToken,
   'deis.node.openTerminal': openTerminal,
   'deis.node.copyAddress': copyAddress,
   'deis.node.copyId': copyDropletId,
@@ -94,6 +95,8 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.admin.addUser': addUser,
   'deis.admin.changeRegistration': changeRegistration,
   'deis.admin.openPorts': openPorts,
+  'deis.app.deploy': deployApp,
+  'deis.app.deployTo': deployAppTo,
   ...appCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
 import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
-import { showDeployTo } from './ui/apps/lastDeploys';
+import { showDeployTo } from './ui/deploy/lastDeploys';
 import type { Services } from './ui/calls/services';
 import { showError, showInfo } from './ui/dialogs';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';

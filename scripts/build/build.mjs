@@ -203,7 +203,7 @@ export function buildAgent() {
   return bundle({
     ...common,
     minify: true,
-    entryPoints: ['src/agent/service/main.ts'],
+    entryPoints: ['src/agent/daemon/main.ts'],
     outfile: 'dist/agent.cjs',
     format: 'cjs',
   });

@@ -1,10 +1,7 @@
-import type { Clock } from '../core/ports/clock';
+import type { Clock } from '../core/ports/host';
 import type { Cloud } from '../core/ports/cloud';
-import type { Dialer } from '../core/ports/dialer';
-import type { DiscoveryApi } from '../core/ports/discovery';
-import type { FaultApi } from '../core/ports/faults';
-import type { OutsideApi } from '../core/ports/outside';
-import type { Provider } from '../core/ports/provider';
+import type { Dialer } from '../core/ports/nodeConnection';
+import type { DiscoveryApi, FaultApi, OutsideApi, Provider } from '../core/ports/provider';
 import { createNameApi } from './dns/nameApi';
 import { createNodeGateway } from './ssh/gateway';
 import type { SshLogins } from './ssh/login/serverLogins';

@@ -1,44 +1,44 @@
-import { createAccess } from './access/access';
-import { UnknownClusters } from './access/unknownClusters';
+import { createAccess } from './lifecycle/access/access';
+import { UnknownClusters } from './lifecycle/access/unknownClusters';
 import { ClusterError } from './model/errors';
-import { AddressKeeper } from './cluster/addressKeeper';
-import { ClusterStore } from './cluster/clusterStore';
-import { createAdminOperations } from './manage/adminOperations';
+import { ReservedIpKeeper } from './reservedIp/reservedIpKeeper';
+import { ClusterStore } from './jobs/clusterStore';
+import { createAdminOperations } from './platformAdmin/adminOperations';
 import { createAppOperations } from './apps/appOperations';
 import { createDeployOperations } from './apps/deployOperations';
 import { createDnsOperations } from './dns/dnsOperations';
-import { createDrillOperations } from './drill/drillOperations';
-import { createGitOperations } from './git/gitOperations';
-import { createHistoryOperations } from './history/historyOperations';
-import { Jobs } from './cluster/jobs';
-import { createLessonOperations, withDeployStep, withDrillStep } from './lesson/lessonOperations';
-import { createMemberOperations } from './members/memberOperations';
-import { createRecoveryOperations } from './members/recoverQuorum';
+import { createDrillOperations } from './faultTolerance/drill/drillOperations';
+import { createGitOperations } from './apps/git/gitOperations';
+import { createHistoryOperations } from './faultTolerance/history/historyOperations';
+import { Jobs } from './jobs/jobs';
+import { createLessonOperations, withDeployStep, withDrillStep } from './faultTolerance/lesson/lessonOperations';
+import { createMemberOperations } from './maintenance/memberOperations';
+import { createRecoveryOperations } from './maintenance/recoverQuorum';
 import type { ClusterSnapshot } from './model/snapshot';
 import type { Operator } from './operator';
-import type { OperatorDeps, OperatorParts } from './cluster/operatorParts';
-import { createPlatformConfigOperations } from './manage/platformConfig';
-import { Operations } from './plan/operations';
-import { createQuorumOperations } from './quorum/quorumOperations';
-import { createRepairOperations } from './repair/repairOperations';
+import type { OperatorDeps, OperatorParts } from './jobs/operatorParts';
+import { createPlatformConfigOperations } from './platformAdmin/platformConfig';
+import { RunningOperations } from './plan/runningOperations';
+import { createQuorumOperations } from './faultTolerance/quorum/quorumOperations';
+import { createRepairOperations } from './maintenance/repairOperations';
 import { tokenSecret } from './model/secretKeys';
-import { createServerOperations } from './servers/serverOperations';
-import { createSpeedOperations } from './practice/speedOperations';
-import { FaultWatch } from './practice/faultWatch';
-import { createUnitOperations } from './manage/unitOperations';
+import { createServerOperations } from './provision/ownServers/serverOperations';
+import { createSpeedOperations } from './faultTolerance/practice/speedOperations';
+import { FaultWatch } from './faultTolerance/practice/faultWatch';
+import { createUnitOperations } from './platformAdmin/unitOperations';
 import { realTime } from './watch/pollInterval';
-import { createClusterOperations } from './cluster/clusterOperations';
-import { createNodeOperations } from './cluster/nodeOperations';
-import { createAccountOperations } from './access/accountOperations';
-import { createFaultOperations, withFaults } from './practice/faultOperations';
-import { createInstallationOperations } from './manage/installationOperations';
+import { createClusterOperations } from './lifecycle/clusterOperations';
+import { createNodeOperations } from './maintenance/nodeOperations';
+import { createAccountOperations } from './lifecycle/access/accountOperations';
+import { createFaultOperations, withFaults } from './faultTolerance/practice/faultOperations';
+import { createInstallationOperations } from './platformAdmin/installationOperations';
 import { Listeners } from './watch/listeners';
-import { createUpdateOperations } from './members/updateOperations';
-import { createAddressTokenOperations } from './cluster/addressToken';
+import { createUpdateOperations } from './maintenance/updateOperations';
+import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
-  const operations = new Operations(
+  const operations = new RunningOperations(
     (id) => clusterStore.lockFileOf(id),
     (id) => clusterStore.touch(id),
   );
@@ -78,7 +78,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   };
   const areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
-  const keeper = new AddressKeeper(parts);
+  const keeper = new ReservedIpKeeper(parts);
   const watched = [faults, unknown, areas.admin, areas.apps, areas.git, areas.dns, areas.drills, areas.history];
 
   return {
@@ -125,7 +125,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     servers: createServerOperations(parts.deps, parts.clusterStore),
     recovery,
     updates: createUpdateOperations(parts),
-    addressToken: createAddressTokenOperations(parts),
+    reservedIpToken: createReservedIpTokenOperations(parts),
     repairs: createRepairOperations(parts),
 
     apps,

@@ -1,30 +1,30 @@
-import type { AccessOperations } from './access/access';
-import type { AdminOperations } from './manage/adminOperations';
+import type { AccessOperations } from './lifecycle/access/access';
+import type { AdminOperations } from './platformAdmin/adminOperations';
 import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './apps/deployOperations';
 import type { DnsOperations } from './dns/dnsOperations';
-import type { DrillOperations } from './drill/drillOperations';
-import type { GitOperations } from './git/gitOperations';
-import type { HistoryOperations } from './history/historyOperations';
-import type { LessonOperations } from './lesson/lessonOperations';
+import type { DrillOperations } from './faultTolerance/drill/drillOperations';
+import type { GitOperations } from './apps/git/gitOperations';
+import type { HistoryOperations } from './faultTolerance/history/historyOperations';
+import type { LessonOperations } from './faultTolerance/lesson/lessonOperations';
 import type { ClusterSnapshot } from './model/snapshot';
-import type { MemberOperations } from './members/memberOperations';
-import type { PlatformConfigOperations } from './manage/platformConfig';
-import type { QuorumOperations } from './quorum/quorumOperations';
-import type { RecoveryOperations } from './members/recoverQuorum';
-import type { Disposable } from './ports/disposable';
-import type { RepairOperations } from './repair/repairOperations';
-import type { ServerOperations } from './servers/serverOperations';
-import type { SpeedOperations } from './practice/speedOperations';
-import type { UnitOperations } from './manage/unitOperations';
+import type { MemberOperations } from './maintenance/memberOperations';
+import type { PlatformConfigOperations } from './platformAdmin/platformConfig';
+import type { QuorumOperations } from './faultTolerance/quorum/quorumOperations';
+import type { RecoveryOperations } from './maintenance/recoverQuorum';
+import type { Disposable } from './ports/host';
+import type { RepairOperations } from './maintenance/repairOperations';
+import type { ServerOperations } from './provision/ownServers/serverOperations';
+import type { SpeedOperations } from './faultTolerance/practice/speedOperations';
+import type { UnitOperations } from './platformAdmin/unitOperations';
 import type { EngineOptions } from './ports/engine';
-import type { ClusterOperations } from './cluster/clusterOperations';
-import type { NodeOperations } from './cluster/nodeOperations';
-import type { AccountOperations } from './access/accountOperations';
-import type { FaultOperations } from './practice/faultOperations';
-import type { InstallationOperations } from './manage/installationOperations';
-import type { UpdateOperations } from './members/updateOperations';
-import type { AddressTokenOperations } from './cluster/addressToken';
+import type { ClusterOperations } from './lifecycle/clusterOperations';
+import type { NodeOperations } from './maintenance/nodeOperations';
+import type { AccountOperations } from './lifecycle/access/accountOperations';
+import type { FaultOperations } from './faultTolerance/practice/faultOperations';
+import type { InstallationOperations } from './platformAdmin/installationOperations';
+import type { UpdateOperations } from './maintenance/updateOperations';
+import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -54,7 +54,7 @@ export interface Operator extends Disposable {
   /** Update Nodes. */
   readonly updates: UpdateOperations;
   /** Give and Withdraw Reserved IP Token. */
-  readonly addressToken: AddressTokenOperations;
+  readonly reservedIpToken: ReservedIpTokenOperations;
   /** Repair Cluster. */
   readonly repairs: RepairOperations;
 

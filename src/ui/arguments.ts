@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { invalidInput } from '../core/model/errors';
-import { joinNames } from '../core/model/joinNames';
+import { joinNames } from '../core/model/format';
 
 /**
  * The argument object of a command that a program calls. Invalid arguments throw immediately; the user is never asked.

@@ -16,7 +16,7 @@ export const canHaveHttps = (cluster: ClusterSnapshot): boolean =>
 
 export const hasAppSettings = ({ software }: ClusterSnapshot): boolean => software.hasAppSettings === true;
 
-export const takesAddressToken = ({ software, reservedIp }: ClusterSnapshot): boolean =>
+export const takesReservedIpToken = ({ software, reservedIp }: ClusterSnapshot): boolean =>
   software.hasAddressMover === true && reservedIp !== undefined;
 
 export interface KnownCluster {
@@ -46,7 +46,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   power: ({ cluster }) => canPowerOn(cluster),
   public: ({ cluster }) => isPublic(cluster),
   updates: ({ cluster }) => cluster.software.hasUpdates === true,
-  addressMover: ({ cluster }) => takesAddressToken(cluster),
+  reservedIpMover: ({ cluster }) => takesReservedIpToken(cluster),
   appSettings: ({ cluster }) => hasAppSettings(cluster),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),

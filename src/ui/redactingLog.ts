@@ -1,5 +1,5 @@
 import type { Redactor } from '../core/model/redact';
-import type { Log } from '../core/ports/log';
+import type { Log } from '../core/ports/host';
 
 /** Wraps a log. Secrets are removed from messages and from all causes of an error. */
 export function redactingLog(log: Log, redactor: Redactor): Log {

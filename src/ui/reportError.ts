@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { ClusterError, isCancelled, type Remedy } from '../core/model/errors';
-import type { Log } from '../core/ports/log';
+import type { Log } from '../core/ports/host';
 import { showError } from './dialogs';
 import type { Target } from './target';
 

@@ -1,9 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import type { NodeAccess } from '../core/cluster/nodeOperations';
+import type { NodeAccess } from '../core/maintenance/nodeOperations';
 import { hasCode, invalidInput } from '../core/model/errors';
-import { SSH_PORT } from '../core/model/portNumbers';
+import { SSH_PORT } from '../core/model/network';
 
 const PLAIN = /^[\w./:@%+=-]+$/;
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { AppSettings } from '../core/model/appSettings';
 import { ClusterError, invalidInput } from '../core/model/errors';
-import { joinNames } from '../core/model/joinNames';
+import { joinNames } from '../core/model/format';
 import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import { choose, showInfo } from './dialogs';

@@ -1,6 +1,6 @@
 import { isBilled, isOnServers, type ProviderName } from '../core/model/cluster';
 import { formatPrice } from '../core/model/cost';
-import { joinNames, MAX_NAMES } from '../core/model/joinNames';
+import { joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';
 import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
 

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { createProviders } from '../../src/providers/providers';
 import { baseOf } from '../../src/platforms/deis/bases/base';
-import { runCommand } from '../../src/core/nodes/command';
-import { generateHostKey } from '../../src/core/keys/hostKey';
-import { onAllNodes } from '../../src/core/nodes/nodes';
-import { describeKey, generatePrivateKey } from '../../src/core/keys/privateKey';
+import { runCommand } from '../../src/core/ssh/command';
+import { generateHostKey } from '../../src/core/ssh/keys/hostKey';
+import { onAllNodes } from '../../src/core/ssh/nodes';
+import { describeKey, generatePrivateKey } from '../../src/core/ssh/keys/privateKey';
 import { newJournal } from '../../src/core/model/journal';
 import { JournalFile } from '../../src/core/plan/journalFile';
 import { runPlan } from '../../src/core/plan/runPlan';

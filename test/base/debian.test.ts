@@ -5,7 +5,7 @@ import { configureStep } from '../../src/platforms/deis/setup/configureStep';
 import { deisctlStep } from '../../src/platforms/deis/setup/deisctlStep';
 import { etcdStep } from '../../src/platforms/deis/setup/etcdStep';
 import { fleetStep } from '../../src/platforms/deis/setup/fleetStep';
-import { hostKeyStep } from '../../src/core/machines/hostKeyStep';
+import { hostKeyStep } from '../../src/core/provision/hostKeyStep';
 import { Cluster } from './cluster';
 import { deployTests } from './deploys';
 

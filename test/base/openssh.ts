@@ -11,8 +11,8 @@ import type {
   HttpReply,
   NodeConnection,
   NodeEndpoint,
+  NodeGateway,
 } from '../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../src/core/ports/nodeGateway';
 import { stage } from './stage';
 
 /** ssh's own exit code for everything that is not the command's. */

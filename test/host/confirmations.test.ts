@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import type { RecoveryForecast } from '../../src/core/members/recoverQuorum';
+import type { RecoveryForecast } from '../../src/core/maintenance/recoverQuorum';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';

@@ -5,9 +5,9 @@ import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/sna
 import type { Operator } from '../../src/core/operator';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';
-import { deployApp } from '../../src/ui/apps/deploy';
-import { settlePort } from '../../src/ui/apps/deployPort';
-import { planDeploy, type DeployPlan } from '../../src/ui/apps/planDeploy';
+import { deployApp } from '../../src/ui/deploy/deploy';
+import { settlePort } from '../../src/ui/deploy/deployPort';
+import { planDeploy, type DeployPlan } from '../../src/ui/deploy/planDeploy';
 import { Target } from '../../src/ui/target';
 import { activate, call, rejection } from './deis';
 import { answerBoxes, choosing } from './window';

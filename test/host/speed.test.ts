@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { Speed } from '../../src/core/ports/speed';
+import type { Speed } from '../../src/core/ports/provider';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { changeSpeed } from '../../src/ui/practice/changeSpeed';
 import { followSpeedSetting } from '../../src/ui/practice/speedSetting';
 import { Target } from '../../src/ui/target';
-import { speedRow } from '../../src/ui/tree/speedRow';
+import { speedRow } from '../../src/ui/tree/clusterRow';
 import { DEIS } from '../software';
 
 const cluster = (provider: ClusterSnapshot['provider']): ClusterSnapshot => ({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
-import { giveAddressToken } from '../../src/ui/commands/addressToken';
+import { giveReservedIpToken } from '../../src/ui/commands/reservedIpToken';
 import { createTokenBox } from '../../src/ui/commands/tokenBox';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall, Target } from '../../src/ui/target';
@@ -38,7 +38,7 @@ describe('The prompts for a token', () => {
       ...{ software: { ...DEIS, hasAddressMover: true }, reservedIp: { address: '192.0.2.1' } },
     };
     const core = {
-      addressToken: { give: (_id: string, token: string) => Promise.resolve(given.push(token)) },
+      reservedIpToken: { give: (_id: string, token: string) => Promise.resolve(given.push(token)) },
       snapshots: () => [cluster],
       onDidChange: () => ({ dispose: () => undefined }),
     };
@@ -48,7 +48,7 @@ describe('The prompts for a token', () => {
     );
     const boxes = answerBoxes('Enter Token', '', TOKEN);
     try {
-      await giveAddressToken({ operator } as unknown as Services, readCall(new Target(cluster.id)));
+      await giveReservedIpToken({ operator } as unknown as Services, readCall(new Target(cluster.id)));
     } finally {
       boxes.restore();
     }

@@ -4,7 +4,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapsho
 import { Target } from '../../src/ui/target';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import { faultsRow } from '../../src/ui/tree/faultRows';
-import { failuresOf } from '../../src/ui/tree/failures';
+import { failuresOf } from '../../src/ui/tree/clusterTree';
 import type { Row } from '../../src/ui/tree/row';
 import { DEIS } from '../software';
 

@@ -7,7 +7,7 @@ import { aloneAsync } from '../../scripts/shared/lock.mjs';
 import type { EngineSettings } from '../../src/core/ports/engine';
 import type { ClusterSpec } from '../../src/core/model/cluster';
 import type { Operator } from '../../src/core/operator';
-import type { SecretStore } from '../../src/core/ports/secrets';
+import type { SecretStore } from '../../src/core/ports/host';
 import { PRACTICE_SPEC } from '../samples';
 import { Computer, context } from './core/window';
 

@@ -1,8 +1,8 @@
 import { ClusterError } from '../../core/model/errors';
-import { requestStatus } from '../../core/nodes/readStatus';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
-import type { NameApi } from '../../core/ports/names';
+import { requestStatus } from '../../core/ssh/readStatus';
+import type { Clock } from '../../core/ports/host';
+import type { Dialer } from '../../core/ports/nodeConnection';
+import type { NameApi } from '../../core/ports/provider';
 import { unlessAborted } from '../net/abort';
 
 /** Both in provider milliseconds. */

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { GitPush } from '../../core/ports/deployTools';
+import type { GitPush } from '../../core/ports/tools';
 
 /** The name of the server in git's address and in ssh's configuration. */
 export const HOST_ALIAS = 'deis-builder';

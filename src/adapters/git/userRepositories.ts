@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { invalidInput } from '../../core/model/errors';
-import type { Repository, UserRepositories } from '../../core/ports/userTools';
+import type { Repository, UserRepositories } from '../../core/ports/tools';
 import { checkVersion, readPrefix, runGitOrThrow } from './repository';
 import { runGit, type GitRun } from './runGit';
 

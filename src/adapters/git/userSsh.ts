@@ -3,15 +3,14 @@ import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import { generateHostKey } from '../../core/keys/hostKey';
+import { generateHostKey } from '../../core/ssh/keys/hostKey';
 import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
-import type { OwnKey, UserSsh } from '../../core/ports/userTools';
+import type { OwnKey, UserSsh } from '../../core/ports/tools';
 import { HostSettings } from '../ssh/config/hostSettings';
 import { readConfig } from '../ssh/config/readConfig';
 import { currentUser, expandPath } from '../ssh/config/sshUser';
-import { findGitHome } from './findGitHome';
 
 /** The files that ssh tries by itself, the best first. */
 const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa', 'id_ed25519_sk', 'id_ecdsa_sk'].map((name) => `${name}.pub`);
@@ -125,4 +124,11 @@ async function addKnownHosts(lines: readonly string[]): Promise<void> {
   } catch (error) {
     throw invalidInput(`Can't add the cluster's host key to ${file}: ${messageOf(error)}. Check its permissions.`);
   }
+}
+
+/** The home folder of the ssh that git runs. Git for Windows prefers HOME, and then the home drive of a domain, to the profile. */
+export function findGitHome(env = process.env, platform = process.platform): string {
+  if (platform !== 'win32') return os.homedir();
+  const { HOME = '', HOMEDRIVE = '', HOMEPATH = '' } = env;
+  return [HOME, HOMEDRIVE + HOMEPATH].find((home) => existsSync(home) && !/system32$/i.test(home)) ?? os.homedir();
 }

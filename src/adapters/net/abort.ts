@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Disposable } from '../../core/ports/disposable';
+import type { Disposable } from '../../core/ports/host';
 
 /** The reason of a signal, always as an Error. */
 export function abortReason(signal: AbortSignal | undefined): Error {

@@ -1,4 +1,4 @@
-import type { Clock, Deadline } from '../../core/ports/clock';
+import type { Clock, Deadline } from '../../core/ports/host';
 import { abortReason, allowManyListeners } from './abort';
 
 /** setTimeout fires at once for longer times. */

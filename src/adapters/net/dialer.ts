@@ -1,11 +1,9 @@
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
-import { ClusterError } from '../../core/model/errors';
-import { isRefused } from '../../core/model/isRefused';
-import { SSH_PORT } from '../../core/model/portNumbers';
-import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
+import { ClusterError, isRefused } from '../../core/model/errors';
+import { PRIVATE_NETWORKS, SSH_PORT } from '../../core/model/network';
+import type { Clock } from '../../core/ports/host';
+import type { Dialer } from '../../core/ports/nodeConnection';
 import { abortReason } from './abort';
 import { inNetworks } from './inNetworks';
 

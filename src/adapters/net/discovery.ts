@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
 import { parseJson } from '../../core/parse/reply';
-import type { DiscoveryApi } from '../../core/ports/discovery';
+import type { DiscoveryApi } from '../../core/ports/provider';
 import { createClock } from './clock';
 import { readText } from './readText';
 import { isPrivate, serviceOrigin } from './serviceUrl';

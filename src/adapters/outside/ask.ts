@@ -1,5 +1,5 @@
 import { messageOf } from '../../core/model/errors';
-import type { Finding } from '../../core/ports/outside';
+import type { Finding } from '../../core/ports/provider';
 
 /** Sends a request to an Internet address: directly, through a mirror or through a practice cloud. */
 export type Ask = (url: string, init: RequestInit) => Promise<Response>;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { Finding } from '../../core/ports/outside';
+import type { Finding } from '../../core/ports/provider';
 import { describeStatus, findingOf, type Ask } from './ask';
 import { readText } from '../net/readText';
 

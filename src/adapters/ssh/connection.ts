@@ -1,7 +1,6 @@
 import type { Client, ShellOptions } from 'ssh2';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import type { Clock } from '../../core/ports/clock';
-import type { Disposable } from '../../core/ports/disposable';
+import type { Clock, Disposable } from '../../core/ports/host';
 import type {
   ExecOptions,
   ExecResult,

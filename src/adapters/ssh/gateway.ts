@@ -1,10 +1,7 @@
-import { SSH_PORT } from '../../core/model/portNumbers';
+import { SSH_PORT } from '../../core/model/network';
 import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
-import type { Disposable } from '../../core/ports/disposable';
-import type { NodeConnection, NodeEndpoint } from '../../core/ports/nodeConnection';
-import type { NodeGateway } from '../../core/ports/nodeGateway';
+import type { Clock, Disposable } from '../../core/ports/host';
+import type { Dialer, NodeConnection, NodeEndpoint, NodeGateway } from '../../core/ports/nodeConnection';
 import { unlessAborted } from '../net/abort';
 import { Connection, lease } from './connection';
 import { openTransport } from './transport';

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { Client, type Algorithms, type AuthHandlerMiddleware, type ClientErrorExtensions } from 'ssh2';
 import { ClusterError } from '../../core/model/errors';
-import type { Clock } from '../../core/ports/clock';
+import type { Clock } from '../../core/ports/host';
 import type { NodeEndpoint } from '../../core/ports/nodeConnection';
 import { realTime, waitForAnswer } from '../../core/watch/pollInterval';
 import { abortReason } from '../net/abort';

@@ -1,5 +1,5 @@
 import { mayReachBuild } from '../../core/model/buildValues';
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import type { Agent } from './agent';
 import { readRelease, settingsOf, type AppRecord } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';

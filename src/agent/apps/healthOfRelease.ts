@@ -1,5 +1,5 @@
 /** What the cluster adds to the health check of a release, or takes from it. */
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { settingsOf, type AppRecord, type ReleaseData, type State } from '../cluster/records';
 import { findOlderAgents } from '../cluster/versions';
 import type { Job } from '../job';

@@ -1,5 +1,5 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import type { AppRecord, Build, ReleaseData, ReleaseEntry } from '../cluster/records';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';

@@ -1,4 +1,4 @@
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { readState, settingsOf, storeTrustedProxies } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';

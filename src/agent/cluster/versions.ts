@@ -1,5 +1,5 @@
 /** Old and new agents run side by side, and any node may become the leader. So a feature is used only when every node knows it. */
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { VERSION } from '../protocol';
 import { oldAgentsMessage } from '../rules';

@@ -1,4 +1,4 @@
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import type { Peers } from '../cluster/peers';
 import { readState, type State } from '../cluster/records';
 import { AgentError } from '../errors';

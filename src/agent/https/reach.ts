@@ -6,7 +6,7 @@ import { get as getSecure } from 'node:https';
 import { isIPv6 } from 'node:net';
 import * as v from 'valibot';
 import { inNetworks } from '../../adapters/net/inNetworks';
-import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
+import { PRIVATE_NETWORKS } from '../../core/model/network';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../httpsProtocol';
 import { CHALLENGE_PATH } from '../routing/haproxyConfig';

@@ -5,7 +5,7 @@ import { findUses, namesOf, secretsOf } from '../../core/apps/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/apps/dockerfile';
 import { resolvePublicValues } from '../../core/apps/publicValues';
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../rules';
 

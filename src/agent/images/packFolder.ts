@@ -3,8 +3,8 @@ import { findProblem, parseDockerfile, type Instruction } from '../../core/apps/
 import { readPorts } from '../../core/apps/exposedPorts';
 import { readPublicValues } from '../../core/apps/publicValues';
 import { findStickyLibrary } from '../../core/apps/stickyLibraries';
-import { joinNames } from '../../core/model/joinNames';
-import type { FolderReader, PackedFolder } from '../../core/ports/deployTools';
+import { joinNames } from '../../core/model/format';
+import type { FolderReader, PackedFolder } from '../../core/ports/tools';
 import { LIMITS } from '../rules';
 
 export interface PreparedFolder {

@@ -1,4 +1,4 @@
-import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
+import { PRIVATE_NETWORKS } from '../../core/model/network';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { raiseConnectionLimit } from '../limits/connections';

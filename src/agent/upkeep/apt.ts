@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { NODE_PACKAGES } from '../packages';
 import { runProgram } from '../system/program';
 

@@ -1,5 +1,5 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../protocol';
 import { LIMITS } from '../rules';

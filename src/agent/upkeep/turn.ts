@@ -1,5 +1,5 @@
 /** The turn to go down, which one node of the cluster has at a time. */
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import { quorumSize } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';

@@ -3,8 +3,8 @@ import { addressOfHost } from '../model/certificates';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
 import { LOCAL_DOMAIN } from '../model/names';
-import { HTTP_PORT } from '../model/portNumbers';
-import type { OperatorParts } from '../cluster/operatorParts';
+import { HTTP_PORT } from '../model/network';
+import type { OperatorParts } from '../jobs/operatorParts';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 

@@ -1,19 +1,18 @@
 import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
 import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
 import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/appSettings';
-import { required } from '../manage/required';
+import { required } from '../jobs/required';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
-import type { OperatorParts } from '../cluster/operatorParts';
-import { joinNames } from '../model/joinNames';
-import type { Disposable } from '../ports/disposable';
-import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/platformApps';
+import type { OperatorParts } from '../jobs/operatorParts';
+import { joinNames } from '../model/format';
+import type { Disposable } from '../ports/host';
+import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/apps';
 import { unverified, type Run } from '../ports/step';
 import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
 import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
-import { compareConfig, type ConfigComparison } from './compareConfig';
 
 /** The platform has answered, so that no other cause needs to be looked for. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -233,4 +232,22 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       watch.dispose();
     },
   };
+}
+
+/** What new values would do to an app's configuration. Names only: the values may be secrets. */
+export interface ConfigComparison {
+  readonly added: readonly string[];
+  readonly changed: readonly string[];
+  /** They have the same value already, or get no new one. */
+  readonly kept: readonly string[];
+}
+
+type Config = Readonly<Record<string, string>>;
+
+export function compareConfig(config: Config, values: Config): ConfigComparison {
+  const names = Object.keys(values).sort();
+  const added = names.filter((name) => !Object.hasOwn(config, name));
+  const changed = names.filter((name) => Object.hasOwn(config, name) && config[name] !== values[name]);
+  const kept = Object.keys(config).filter((name) => !changed.includes(name));
+  return { added, changed, kept: kept.sort() };
 }

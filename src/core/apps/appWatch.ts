@@ -1,7 +1,7 @@
 import { hasPlatform, isAppUnit, parseProcessUnit, type App, type AppDetails, type ClusterApps } from '../model/apps';
 import { ClusterError, isCancelled } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Log } from '../ports/log';
+import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
 import { localPortOf } from './appAddresses';

@@ -2,8 +2,8 @@
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { invalidInput } from '../model/errors';
-import type { DeploySource } from '../ports/deployer';
-import type { FolderReader } from '../ports/deployTools';
+import type { DeploySource } from '../ports/apps';
+import type { FolderReader } from '../ports/tools';
 import { flagValue, listOf, mountOf, parseDockerfile, unquoted, wordsOf, type Instruction } from './dockerfile';
 
 export interface NeededContext {

@@ -1,13 +1,13 @@
 import { refuse, type AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
-import type { OperatorParts } from '../cluster/operatorParts';
-import { readDomain } from '../nodes/readDomain';
+import type { OperatorParts } from '../jobs/operatorParts';
+import { readDomain } from '../ssh/readDomain';
 import type { PlatformRun } from '../ports/platform';
 import { untilDestroyed } from '../plan/untilDestroyed';
-import type { DeployContext, DeploySource, Released } from '../ports/deployer';
-import type { FolderReader, GitState } from '../ports/deployTools';
+import type { DeployContext, DeploySource, Released } from '../ports/apps';
+import type { FolderReader, GitState } from '../ports/tools';
 import { localAddressOf, publicAddressOf } from './appAddresses';
-import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
+import { draftDockerfiles, explainNoDraft, type NewFiles } from './templates/draftDockerfiles';
 import { findContext, fromContext, type NeededContext } from './buildContext';
 import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';

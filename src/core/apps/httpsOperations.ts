@@ -1,11 +1,11 @@
-import type { OperatorParts } from '../cluster/operatorParts';
-import { isPortOpen } from '../machines/isPortOpen';
-import { required } from '../manage/required';
+import type { OperatorParts } from '../jobs/operatorParts';
+import { isPortOpen } from '../provision/isPortOpen';
+import { required } from '../jobs/required';
 import { refuse } from '../model/appRules';
 import { isOnServers, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import { HTTPS_PORT } from '../model/portNumbers';
-import type { Authority, Https } from '../ports/https';
+import { HTTPS_PORT } from '../model/network';
+import type { Authority, Https } from '../ports/apps';
 import type { Run } from '../ports/step';
 
 /** `Https` says what each call does. */

@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
 import type { NodeConnection } from '../ports/nodeConnection';
-import type { CommandOutput, CommandTerminal } from '../ports/platformApps';
+import type { CommandOutput, CommandTerminal } from '../ports/apps';
 
 /** Shows a command of a node in the terminal until it ends. `signal` hangs up. */
 export async function runInTerminal(

@@ -1,4 +1,4 @@
-import type { FolderReader } from '../ports/deployTools';
+import type { FolderReader } from '../ports/tools';
 
 const PYTHON =
   /(?:^|\/)(?:requirements(?:[^/]*|\/[^/]*)\.(?:txt|in)|pyproject\.toml|Pipfile|setup\.py|environment\.ya?ml|Dockerfile)$/;

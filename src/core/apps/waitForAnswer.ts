@@ -1,8 +1,8 @@
 import { ClusterError, isCancelledByDestroy } from '../model/errors';
 import { LOCAL_DOMAIN } from '../model/names';
-import { HTTP_PORT } from '../model/portNumbers';
+import { HTTP_PORT } from '../model/network';
 import { isKnownToRouter, TO_HTTPS } from '../model/routers';
-import { onAnyNode } from '../nodes/nodes';
+import { onAnyNode } from '../ssh/nodes';
 import { waitFor } from '../plan/poll';
 import { Stopwatch } from '../plan/stopwatch';
 import type { Run } from '../ports/step';

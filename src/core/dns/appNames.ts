@@ -1,9 +1,9 @@
-import { onAnyNode } from '../nodes/nodes';
-import type { PlatformApps } from '../ports/platformApps';
+import { onAnyNode } from '../ssh/nodes';
+import type { PlatformApps } from '../ports/apps';
 import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
 import { isWithin, type DomainRecord } from '../model/dnsRecords';
-import { joinNames } from '../model/joinNames';
+import { joinNames } from '../model/format';
 import { partOf } from '../ports/cloud';
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { holderOf, readReservedIp } from '../address/readReservedIp';
+import { holderOf, readReservedIp } from '../reservedIp/readReservedIp';
 import type { Remedy } from '../model/errors';
-import { HTTP_PORT } from '../model/portNumbers';
+import { HTTP_PORT } from '../model/network';
 import { describeMoving } from '../model/reservedIp';
 import { HEALTH_CHECK_PATH } from '../model/routers';
-import { hasOpenedPorts } from '../machines/firewall';
+import { hasOpenedPorts } from '../provision/firewall';
 import type { Journal } from '../model/journal';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';

@@ -1,5 +1,5 @@
 import type { Journal } from '../model/journal';
-import { managedDomain } from './records/syncRecords';
+import { managedDomain } from '../provision/dnsRecords/syncRecords';
 
 /** Where the platform's names come from: sslip.io, records that the extension manages at DigitalOcean, or the user's own DNS. */
 export type DnsChoice =

@@ -1,21 +1,21 @@
-import type { OperatorParts } from '../cluster/operatorParts';
-import { danglingRecordsOf } from '../machines/danglingRecords';
-import { changedRecordsOf, wasCreatedFor } from '../machines/ownRecords';
+import type { OperatorParts } from '../jobs/operatorParts';
+import { danglingRecordsOf } from '../provision/danglingRecords';
+import { changedRecordsOf, wasCreatedFor } from '../provision/ownRecords';
 import { isOnComputer, isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
 import { ClusterError, invalidInput } from '../model/errors';
-import { HTTP_PORT } from '../model/portNumbers';
-import { readDomain } from '../nodes/readDomain';
+import { HTTP_PORT } from '../model/network';
+import { readDomain } from '../ssh/readDomain';
 import { offers, type Cloud } from '../ports/cloud';
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { checkDnsRecords } from '../preflight/checkDnsRecords';
+import { checkDnsRecords } from '../provision/dnsRecords/checkDnsRecords';
 import { listApps } from './appNames';
 import { checkDns, type DnsReport } from './checkDns';
 import { dnsChoiceOf, type DnsChoice } from './dnsChoice';
 import { RecordFollower } from './recordFollower';
-import { routerAddresses } from './records/routerNodes';
+import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import { renderHosts, renderRecords } from './renderRecords';
 
 /** A name for a platform with records at DigitalOcean. */

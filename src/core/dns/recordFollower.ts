@@ -1,17 +1,17 @@
 import { once } from 'node:events';
 import { ClusterError, isCancelled } from '../model/errors';
-import { ensureSameAccount } from '../machines/account';
+import { ensureSameAccount } from '../provision/account';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { OperatorParts } from '../cluster/operatorParts';
+import type { OperatorParts } from '../jobs/operatorParts';
 import type { Journal } from '../model/journal';
 import { runPlan } from '../plan/runPlan';
 import type { Run } from '../ports/step';
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 import { WatchedLoop } from '../watch/watchedLoop';
-import { dnsRecordsStep } from './records/dnsSteps';
+import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { selfMovingAddress } from '../model/reservedIp';
 import { isRouter, isStarted } from '../model/routers';
-import { managedDomain } from './records/syncRecords';
+import { managedDomain } from '../provision/dnsRecords/syncRecords';
 
 /** A router that restarts is back sooner. In provider time, like the other pause. */
 const SETTLED_MS = 60_000;

@@ -1,5 +1,5 @@
 import { invalidInput } from './errors';
-import { joinNames } from './joinNames';
+import { joinNames } from './format';
 import { cleanText } from './typedText';
 
 export const MAX_PROCESSES = 100;

@@ -43,3 +43,7 @@ const GENERATED_LENGTH = 20;
 
 export const generatePassword = (): string =>
   Array.from({ length: GENERATED_LENGTH }, () => CHARACTERS.charAt(randomInt(CHARACTERS.length))).join('');
+
+/** `enabled`: anyone may register. `admin_only`: administrators add users. `disabled`: no new users, not even by administrators. */
+export const REGISTRATION_MODES = ['admin_only', 'enabled', 'disabled'] as const;
+export type RegistrationMode = (typeof REGISTRATION_MODES)[number];

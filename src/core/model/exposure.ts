@@ -1,6 +1,6 @@
 import type { Droplet, Firewall, FirewallRule } from './cloud';
-import { joinNames } from './joinNames';
-import { SSH_PORT } from './portNumbers';
+import { joinNames } from './format';
+import { SSH_PORT } from './network';
 
 export interface Service {
   readonly program: string;

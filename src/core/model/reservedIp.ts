@@ -1,6 +1,6 @@
 import { HOURS_PER_MONTH, type Price } from './cost';
 import type { Journal } from './journal';
-import { joinNames } from './joinNames';
+import { joinNames } from './format';
 import type { ReservedIpSnapshot } from './snapshot';
 
 /** While it has no droplet. The API does not tell this price. */

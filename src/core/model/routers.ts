@@ -1,5 +1,5 @@
 import type { ClusterSnapshot, NodeSnapshot } from './snapshot';
-import { conditionOf, healthOf } from './unitHealth';
+import { conditionOf, healthOf } from './units';
 
 /** A router answers it with 200 at its HTTP port. */
 export const HEALTH_CHECK_PATH = '/health-check';

@@ -38,7 +38,7 @@ const RESERVED_IP_SCOPES: typeof SCOPES = [
 ];
 
 /** What to choose for the token with which a cluster moves its reserved IP. One that expires would end the fail-over unnoticed. */
-export const ADDRESS_TOKEN_CHOICES =
+export const RESERVED_IP_TOKEN_CHOICES =
   'no expiry and the custom scopes reserved_ip (read, update), plus the read scopes that DigitalOcean requires for them';
 
 /** No call of its own needs it, but without it the API does not say in which private network a droplet is. */

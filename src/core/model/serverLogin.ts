@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { SSH_PORT } from './portNumbers';
+import { SSH_PORT } from './network';
 
 export const MAX_JUMPS = 8;
 

@@ -1,5 +1,5 @@
 import { isAppUnit } from './apps';
-import type { ClusterSnapshot } from './snapshot';
+import type { ClusterSnapshot, ObservedUnit, UnitInstance } from './snapshot';
 
 /** `deis-router@1` for `deis-router@1.service`. */
 export const withoutSuffix = (unit: string): string => unit.replace(/\.service$/, '');
@@ -14,3 +14,54 @@ export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, '
 /** What moves between nodes, in the user's words. */
 export const unitWords = ({ software }: Pick<ClusterSnapshot, 'software'>): { one: string; many: string } =>
   software.work === 'processes' ? { one: 'process', many: 'processes' } : { one: 'unit', many: 'units' };
+
+type SystemdState = Pick<UnitInstance, 'name' | 'load' | 'active' | 'sub'>;
+
+/** The condition of a unit, derived from its three systemd states. The tree and all steps use this function. */
+export type UnitCondition = 'running' | 'starting' | 'failed' | 'stopped';
+
+export function conditionOf(unit: SystemdState): UnitCondition {
+  if (unit.active === 'active') {
+    return unit.load === 'loaded' && !hasLostContainer(unit) ? 'running' : 'failed';
+  }
+  if (unit.active === 'failed' || isRestarting(unit)) {
+    return 'failed';
+  }
+  return unit.active === 'activating' || unit.active === 'reloading' ? 'starting' : 'stopped';
+}
+
+/** The unit has crashed and waits for its restart. With Restart=on-failure systemd never reports it as `failed`. */
+export const isRestarting = ({ sub }: Pick<UnitInstance, 'sub'>): boolean => sub.startsWith('auto-restart');
+
+/** `active exited` is normal for a oneshot unit such as swapon.service, but Deis units must keep a process running. */
+const hasLostContainer = ({ name, sub }: SystemdState): boolean => sub === 'exited' && isDeisUnit(name);
+
+export const isRunning = (unit: SystemdState): boolean => conditionOf(unit) === 'running';
+
+/** systemd neither runs the unit nor restarts it. A unit that is still stopping does not count. */
+export const hasStopped = ({ active }: Pick<UnitInstance, 'active'>): boolean =>
+  active === 'inactive' || active === 'failed';
+
+export const hasFailed = (unit: SystemdState): boolean => conditionOf(unit) === 'failed';
+
+/**
+ * The health of a unit as shown. `stale`: the last state is old. `missing`: launched but without an instance. `unavailable`:
+ * the platform runs without it.
+ */
+export type UnitHealth = UnitCondition | 'unavailable' | 'missing' | 'stale';
+
+export function healthOf(
+  unit: SystemdState & Pick<ObservedUnit, 'isStale' | 'unavailable' | 'restartingSince' | 'isRecovering' | 'isMoving'>,
+): UnitHealth {
+  if (unit.isStale) {
+    return 'stale';
+  }
+  if (unit.unavailable !== undefined) {
+    return 'unavailable';
+  }
+  if (unit.restartingSince !== undefined) {
+    return 'failed';
+  }
+  const condition = unit.isMoving === true ? 'starting' : conditionOf(unit);
+  return condition === 'running' && unit.isRecovering === true ? 'starting' : condition;
+}

@@ -1,5 +1,5 @@
 import { ClusterError, type Remedy } from '../model/errors';
-import type { Clock } from '../ports/clock';
+import type { Clock } from '../ports/host';
 import type { Run } from '../ports/step';
 import { isTransient } from './retry';
 import { Stopwatch } from './stopwatch';

@@ -1,4 +1,4 @@
-import type { Clock } from '../ports/clock';
+import type { Clock } from '../ports/host';
 
 /** The provider's time, asked for again where the clock can only estimate it. */
 export async function readExactTime(clock: Clock, signal: AbortSignal): Promise<number> {

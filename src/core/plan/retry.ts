@@ -1,6 +1,5 @@
 import { ClusterError, messageOf, type ErrorCode } from '../model/errors';
-import type { Clock } from '../ports/clock';
-import type { Log } from '../ports/log';
+import type { Clock, Log } from '../ports/host';
 
 /**
  * Errors that may be temporary. `outcomeUnknown` is among them because a step that runs again first checks whether its

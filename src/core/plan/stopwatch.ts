@@ -1,4 +1,4 @@
-import type { Clock } from '../ports/clock';
+import type { Clock } from '../ports/host';
 
 /** Longer gaps between two readings count only this much: the computer was asleep, or its clock was set. */
 const MAX_STEP_MS = 60_000;

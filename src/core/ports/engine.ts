@@ -1,5 +1,4 @@
-import type { Log } from './log';
-import type { SecretStore } from './secrets';
+import type { Log, SecretStore } from './host';
 
 /**
  * The interface between the window and `dist/engine.js` (ssh2, API client, schemas, core), which is loaded when first

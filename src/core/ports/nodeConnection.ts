@@ -1,6 +1,6 @@
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import type { ServerLogin } from '../model/serverLogin';
-import type { Disposable } from './disposable';
+import type { Disposable } from './host';
 
 /** How to log in to a node. Keys are OpenSSH public key lines without comment: `ssh-ed25519 AAAA…`. */
 export interface NodeEndpoint {
@@ -71,4 +71,27 @@ export interface NodeConnection extends Disposable {
   /** Opens a login shell, or runs only `command` in a terminal. */
   openShell(size: { columns: number; rows: number }, command?: readonly string[]): Promise<ShellChannel>;
   onClose(listener: () => void): Disposable;
+}
+
+/** Rejects with sshUnreachable, sshAuthFailed, hostKeyChanged or sshClosed. Callers share one connection per node. */
+export interface NodeGateway extends Disposable {
+  connect(endpoint: NodeEndpoint, signal?: AbortSignal): Promise<NodeConnection>;
+  /** Closes the cached connection of a node, if any: after a power-off, a reboot or a changed key. */
+  forget(clusterId: string, nodeName: string): void;
+}
+
+/** Opens a byte stream to a public address and port of a droplet. The practice cloud has its own implementation. */
+export interface Dialer {
+  connect(address: string, port: number, signal: AbortSignal): Promise<Duplex>;
+  /**
+   * Whether the machine answers at its SSH port, even with a refusal. The kernel answers at once, also while programs wait
+   * for memory. Rejects with the signal's reason.
+   */
+  probe(address: string, signal: AbortSignal): Promise<boolean>;
+  /** The address at which other programs on this computer, such as ssh, reach the port. Absent: the address itself. */
+  locate?(
+    address: string,
+    port: number,
+    signal?: AbortSignal,
+  ): Promise<{ readonly host: string; readonly port: number }>;
 }

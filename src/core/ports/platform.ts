@@ -1,23 +1,12 @@
-import type { PlatformSetup } from './platformSetup';
-import type { AppSettingsSupport } from './appSettings';
-import type { Deployer } from './deployer';
-import type { Https } from './https';
-import type { GitServer } from './gitServer';
-import type { PlatformApps } from './platformApps';
+import type { AppSettingsSupport, Deployer, GitServer, Https, PlatformApps } from './apps';
 import type { PlatformTraits } from './platformTraits';
-import type { Settings } from './settings';
-import type { Installation } from './installation';
-import type { Units } from './units';
-import type { Users } from './users';
+import type { Installation, Settings, Units, Users } from './platformAdmin';
 import type { NodeConnection } from './nodeConnection';
-import type { DrillSupport } from './drillSupport';
-import type { Membership } from './membership';
-import type { Recovery } from './recovery';
-import type { Repairs } from './repairs';
-import type { Run } from './step';
+import type { ReservedIpMover, Membership, NodeUpdates, Recovery, Repairs } from './maintenance';
+import type { Run, Step } from './step';
 import type { UnitWatch } from './unitWatch';
-import type { NodeUpdates } from './nodeUpdates';
-import type { AddressMover } from './addressMover';
+import type { ClusterSpec } from '../model/cluster';
+import type { UnitInstance } from '../model/snapshot';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -39,7 +28,7 @@ export interface Platform extends PlatformTraits {
   /** Update Nodes. */
   readonly updates?: NodeUpdates;
   /** Lets the cluster move its reserved IP. */
-  readonly addressMover?: AddressMover;
+  readonly reservedIpMover?: ReservedIpMover;
   /** What a fault drill measures besides the visitor and the routers. */
   readonly drill: DrillSupport;
 
@@ -70,3 +59,73 @@ export interface Platform extends PlatformTraits {
 
 /** A run with the whole platform. */
 export type PlatformRun = Run & { readonly platform: Platform };
+
+/** The platform's part of a setup, in the order in which it runs. The steps for the machines come from core. */
+export interface PlatformSetup {
+  /** Steps that run before anything is created. */
+  first?(spec: ClusterSpec): Step[];
+  /** Steps that make what the user data needs. */
+  beforeMachines?(spec: ClusterSpec): Step[];
+  /** What a new machine runs at its first boot. It installs the host key and the user that the first login needs. */
+  userData(run: Run): Promise<string>;
+  /** From the first login until all nodes vote. */
+  form(spec: ClusterSpec): Step[];
+  /** From there until apps can be deployed. The public ports are opened afterwards. */
+  install(spec: ClusterSpec): Step[];
+  /** The public ports that must answer on every node once they are open. */
+  answeringPorts(run: Run): Promise<readonly number[]>;
+  /** What a node must be again after a power-on or a reboot. */
+  readonly afterBoot: {
+    readonly votes: BootCondition;
+    /** Skipped while too few nodes are up for a quorum. */
+    readonly withQuorum: readonly BootCondition[];
+  };
+}
+
+export interface BootCondition {
+  readonly id: string;
+  title(nodeName: string): string;
+  holds(run: Run, nodeName: string): Promise<boolean>;
+}
+
+/** A part of the platform that is asked once a second, through a node that stays on. */
+export interface DrillProbe {
+  /** `part` in the result of a drill. */
+  readonly id: string;
+  readonly title: string;
+  /** Requests at once. An SSH connection has eight channels. */
+  readonly maxWaiting: number;
+  isUp(run: Run, node: NodeConnection): Promise<boolean>;
+}
+
+export interface StoredDataState {
+  /** Why another failure may lose data. */
+  readonly weakness?: string;
+  /** Whether the drill must set `noout`. Not if the user has set it. */
+  readonly needsNoout: boolean;
+}
+
+/** Where a platform keeps data in several copies. Its flag `noout` keeps it from giving up nodes that are off. */
+export interface DrillStorage {
+  readonly name: string;
+  check(run: Run): Promise<StoredDataState>;
+  setNoout(run: Run): Promise<void>;
+  /** Resolves with whether the flag is gone. */
+  unsetNoout(run: Run): Promise<boolean>;
+  /** How much of the data has all its copies. Null: no answer. Undefined: this cluster has no storage. */
+  readPercent(run: Run): Promise<number | null | undefined>;
+}
+
+/** What a fault drill measures besides the visitor and the routers. */
+export interface DrillSupport {
+  /** How long a drill takes, at least and at most. */
+  readonly minutes: readonly [number, number];
+  readonly probes: readonly DrillProbe[];
+  /** The report's sentence on how the probes and the moves were measured. */
+  readonly method: string;
+  /** What runs now, as one node sees it. The names are those of the snapshot. */
+  listUnits(run: Run, node: NodeConnection): Promise<readonly UnitInstance[]>;
+  /** For a part of the platform that runs on one node: "database", and how much its loss interrupts. An app's process counts 3. */
+  readonly describeUnit?: (unit: string) => { readonly role: string; readonly weight: number } | undefined;
+  readonly storage?: DrillStorage;
+}

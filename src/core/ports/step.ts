@@ -1,10 +1,9 @@
 import { ClusterError, type RetryCommand } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { offers, type CloudPart } from './cloud';
-import type { Log } from './log';
+import type { Log, SecretStore } from './host';
 import type { PlatformTraits } from './platformTraits';
 import type { Provider } from './provider';
-import type { SecretStore } from './secrets';
 
 /** Settings that change how the steps work. */
 export interface StepSettings {

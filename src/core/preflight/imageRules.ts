@@ -1,8 +1,8 @@
 import type { Image, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
-import { joinNames } from '../model/joinNames';
+import { joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
-import type { Planning } from '../ports/planning';
+import type { Planning } from '../ports/platformTraits';
 
 interface ImageFacts {
   /** Absent when the size is unknown. */

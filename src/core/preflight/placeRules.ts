@@ -1,9 +1,9 @@
 import type { Region, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney } from '../model/cost';
-import { joinNames } from '../model/joinNames';
+import { joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
-import type { Planning } from '../ports/planning';
+import type { Planning } from '../ports/platformTraits';
 
 /** Nodes read their user data from the metadata service. */
 export const hasUserData = ({ features }: Region): boolean => features.includes('metadata');

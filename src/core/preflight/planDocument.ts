@@ -7,7 +7,7 @@ import { UNCHECKED_SCOPE } from '../model/scopes';
 import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
 import { describeTeam } from './accountRules';
-import type { PlanTexts } from '../ports/planning';
+import type { PlanTexts } from '../ports/platformTraits';
 import { WHEN_A_NODE_DIES } from '../model/servers';
 
 export interface PlanFacts {

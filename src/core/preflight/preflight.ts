@@ -1,13 +1,12 @@
-import { checkDnsRecords } from './checkDnsRecords';
+import { checkDnsRecords } from '../provision/dnsRecords/checkDnsRecords';
 import type { ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import { joinNames } from '../model/joinNames';
+import { joinNames } from '../model/format';
 import { nodeName } from '../model/names';
 import { obstacle, warning, type Obstacle, type Verdict } from '../model/obstacles';
 import type { OperationContext } from '../model/requests';
-import type { Computer } from '../ports/computer';
+import type { Computer, Provider } from '../ports/provider';
 import type { Platform } from '../ports/platform';
-import type { Provider } from '../ports/provider';
 import { checkAccount, checkNames, describeTeam, evaluateLimit } from './accountRules';
 import { checkImage } from './imageRules';
 import { checkRegion, checkSize } from './placeRules';
@@ -16,7 +15,7 @@ import { checkSpec } from './specRules';
 import { takeSurvey, type Survey } from './survey';
 import { evaluate, lacksToken } from './verdict';
 import type { ServerCheck } from '../ports/servers';
-import { checkServers } from '../servers/checkServers';
+import { checkServers } from '../provision/ownServers/checkServers';
 
 /** Local facts for the preflight. */
 export interface Known {

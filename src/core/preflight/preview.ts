@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../model/cluster';
 import { priceOf } from '../model/cost';
-import { listPorts } from '../model/portNumbers';
+import { listPorts } from '../model/network';
 import type { OperationContext, PlanPreview } from '../model/requests';
 import { offers } from '../ports/cloud';
 import type { Provider } from '../ports/provider';

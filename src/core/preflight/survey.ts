@@ -4,10 +4,9 @@ import { ClusterError } from '../model/errors';
 import type { Account, Image, Region, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
-import type { Finding } from '../ports/outside';
-import type { Provider } from '../ports/provider';
+import type { Finding, Provider } from '../ports/provider';
 import { partOf } from '../ports/cloud';
-import type { Findings, Planning } from '../ports/planning';
+import type { Findings, Planning } from '../ports/platformTraits';
 
 /** The answer to one question, or why there is none. */
 export type Answer<T> = { readonly value: T } | { readonly failure: ClusterError };

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { ClusterFiles } from '../plan/clusterFiles';
-import type { Log } from '../ports/log';
+import type { Log } from '../ports/host';
 import type { UnitWatch } from '../ports/unitWatch';
 import { cachedObservation, type Observation } from './observation';
 

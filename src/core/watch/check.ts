@@ -1,5 +1,5 @@
 import { ClusterError, messageOf } from '../model/errors';
-import type { Log } from '../ports/log';
+import type { Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Observation } from './observation';
 import type { UserTime } from './pollInterval';

@@ -1,4 +1,4 @@
-import { separatesNodes } from '../machines/nodeTraffic';
+import { separatesNodes } from '../provision/nodeTraffic';
 import { machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { findExposure } from '../model/exposure';

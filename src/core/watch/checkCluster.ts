@@ -1,10 +1,10 @@
 import { hasWholeSwap, type ClusterNode } from '../model/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
-import { memberOf } from '../model/members';
+import { memberOf } from '../model/quorum';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Look, UnitsSeen } from '../ports/unitWatch';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
-import { createFailover, type Failover } from './failover';
+import { createFirstAnswer, type FirstAnswer } from './firstAnswer';
 import { currentStatus, withNode, without, type NodeSeen, type Observation, type VoteSeen } from './observation';
 import { waitForAnswer } from './pollInterval';
 import { probeNode, readVitals } from './probeNode';
@@ -26,7 +26,7 @@ export interface Answering {
 /** Checks of one cluster overlap, and have their reads in common. */
 interface NodesCheck extends Check {
   /** By node name. The check that asked a node also reads the units. */
-  readonly nodeReads: SharedReads<Failover<Answering>>;
+  readonly nodeReads: SharedReads<FirstAnswer<Answering>>;
   readonly unitReads: ReadOrder;
   /** How long a node took to answer everything. */
   onAnswer(tookMs: number): void;
@@ -52,11 +52,11 @@ export async function checkCluster(check: NodesCheck, cloud: Promise<void>): Pro
 
 /** Asks all nodes in parallel. */
 async function checkNodes(check: NodesCheck): Promise<void> {
-  const failover = createFailover<Answering>(
+  const firstAnswer = createFirstAnswer<Answering>(
     (answering) => checkUnits(check, answering),
     (error) => logFailure(check, 'the units', error),
   );
-  const onVote = readOnce(check, failover);
+  const onVote = readOnce(check, firstAnswer);
   const nodes = check.cluster.nodes.filter((node) => canAnswer(check.seen(), node));
   const rest = check.cluster.nodes.filter((node) => !nodes.includes(node));
   check.update((seen) => rest.reduce((all, node) => withNode(all, node, { isAnswering: false }), seen));
@@ -66,14 +66,14 @@ async function checkNodes(check: NodesCheck): Promise<void> {
       check.nodeReads.run(node.name, async () => {
         pending.delete(node);
         await checkNode(check, node, onVote);
-        return failover;
+        return firstAnswer;
       }),
     ),
   );
   // A slow node may still answer an earlier check. That check then reads the units.
   const isEarlierPending = [...pending].some(({ dropletId }) => check.seen().nodes[dropletId]?.isAnswering === true);
   await waitBriefly(check, answers);
-  if (!(await failover.settled()) && !isEarlierPending && !isHung(check)) {
+  if (!(await firstAnswer.settled()) && !isEarlierPending && !isHung(check)) {
     check.update((seen) => ({ ...seen, missedLooks: (seen.missedLooks ?? 0) + 1 }));
   }
   await Promise.all((await answers).map((reader) => reader.settled()));
@@ -82,7 +82,7 @@ async function checkNodes(check: NodesCheck): Promise<void> {
 type OnVote = (answering: Answering, vote: VoteSeen) => Promise<void>;
 
 /** Reads what all nodes have in common, through the first one that can tell. */
-function readOnce(check: Check, units: Failover<Answering>): OnVote {
+function readOnce(check: Check, units: FirstAnswer<Answering>): OnVote {
   let hasMembers = false;
   let hasDomain = false;
   return async (answering, { isUp, unhealthyLooks }) => {

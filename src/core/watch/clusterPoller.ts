@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 import type { UserTime } from './pollInterval';
 import { SharedReads } from './sharedReads';
 import { WatchedLoop } from './watchedLoop';

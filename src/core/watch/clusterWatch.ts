@@ -1,8 +1,7 @@
 import { ClusterError, isCancelled } from '../model/errors';
 import type { ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Disposable } from '../ports/disposable';
-import type { Log } from '../ports/log';
+import type { Disposable, Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Cache } from './cache';
 import { describeCluster } from './describe';
@@ -17,7 +16,7 @@ import { ReadOrder } from './readOrder';
 import { checkHeartbeats, HEARTBEAT_MS } from './heartbeat';
 import type { Check } from './check';
 import { checkCloud } from './checkCloud';
-import type { Failover } from './failover';
+import type { FirstAnswer } from './firstAnswer';
 
 type CheckKind = 'poll' | 'refresh';
 
@@ -43,7 +42,7 @@ export class ClusterWatch implements Disposable {
   readonly #deps: WatchDeps;
   readonly #lifetime = new AbortController();
   readonly #cloudReads = new SharedReads();
-  readonly #nodeReads = new SharedReads<Failover<Answering>>();
+  readonly #nodeReads = new SharedReads<FirstAnswer<Answering>>();
   readonly #unitReads = new ReadOrder();
   readonly #heartbeats = new SharedReads();
   #cluster: TrackedCluster;

@@ -1,8 +1,8 @@
 import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
-import { joinNames } from '../model/joinNames';
+import { joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
-import { UNASSIGNED_PRICE } from '../model/reservedIp';
+import { UNASSIGNED_COST, UNASSIGNED_PRICE } from '../model/reservedIp';
 import {
   ABILITIES,
   voteOf,
@@ -11,12 +11,12 @@ import {
   type CostSnapshot,
   type NodeSnapshot,
   type QuorumSnapshot,
+  type ReservedIpSnapshot,
   type Software,
 } from '../model/snapshot';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
-import { describeReservedIp } from './describeReservedIp';
 import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -184,8 +184,50 @@ export function describeSoftware(platform: Platform): Software {
     publicPorts: ports.public,
     ...(platform.updates !== undefined && { hasUpdates: true }),
     ...(platform.appSettings !== undefined && { hasAppSettings: true }),
-    ...(platform.addressMover !== undefined && { hasAddressMover: true }),
+    ...(platform.reservedIpMover !== undefined && { hasAddressMover: true }),
     ...(platform.https && { hasHttps: true }),
     lacks: ABILITIES.filter((ability) => !(ability in platform)),
   };
+}
+
+export interface ReservedIpState {
+  readonly snapshot?: ReservedIpSnapshot;
+  /** What Repair Cluster restores. */
+  readonly losses: readonly string[];
+}
+
+export function describeReservedIp(
+  { journal, spec }: TrackedCluster,
+  seen: Observation,
+  nodes: readonly NodeSnapshot[],
+): ReservedIpState {
+  const interrupted = journal?.reservedIpRequest === undefined ? [] : ['creating the reserved IP was interrupted'];
+  if (journal?.reservedIp === undefined) return { losses: interrupted };
+  const { address, movesByItself = false, tokenProblem } = journal.reservedIp;
+  const ip = seen.reservedIp?.address === address ? seen.reservedIp : undefined;
+  const holder = nodes.find(({ dropletId }) => dropletId === ip?.dropletId);
+  const state = stateOf(ip, holder);
+  const losses: Partial<Record<typeof state, string>> = {
+    deleted: `the reserved IP ${address} was deleted`,
+    unassigned: `the reserved IP ${address} is unassigned${isBilled(spec) ? ` and costs ${UNASSIGNED_COST}` : ''}`,
+  };
+  const loss = losses[state];
+  return {
+    snapshot: {
+      address,
+      state,
+      ...(holder && { node: holder.name }),
+      movesByItself,
+      ...(tokenProblem !== undefined && { tokenProblem }),
+    },
+    losses: loss === undefined ? interrupted : [loss],
+  };
+}
+
+function stateOf(ip: Observation['reservedIp'], holder: NodeSnapshot | undefined): ReservedIpSnapshot['state'] {
+  if (ip === undefined) return 'unknown';
+  if (ip.isDeleted === true) return 'deleted';
+  if (ip.isLocked === true) return 'moving';
+  if (ip.dropletId === undefined) return 'unassigned';
+  return holder === undefined ? 'elsewhere' : 'assigned';
 }

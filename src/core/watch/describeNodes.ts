@@ -2,7 +2,7 @@ import { canPowerOn, isBilled, isOnComputer, machineWord, type ClusterNode } fro
 import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
 import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { memberOf, OUTDATED_RECORDS, type Member } from '../model/members';
+import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
 import { DRILL_TIMER } from '../model/drillWords';
 

@@ -2,7 +2,7 @@ import { ClusterError } from '../model/errors';
 import type { ClusterNode } from '../model/cluster';
 import { currentStatus, withNode, without } from './observation';
 import { waitForAnswer } from './pollInterval';
-import type { Role } from '../ports/votes';
+import type { Role } from '../ports/platformTraits';
 import { isHung, type Check } from './check';
 import type { SharedReads } from './sharedReads';
 

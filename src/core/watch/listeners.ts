@@ -1,4 +1,4 @@
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 
 /** The subscribers of one event. */
 export class Listeners<T = void> {

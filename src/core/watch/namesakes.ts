@@ -3,7 +3,7 @@ import type { NodeSnapshot } from '../model/snapshot';
 import type { Provider } from '../ports/provider';
 import type { DropletSeen, Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { memberOf } from '../model/members';
+import { memberOf } from '../model/quorum';
 
 /** The names of deleted nodes that a droplet of no cluster now has. */
 export async function readUntaggedNamesakes(

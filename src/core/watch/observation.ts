@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { UnitsSeen } from '../ports/unitWatch';
-import type { Role } from '../ports/votes';
+import type { Role } from '../ports/platformTraits';
 
 const number = v.number();
 const text = v.string();

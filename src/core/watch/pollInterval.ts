@@ -1,4 +1,4 @@
-import type { Clock } from '../ports/clock';
+import type { Clock } from '../ports/host';
 
 /** This computer's time, which controls how often clusters are checked. The provider's clock may run faster. */
 export interface UserTime {

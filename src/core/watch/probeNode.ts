@@ -6,7 +6,7 @@ import { parseLoadAverage, parseMeminfo } from '../parse/proc';
 import { readExactTime } from '../plan/readExactTime';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { VoteSeen } from './observation';
-import type { Role } from '../ports/votes';
+import type { Role } from '../ports/platformTraits';
 import { isHung, withDeadline, type Check } from './check';
 import type { ClusterNode } from '../model/cluster';
 import { reportsQuorum } from './seenVotes';

@@ -1,5 +1,5 @@
-import { withOwnAddress } from '../machines/ownAddress';
-import { compareOwner, ensureSameEngine, wrongOwner } from '../machines/owner';
+import { withOwnAddress } from '../provision/ownAddress';
+import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
 import type { Droplet } from '../model/cloud';
 import { clusterTag, isBilled } from '../model/cluster';
 import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';

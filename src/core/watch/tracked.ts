@@ -1,7 +1,7 @@
-import type { Owner } from '../machines/owner';
+import type { Owner } from '../provision/owner';
 import type { ClusterNode, ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot, StepSnapshot } from '../model/snapshot';
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Platform } from '../ports/platform';
 import type { Journal } from '../model/journal';

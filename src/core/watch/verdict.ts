@@ -1,9 +1,8 @@
-import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
+import { describeTolerance, memberOf, quorumSize, remainingTolerance } from '../model/quorum';
 import { voteOf, type ClusterState, type NodeSnapshot } from '../model/snapshot';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
-import { memberOf } from '../model/members';
 import { isLongWithoutQuorum } from './seenVotes';
 import { machineWord } from '../model/cluster';
 

@@ -1,4 +1,4 @@
-import type { Disposable } from '../ports/disposable';
+import type { Disposable } from '../ports/host';
 
 /** Runs a loop from the first call of `watch` until the last of its handles is disposed. */
 export class WatchedLoop implements Disposable {

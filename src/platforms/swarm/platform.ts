@@ -7,7 +7,7 @@ import { swarmSettings } from './apps/swarmSettings';
 import { swarmGit } from './apps/swarmGit';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
 import { swarmPlanning } from './preflight/planning';
-import { domainOf } from '../../core/nodes/readDomain';
+import { domainOf } from '../../core/ssh/readDomain';
 import { domainStep, readCurrentDomain } from './setup/domainStep';
 import { swarmWatch } from './watch/swarmWatch';
 import { SWARM_UNIT_NAMES } from './watch/unitNames';
@@ -17,7 +17,7 @@ import { swarmMembership } from './members/membership';
 import { swarmRecovery } from './members/recovery';
 import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
-import { swarmAddressMover } from './members/addressMover';
+import { swarmReservedIpMover } from './members/reservedIpMover';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -39,7 +39,7 @@ export const swarmPlatform: Platform = {
   recovery: swarmRecovery,
   repairs: swarmRepairs,
   updates: swarmUpdates,
-  addressMover: swarmAddressMover,
+  reservedIpMover: swarmReservedIpMover,
   drill: swarmDrill,
 
   // Apps

@@ -3,7 +3,7 @@ import { abortReason } from '../../adapters/net/abort';
 import { createClock } from '../../adapters/net/clock';
 import { ignoring } from '../../core/model/errors';
 import { parseJson } from '../../core/parse/reply';
-import type { Clock } from '../../core/ports/clock';
+import type { Clock } from '../../core/ports/host';
 import { lost, Refusal, refused, timedOut, unreadable, type Request } from './failures';
 import { send, type Library, type Query, type RawReply } from './session';
 

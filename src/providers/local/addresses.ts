@@ -1,4 +1,4 @@
-import { HTTP_PORT, SSH_PORT } from '../../core/model/portNumbers';
+import { HTTP_PORT, SSH_PORT } from '../../core/model/network';
 
 /**
  * Each cluster has a block: a subnet, and a hundred ports on 127.0.0.1. Ports follow from addresses, so they need no look-up and

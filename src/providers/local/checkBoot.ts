@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
-import { SSH_PORT } from '../../core/model/portNumbers';
-import type { Dialer } from '../../core/ports/dialer';
+import { SSH_PORT } from '../../core/model/network';
+import type { Dialer } from '../../core/ports/nodeConnection';
 import { LOOPBACK, publishedPorts } from './addresses';
 import type { Container } from './containers';
 import { asJson, ignoring, parseLine, type Docker } from './docker';

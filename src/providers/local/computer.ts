@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ClusterError, messageOf } from '../../core/model/errors';
-import type { Computer, ComputerNetwork } from '../../core/ports/computer';
+import type { Computer, ComputerNetwork } from '../../core/ports/provider';
 import { appPortAt, blockOf } from './addresses';
 import { applyNetwork, readAppliedNetwork } from './applyNetwork';
 import { readAuthorities } from './authorities';

@@ -8,8 +8,8 @@ import { checkEngine } from './engine';
 import { ensureFront, NODES_NAME, startFront } from './front';
 import type { NodeImage } from './image';
 import { label, LABELS, nameOf, valueOf, withLabel } from './labels';
-import { loginOf } from './login';
 import { ensureNetwork } from './network';
+import { parse } from 'yaml';
 
 const Facts = v.object({
   id: v.number(),
@@ -176,4 +176,20 @@ function freeAddresses(block: number, known: readonly Container[]): string[] {
   const used = known.map(({ address }) => all.indexOf(address));
   const next = Math.max(-1, ...used) + 1;
   return [...all.slice(next), ...all.slice(0, next).filter((_, index) => !used.includes(index))];
+}
+
+const UserData = v.object({
+  ssh_keys: v.object({ ed25519_private: v.string() }),
+  users: v.array(
+    v.union([v.string(), v.object({ name: v.string(), ssh_authorized_keys: v.optional(v.array(v.string())) })]),
+  ),
+});
+
+/** A container has no cloud-init, and its image has the packages. Of the user data it needs only the keys. */
+export function loginOf(userData: string): { HOST_KEY: string; AUTHORIZED_KEYS: string } {
+  const { ssh_keys: hostKeys, users } = v.parse(UserData, parse(userData, { version: '1.1' }));
+  const keys = users.flatMap((user) =>
+    typeof user === 'object' && user.name === 'core' ? (user.ssh_authorized_keys ?? []) : [],
+  );
+  return { HOST_KEY: hostKeys.ed25519_private, AUTHORIZED_KEYS: keys.join('\n') };
 }

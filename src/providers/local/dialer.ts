@@ -1,9 +1,9 @@
 import { dial, unreachable } from '../../adapters/net/dialer';
 import { resolveOnSystem } from '../../adapters/dns/systemResolver';
-import { isRefused } from '../../core/model/isRefused';
-import { SSH_PORT } from '../../core/model/portNumbers';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
+import { isRefused } from '../../core/model/errors';
+import { SSH_PORT } from '../../core/model/network';
+import type { Clock } from '../../core/ports/host';
+import type { Dialer } from '../../core/ports/nodeConnection';
 import { isAppPort, LOOPBACK, publishedPorts } from './addresses';
 
 /** Reaches nodes through their ports on 127.0.0.1, because Docker Desktop routes no address of a container. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/ports/clock';
+import type { Clock } from '../../core/ports/host';
 import { Containers } from './containers';
 import { createLocalDialer, resolveLocally } from './dialer';
 import { createDocker } from './docker';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
-import type { FaultApi } from '../../core/ports/faults';
+import type { FaultApi } from '../../core/ports/provider';
 import type { Container, Containers } from './containers';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { label, valueOf, withLabel } from './labels';

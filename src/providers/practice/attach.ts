@@ -5,7 +5,7 @@ import { InfoReply, TimeReply, type PracticeInfo, type PracticeTime } from '../.
 import { nodeCode } from '../../adapters/net/dialer';
 import { ClusterError } from '../../core/model/errors';
 import { parseJson } from '../../core/parse/reply';
-import type { Disposable } from '../../core/ports/disposable';
+import type { Disposable } from '../../core/ports/host';
 import { getJson, open, type PracticeAddress } from './get';
 
 export interface OpenPractice extends PracticeAddress {

@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import * as v from 'valibot';
 import { NodesReply } from '../../../practice/src/protocol';
-import { ClusterError } from '../../core/model/errors';
-import { isRefused } from '../../core/model/isRefused';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
-import { SSH_PORT } from '../../core/model/portNumbers';
+import { ClusterError, isRefused } from '../../core/model/errors';
+import type { Clock } from '../../core/ports/host';
+import type { Dialer } from '../../core/ports/nodeConnection';
+import { SSH_PORT } from '../../core/model/network';
 import { dial, nodeCode, unreachable } from '../../adapters/net/dialer';
 import { call, unexpected, type PracticeAddress } from './get';
 

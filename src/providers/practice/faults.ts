@@ -1,5 +1,5 @@
 import { FaultReply, FaultsReply } from '../../../practice/src/protocol';
-import type { FaultApi } from '../../core/ports/faults';
+import type { FaultApi } from '../../core/ports/provider';
 import { ask, parse, refused } from './ask';
 import type { PracticeAddress } from './get';
 

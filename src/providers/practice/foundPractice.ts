@@ -1,6 +1,6 @@
 import { createClock } from '../../adapters/net/clock';
 import { ClusterError } from '../../core/model/errors';
-import type { Disposable } from '../../core/ports/disposable';
+import type { Disposable } from '../../core/ports/host';
 import { attach, type Attached, type OpenPractice } from './attach';
 import type { PracticeAddress } from './get';
 

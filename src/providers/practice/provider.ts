@@ -1,10 +1,7 @@
 import * as v from 'valibot';
 import { InfoReply } from '../../../practice/src/protocol';
-import type { Clock } from '../../core/ports/clock';
-import type { Disposable } from '../../core/ports/disposable';
-import type { Log } from '../../core/ports/log';
-import type { Provider } from '../../core/ports/provider';
-import type { SpeedApi } from '../../core/ports/speed';
+import type { Clock, Disposable, Log } from '../../core/ports/host';
+import type { Provider, SpeedApi } from '../../core/ports/provider';
 import { assemble, KEEPALIVE_MS } from '../../adapters/assembleProvider';
 import { createCloudApi } from '../digitalocean/cloudApi';
 import { createAccountResolver } from '../../adapters/dns/accountResolver';

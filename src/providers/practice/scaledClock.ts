@@ -1,6 +1,6 @@
 import type { PracticeTime } from '../../../practice/src/protocol';
-import type { Clock } from '../../core/ports/clock';
-import type { Speed } from '../../core/ports/speed';
+import type { Clock } from '../../core/ports/host';
+import type { Speed } from '../../core/ports/provider';
 import { clockOf, type Timer } from '../../adapters/net/clock';
 import { TimeEstimate } from './timeEstimate';
 

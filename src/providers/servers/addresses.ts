@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { inNetworks } from '../../adapters/net/inNetworks';
-import { PRIVATE_NETWORKS } from '../../core/model/privateNetworks';
+import { PRIVATE_NETWORKS } from '../../core/model/network';
 import type { Card, Facts } from './facts';
 import type { Probed } from './rules';
 

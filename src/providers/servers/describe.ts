@@ -1,5 +1,5 @@
 /** The servers' part of the plan, in markdown. */
-import { listPorts } from '../../core/model/portNumbers';
+import { listPorts } from '../../core/model/network';
 import { describeLogin } from '../../core/model/serverLogin';
 import { SERVER_TOOL } from '../../core/model/servers';
 import type { ServerSoftware } from '../../core/ports/servers';

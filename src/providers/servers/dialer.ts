@@ -1,9 +1,9 @@
 import { createDialer } from '../../adapters/net/dialer';
-import { isRefused } from '../../core/model/isRefused';
-import { HTTP_PORT } from '../../core/model/portNumbers';
-import type { Clock } from '../../core/ports/clock';
-import type { Dialer } from '../../core/ports/dialer';
-import type { ServerLogins } from '../../core/ports/serverLogins';
+import { isRefused } from '../../core/model/errors';
+import { HTTP_PORT } from '../../core/model/network';
+import type { Clock } from '../../core/ports/host';
+import type { Dialer } from '../../core/ports/nodeConnection';
+import type { ServerLogins } from '../../core/ports/servers';
 import { isPrivate } from './addresses';
 import type { KnownServers } from './knownServers';
 

@@ -5,7 +5,7 @@ import { clusterTag } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/servers';
 import type { Machines } from '../../core/ports/cloud';
-import type { ServerLogins } from '../../core/ports/serverLogins';
+import type { ServerLogins } from '../../core/ports/servers';
 import type { KnownServer, KnownServers } from './knownServers';
 import { runAsRoot } from './tool';
 

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../core/model/errors';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
-import type { ServerLogins } from '../../core/ports/serverLogins';
-import type { Admitted, Server, Servers } from '../../core/ports/servers';
+import type { Admitted, Server, ServerLogins, Servers } from '../../core/ports/servers';
 import { FROM_STDIN, renderTool, runAsRoot } from './tool';
 
 /** Long enough for a login through jump hosts to a busy server. */

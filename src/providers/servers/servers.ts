@@ -1,8 +1,7 @@
 import path from 'node:path';
 import { resolveOnSystem } from '../../adapters/dns/systemResolver';
-import type { Clock } from '../../core/ports/clock';
-import type { ServerLogins } from '../../core/ports/serverLogins';
-import type { Servers } from '../../core/ports/servers';
+import type { Clock } from '../../core/ports/host';
+import type { ServerLogins, Servers } from '../../core/ports/servers';
 import { checkServers } from './check';
 import { createServersDialer } from './dialer';
 import { knownServers } from './knownServers';

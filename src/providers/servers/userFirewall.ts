@@ -1,6 +1,6 @@
 /** The firewall that a server has already. `exemptions.sh` lets the cluster through it. */
 import { obstacle, warning, type Obstacle } from '../../core/model/obstacles';
-import { listPorts } from '../../core/model/portNumbers';
+import { listPorts } from '../../core/model/network';
 import type { Facts } from './facts';
 
 const dropRules = (facts: Facts): string[] =>

@@ -1,4 +1,4 @@
-import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/registrationModes';
+import { REGISTRATION_MODES, type RegistrationMode } from '../../core/model/credentials';
 import type { Command } from '../calls/services';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';

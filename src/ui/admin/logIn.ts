@@ -1,5 +1,5 @@
 import { parsePassword, parseUsername } from '../../core/model/credentials';
-import type { Login } from '../../core/ports/users';
+import type { Login } from '../../core/ports/platformAdmin';
 import type { Command } from '../calls/services';
 import { askFor, runSteps } from '../wizard';
 import { tell } from '../dialogs';

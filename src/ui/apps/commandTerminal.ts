@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { CommandTerminal } from '../../core/ports/platformApps';
+import type { CommandTerminal } from '../../core/ports/apps';
 import { isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';

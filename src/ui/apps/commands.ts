@@ -1,7 +1,6 @@
 import type { Command } from '../calls/services';
 import { appSettings } from './appSettings';
 import { createApp } from './create';
-import { deployApp, deployAppTo } from './deploy';
 import { destroyApp } from './destroy';
 import { addDomain, removeDomain } from './domains';
 import { disableHttps, enableHttps, showCertificates } from './https';
@@ -14,8 +13,6 @@ import { showLogs } from './showLogs';
 import { trustProxy } from './trustProxy';
 
 export const appCommands: Readonly<Record<string, Command>> = {
-  'deis.app.deploy': deployApp,
-  'deis.app.deployTo': deployAppTo,
   'deis.app.create': createApp,
   'deis.app.open': openApp,
   'deis.app.scale': scaleApp,

@@ -4,7 +4,7 @@ import { isStaging, LETS_ENCRYPT_HOST, SHARED_QUOTA } from '../../core/model/cer
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { Authority } from '../../core/ports/https';
+import type { Authority } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Disposable } from '../../core/ports/disposable';
+import type { Disposable } from '../../core/ports/host';
 import { resolveTarget } from '../target';
 import { pagesFolder } from '../webPage';
 import type { Command, Services } from './services';

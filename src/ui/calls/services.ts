@@ -1,6 +1,5 @@
 import type * as vscode from 'vscode';
-import type { Log } from '../../core/ports/log';
-import type { SecretStore } from '../../core/ports/secrets';
+import type { Log, SecretStore } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import type { PlanDocuments } from '../planDocument';
 import type { Call } from '../target';

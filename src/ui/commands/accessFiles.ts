@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
+import { MAX_ACCESS_FILE_BYTES } from '../../core/lifecycle/access/maxAccessFileBytes';
 import { ClusterError, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { Arguments } from '../arguments';

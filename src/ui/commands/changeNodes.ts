@@ -3,7 +3,7 @@ import type {
   NodeChangeForecast,
   NodeChangeResult,
   NodeVerb,
-} from '../../core/members/memberOperations';
+} from '../../core/maintenance/memberOperations';
 import { canPowerOn, isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';

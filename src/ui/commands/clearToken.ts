@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { ownerName } from '../../core/machines/owner';
+import { ownerName } from '../../core/provision/owner';
 import { addPrices, formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import type { Billed } from '../../core/model/requests';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { Operator } from '../../core/operator';

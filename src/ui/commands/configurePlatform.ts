@@ -1,4 +1,4 @@
-import type { PlatformChanges } from '../../core/manage/platformConfig';
+import type { PlatformChanges } from '../../core/platformAdmin/platformConfig';
 import type { ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';

@@ -1,7 +1,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { NodeAccess } from '../../core/cluster/nodeOperations';
+import type { NodeAccess } from '../../core/maintenance/nodeOperations';
 import { hasControlPanel } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';

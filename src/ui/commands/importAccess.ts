@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { AccessOperations } from '../../core/access/access';
+import type { AccessOperations } from '../../core/lifecycle/access/access';
 import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { ClusterSnapshot } from '../../core/model/snapshot';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { RecoveryForecast } from '../../core/members/recoverQuorum';
+import type { RecoveryForecast } from '../../core/maintenance/recoverQuorum';
 import { ENOUGH_NODES } from '../../core/model/quorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';

@@ -1,7 +1,7 @@
 import { hasDroplets, machineWord } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Findings } from '../../core/ports/repairs';
-import type { RepairOperations } from '../../core/repair/repairOperations';
+import type { Findings } from '../../core/ports/maintenance';
+import type { RepairOperations } from '../../core/maintenance/repairOperations';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';

@@ -1,12 +1,12 @@
 import type * as vscode from 'vscode';
-import { ownerName } from '../../core/machines/owner';
+import { ownerName } from '../../core/provision/owner';
 import type { Account } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { describeScopes } from '../../core/model/scopes';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
-import type { Log } from '../../core/ports/log';
+import type { Log } from '../../core/ports/host';
 import { breakLinks } from '../breakLinks';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';

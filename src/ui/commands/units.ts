@@ -1,8 +1,8 @@
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withoutSuffix } from '../../core/model/units';
-import { followJournal } from '../../core/nodes/journalctl';
-import type { UnitVerb } from '../../core/ports/units';
+import { followJournal } from '../../core/ssh/journalctl';
+import type { UnitVerb } from '../../core/ports/platformAdmin';
 import type { Command, Services } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';

@@ -1,4 +1,4 @@
-import type { UpdateResult } from '../../core/members/updateOperations';
+import type { UpdateResult } from '../../core/maintenance/updateOperations';
 import { describeMisfits, type Misfit } from '../../core/model/misfits';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';

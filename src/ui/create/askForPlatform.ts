@@ -1,6 +1,6 @@
 import type { Operator } from '../../core/operator';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { PlatformChanges, PlatformSettings } from '../../core/manage/platformConfig';
+import type { PlatformChanges, PlatformSettings } from '../../core/platformAdmin/platformConfig';
 import { askForDomain, type DomainAnswer } from './askForDomain';
 import { askForKeyFile } from './askForKeyFile';
 import { pick, runSteps, type Choice, type Outcome, type StepInfo } from '../wizard';

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
-import { hasFinished } from '../../core/cluster/finishedSetup';
+import { hasFinished } from '../../core/jobs/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
-import { ADDRESS_TOKEN_CHOICES } from '../../core/model/scopes';
-import { takesAddressToken } from '../needs';
+import { RESERVED_IP_TOKEN_CHOICES } from '../../core/model/scopes';
+import { takesReservedIpToken } from '../needs';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { MAX_BUTTONS, reportError } from '../reportError';
@@ -12,8 +12,7 @@ import { withProgress } from '../progress';
 import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
-import { describeCancelled } from './describeCancelled';
-import { isOnComputer, isSimulated } from '../../core/model/cluster';
+import { isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { isPlatformInstalled } from '../../core/model/units';
 
 export interface Setup {
@@ -51,7 +50,7 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
       setup.run({ ...withNotes(context, services.tree, find), onCreated }),
     );
     if (setup.isInteractive && setup.goesOn !== true) void showNextSteps(services, cluster);
-    if (setup.isInteractive) void offerAddressToken(cluster);
+    if (setup.isInteractive) void offerReservedIpToken(cluster);
     return cluster;
   } catch (error) {
     if (!setup.isInteractive) {
@@ -118,11 +117,11 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
 }
 
 /** It has a notification of its own, because it is also needed when the caller goes on with a deploy. */
-async function offerAddressToken(cluster: ClusterSnapshot): Promise<void> {
-  if (!takesAddressToken(cluster) || cluster.reservedIp?.movesByItself === true) return;
+async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
+  if (!takesReservedIpToken(cluster) || cluster.reservedIp?.movesByItself === true) return;
   const message =
     `The reserved IP of ${cluster.name} leaves a failed node only while VS Code is open. To let the cluster move it at any time, ` +
-    `give it a second token with ${ADDRESS_TOKEN_CHOICES}.`;
+    `give it a second token with ${RESERVED_IP_TOKEN_CHOICES}.`;
   if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
     await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));
 }
@@ -153,4 +152,15 @@ async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   } else if (chosen === DESTROY) {
     await vscode.commands.executeCommand('deis.cluster.destroy', new Target(id));
   }
+}
+
+/** What a cancelled setup has created may cost money. Requested droplets may appear after the cancel. */
+export function describeCancelled(
+  cluster: Pick<ClusterSnapshot, 'name' | 'nodes' | 'provider' | 'steps' | 'problem'>,
+): string {
+  if (hasFinished(cluster))
+    return `Resume Setup of ${cluster.name} cancelled. ${cluster.problem ?? 'The cluster stays as it is.'}`;
+  const droplets = cluster.nodes.length === 0 ? 'Droplets that were already requested' : 'Its droplets';
+  const billed = isBilled(cluster) ? ` ${droplets} are billed until you destroy the cluster.` : '';
+  return `Setup of ${cluster.name} cancelled.${billed} Resume the setup or destroy the cluster.`;
 }

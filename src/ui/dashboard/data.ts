@@ -1,6 +1,10 @@
-import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/history/closestToLimit';
-import { findPeriods, type Period } from '../../core/history/availability';
-import type { Sample } from '../../core/history/sample';
+import {
+  findClosestToLimit,
+  REMOVE_APP_IMAGES,
+  type ClosestNode,
+} from '../../core/faultTolerance/history/closestToLimit';
+import { findPeriods, type Period } from '../../core/faultTolerance/history/availability';
+import type { Sample } from '../../core/faultTolerance/history/sample';
 import {
   hasControlPanel,
   isBilled,

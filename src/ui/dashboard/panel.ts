@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { nodesOf } from '../../core/history/sampler';
-import type { Sample } from '../../core/history/sample';
-import type { Disposable } from '../../core/ports/disposable';
+import { nodesOf } from '../../core/faultTolerance/history/sampler';
+import type { Sample } from '../../core/faultTolerance/history/sample';
+import type { Disposable } from '../../core/ports/host';
 import type { Services } from '../calls/services';
 import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';
 import { Target } from '../target';

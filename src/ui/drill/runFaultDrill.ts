@@ -1,12 +1,12 @@
 import os from 'node:os';
 import * as vscode from 'vscode';
-import type { DrillReport } from '../../core/drill/drillReport';
-import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
+import type { DrillReport } from '../../core/faultTolerance/drill/drillReport';
+import type { DrillPlan, DrillRequest } from '../../core/faultTolerance/drill/prepareDrill';
 import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';
-import type { Speed } from '../../core/ports/speed';
+import type { Speed } from '../../core/ports/provider';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import type { Fault, OutsideFault, RegistryName } from '../../../practice/src/protocol';
-import type { InstalledParts } from '../../core/ports/installation';
+import type { InstalledParts } from '../../core/ports/platformAdmin';
 import { choose } from '../dialogs';
 
 /** Questions and texts for failures of registries, downloads and units. */

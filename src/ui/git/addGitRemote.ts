@@ -1,13 +1,13 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
-import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/remoteName';
+import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/apps/git/gitOperations';
+import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/apps/git/remoteName';
 import { suggestAppName } from '../../core/model/appRules';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { askForAppName } from '../apps/askForAppName';
-import { requireTrust } from '../apps/deployArguments';
+import { requireTrust } from '../deploy/deployArguments';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';

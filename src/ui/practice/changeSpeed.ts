@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Speed } from '../../core/ports/speed';
+import type { Speed } from '../../core/ports/provider';
 import type { Command } from '../calls/services';
 import { choose } from '../dialogs';
 import { readEngineSettings } from '../settings';

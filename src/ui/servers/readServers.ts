@@ -2,8 +2,8 @@ import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import { parseServerName, type NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
-import type { LoginAnswers } from '../../core/ports/serverLogins';
-import type { Purpose } from '../../core/servers/serverOperations';
+import type { LoginAnswers } from '../../core/ports/servers';
+import type { Purpose } from '../../core/provision/ownServers/serverOperations';
 import { Arguments } from '../arguments';
 import { withProgress } from '../progress';
 

@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
-import type { Disposable } from '../../core/ports/disposable';
-import type { Log } from '../../core/ports/log';
+import type { Disposable, Log } from '../../core/ports/host';
 import type { NodeConnection, ShellChannel } from '../../core/ports/nodeConnection';
 import { TypedAhead } from './typedAhead';
 

@@ -1,6 +1,6 @@
 import { parseProcessUnit, type App, type AppProcess, type ProcessUnit } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
+import { healthOf, type UnitHealth } from '../../core/model/units';
 import { describeUnitState, STOPPING, type Instance } from './unitSummary';
 
 /** A process as shown: from fleet, which knows its node, or from the controller if fleet does not run it. */

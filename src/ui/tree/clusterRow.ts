@@ -1,4 +1,3 @@
-import type * as vscode from 'vscode';
 import { isBilled, isSimulated } from '../../core/model/cluster';
 import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -6,7 +5,7 @@ import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { CLUSTER_STATES, describeCost, describeState, lastSeen, PROVIDER_NAMES, shortHourly } from '../words';
 import { appsRow } from './appRows';
-import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON } from './icons';
+import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { reservedIpRow } from './reservedIpRow';
@@ -14,8 +13,9 @@ import { Row } from './row';
 import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
-import { speedRow } from './speedRow';
 import { tooltip } from './tooltip';
+import * as vscode from 'vscode';
+import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: string): Row {
   const stale = lastSeen(cluster);
@@ -145,5 +145,25 @@ function costRow(cluster: ClusterSnapshot): Row {
           cost.hourly === 0 ? [] : [['Price of real droplets', formatPrice(cost)]],
           'The droplets are simulated on this computer. Nothing is billed.',
         ),
+  });
+}
+
+const ICON = new vscode.ThemeIcon('watch');
+
+/** How fast the practice cloud runs. Undefined for real clusters, and while the practice cloud is not open. */
+export function speedRow(cluster: ClusterSnapshot, { speeds }: Pick<Operator, 'speeds'>): Row | undefined {
+  const speed = isSimulated(cluster) ? speeds.current(cluster.provider) : undefined;
+  if (speed === undefined) return undefined;
+  const target = new Target(cluster.id);
+  const slowdown = describeSlowdown(speeds.slowedTo?.(cluster.provider));
+  return new Row({
+    id: `${cluster.id}/speed`,
+    label: 'Time',
+    description: `${slowdown === undefined ? '' : `${slowdown} · set to `}${describeSpeed(speed)}`,
+    icon: slowdown === undefined ? ICON : SLOWED_ICON,
+    context: 'speed',
+    target,
+    tooltip: 'How fast time runs in the practice cloud. Click to change it, for example to watch a failure slowly.',
+    command: { command: 'deis.practice.setSpeed', title: 'Change Speed…', arguments: [target] },
   });
 }

@@ -1,22 +1,22 @@
 import * as vscode from 'vscode';
 import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
-import { joinNames } from '../../core/model/joinNames';
+import { joinNames } from '../../core/model/format';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Disposable } from '../../core/ports/disposable';
-import type { Log } from '../../core/ports/log';
+import type { Disposable, Log } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import { Target } from '../target';
-import { count, shortHourly } from '../words';
+import { count, NO_MEMBER, NODE_STATES, shortHourly } from '../words';
 import { Clicks } from './clicks';
 import { clusterRow } from './clusterRow';
-import { failuresOf } from './failures';
 import { faultsRow } from './faultRows';
 import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
 import { Row } from './row';
-import { setMenuKeys } from './setMenuKeys';
 import { tooltip } from './tooltip';
+import { healthOf } from '../../core/model/units';
+import { isSimulated } from '../../core/model/cluster';
+import { findLacks } from '../needs';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;
@@ -201,3 +201,49 @@ function unknownClusterRow(cluster: UnknownCluster): Row {
     screenReaderText: advice,
   });
 }
+
+/** The failures that the badge counts. Empty while the cluster is being created or destroyed. */
+export function failuresOf(cluster: ClusterSnapshot): string[] {
+  if (cluster.state === 'creating' || cluster.state === 'destroying') {
+    return [];
+  }
+  const steps = cluster.steps
+    .filter((step) => step.state === 'failed')
+    .map((step) => `${cluster.name}: ${step.title} failed`);
+  const nodes = cluster.nodes
+    .filter(
+      (node) =>
+        node.state === 'unreachable' || node.state === 'gone' || node.state === 'off' || node.isNoMember === true,
+    )
+    .map((node) => `${node.name}: ${node.isNoMember === true ? NO_MEMBER : NODE_STATES[node.state]}`);
+  const withoutQuorum = cluster.nodes
+    .filter((node) => node.lacksQuorum === true)
+    .map((node) => `${node.name}: no quorum`);
+  const units = cluster.units
+    .filter((unit) => healthOf(unit) === 'failed')
+    .map((unit) => `${unit.name}${unit.node === undefined ? '' : ` on ${unit.node}`}: failed`);
+  return [...steps, ...nodes, ...withoutQuorum, ...units];
+}
+
+/** Sets the context keys with which the palette hides what no cluster can do. */
+export function setMenuKeys(operator: LazyOperator, isPolled: boolean): void {
+  const clusters = operator.snapshots();
+  const faults = operator.faults();
+  const keys = {
+    'deis.hasClusters': clusters.length > 0,
+    'deis.hasUnknownClusters': operator.unknownClusters().length > 0,
+    // API failures stay active without a cluster, and the user must be able to end them.
+    'deis.hasPractice': [...clusters, ...faults].some(isSimulated),
+    'deis.hasFaults': faults.length > 0,
+    ...findLacks(
+      clusters.map((cluster) => ({ cluster, apps: operator.loaded?.apps.appsOf(cluster.id), isCurrent: isPolled })),
+    ),
+  };
+  for (const [key, value] of Object.entries(keys)) {
+    if (current.get(key) !== value) void vscode.commands.executeCommand('setContext', key, value);
+    current.set(key, value);
+  }
+}
+
+/** Each call of `setContext` is a message to the window, and the clusters change many times a second during a setup. */
+const current = new Map<string, boolean>();

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { GitKey } from '../../core/ports/gitServer';
+import type { GitKey } from '../../core/ports/apps';
 import { Target } from '../target';
 import { age, count, GIT_KEY_POWER, keyName } from '../words';
 import { Row } from './row';

@@ -1,7 +1,7 @@
 import type { App } from '../../core/model/apps';
 import { describeIncident } from '../../core/model/incidents';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { UnitHealth } from '../../core/model/unitHealth';
+import type { UnitHealth } from '../../core/model/units';
 import { appTarget } from '../target';
 import { age } from '../words';
 import { PROBLEM_ICON } from './icons';

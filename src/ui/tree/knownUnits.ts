@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
+import { healthOf, type UnitHealth } from '../../core/model/units';
 import { age } from '../words';
 import type { UnitGroup } from './subsystems';
 import { summarizeUnits } from './unitSummary';

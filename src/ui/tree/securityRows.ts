@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/dnsChoice';
-import type { SecuritySeen } from '../../core/manage/securityWatch';
+import type { SecuritySeen } from '../../core/platformAdmin/securityWatch';
 import { hasControlPanel, isOnComputer, isOnServers, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { wildcardDomain } from '../../core/model/names';

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
+import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { nodeTarget, Target } from '../target';
 import { count, NODE_STATES } from '../words';
 import { UNIT_ICONS } from './icons';
@@ -9,7 +9,6 @@ import { tooltip } from './tooltip';
 import { summarizeKnownUnits } from './knownUnits';
 import { describeUnitState, worstHealth, type Instance } from './unitSummary';
 import { isRouter } from '../../core/model/routers';
-import { withoutSuffix } from '../../core/model/units';
 
 const GLOBAL = 'Global unit: fleet runs it on every node.';
 const SINGLE = 'Runs on one node. If the node fails, fleet starts it on another.';

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/unitHealth';
+import { healthOf, type UnitHealth } from '../../core/model/units';
 
 export type Instance = ClusterSnapshot['units'][number];
 

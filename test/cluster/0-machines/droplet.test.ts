@@ -3,7 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createDialer } from '../../../src/adapters/net/dialer';
 import type { DropletActionType } from '../../../src/core/model/cloud';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import type { CloudApi } from '../../../src/core/ports/cloud';
 import { swapSizeMbFor } from '../../../src/platforms/swarm/setup/userData';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';

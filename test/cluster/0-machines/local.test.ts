@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { isRefused } from '../../../src/core/model/isRefused';
+import { isRefused } from '../../../src/core/model/errors';
 import { appPortAt, appPortOf } from '../../../src/providers/local/addresses';
 import { checkBoot, explainNoLogin } from '../../../src/providers/local/checkBoot';
 import type { Container } from '../../../src/providers/local/containers';

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { describe, it } from 'node:test';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { CHALLENGE_PATH } from '../../../src/agent/routing/haproxyConfig';
-import { readStatus } from '../../../src/core/nodes/readStatus';
+import { readStatus } from '../../../src/core/ssh/readStatus';
 import { INTERNET } from '../rig/stage';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 

@@ -24,7 +24,7 @@ export async function buildNextAgent(): Promise<string> {
     loader: 'ts',
   });
   const { outputFiles } = await esbuild.build({
-    entryPoints: ['src/agent/service/main.ts'],
+    entryPoints: ['src/agent/daemon/main.ts'],
     bundle: true,
     platform: 'node',
     loader: { '.sh': 'text' },

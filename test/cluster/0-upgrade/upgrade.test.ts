@@ -8,7 +8,7 @@ import { APPS_SLICE } from '../../../src/agent/limits/groups';
 import { DAEMON_JSON } from '../../../src/agent/node/nodeFiles';
 import { AGENT_PATH, UNITS, VERSION } from '../../../src/agent/protocol';
 import { voteOf } from '../../../src/core/model/snapshot';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, readStatus, readStatusInQuorum, runJob } from '../../../src/platforms/swarm/client';
 import { run } from '../../base/program';

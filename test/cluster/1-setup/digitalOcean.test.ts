@@ -149,7 +149,7 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   });
 
   await story.test('forgets the token when it is withdrawn, and lists all routers in DNS then', async () => {
-    assert.equal((await operator.addressToken.withdraw(id, context)).reservedIp?.movesByItself, false);
+    assert.equal((await operator.reservedIpToken.withdraw(id, context)).reservedIp?.movesByItself, false);
     assert.doesNotMatch(await cluster.onNode('ocean-1', 'docker', 'config', 'ls'), /mover/);
     const routers = (await cluster.look()).nodes.map(({ publicAddress }) => publicAddress);
     assert.deepEqual(await readAddresses(), routers.sort());

@@ -25,12 +25,12 @@ export const holderId = (rig: DigitalOcean): number => rig.cloud.reservedIps.all
 
 export async function giveToken(rig: DigitalOcean, { operator, id }: OpenCluster): Promise<void> {
   setTokens(rig);
-  const { reservedIp } = await whenFree(() => operator.addressToken.give(id, NARROW, context));
+  const { reservedIp } = await whenFree(() => operator.reservedIpToken.give(id, NARROW, context));
   assert.deepEqual([reservedIp?.movesByItself, reservedIp?.tokenProblem], [true, undefined]);
 }
 
 export async function takesOnlyNarrowToken(rig: DigitalOcean, cluster: OpenCluster, user: string): Promise<void> {
-  const give = (token: string) => cluster.operator.addressToken.give(cluster.id, token, context);
+  const give = (token: string) => cluster.operator.reservedIpToken.give(cluster.id, token, context);
   setTokens(rig);
   await assert.rejects(give(rig.token), /your main token/);
   await assert.rejects(give(WIDE), /can read SSH keys/);

@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Deployed } from '../../../src/core/apps/deployOperations';
-import type { DeployContext, DeploySource } from '../../../src/core/ports/deployer';
+import type { DeployContext, DeploySource } from '../../../src/core/ports/apps';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { DeploySource } from '../../../src/core/ports/deployer';
+import type { DeploySource } from '../../../src/core/ports/apps';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 import { deploy } from './apps';

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
-import { readStatus } from '../../../src/core/nodes/readStatus';
+import { readStatus } from '../../../src/core/ssh/readStatus';
 import { callAgent } from '../../../src/platforms/swarm/client';
 import { deploy, folderOf } from '../2-apps/apps';
 import { deployWritten } from '../2-apps/written';

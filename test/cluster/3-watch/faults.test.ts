@@ -4,7 +4,7 @@ import { HAPROXY_CONFIG } from '../../../src/agent/routing/haproxyConfig';
 import { isAppUnit } from '../../../src/core/model/apps';
 import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
-import { healthOf } from '../../../src/core/model/unitHealth';
+import { healthOf } from '../../../src/core/model/units';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { assertFormed } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf } from '../2-apps/apps';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import { installCommand, UPLOAD_COMMAND } from '../../../src/agent/protocol';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import { SERVER_SOFTWARE as software } from '../../../src/platforms/swarm/setup/serverSoftware';
 import { createServers } from '../../../src/providers/servers/servers';
 import { eventually } from '../rig/eventually';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { generateHostKey } from '../../../src/core/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
 import { run } from '../../base/program';
 import { deploy, siteOf } from '../2-apps/apps';

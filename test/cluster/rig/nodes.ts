@@ -1,6 +1,6 @@
 import { createClock } from '../../../src/adapters/net/clock';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import { NODE_IMAGE } from '../../../src/platforms/swarm/setup/nodeImage';
 import type { Container } from '../../../src/providers/local/containers';
 import { createLocal } from '../../../src/providers/local/local';

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { installCommand, UPLOAD_COMMAND, type Input, type JobName } from '../../../src/agent/protocol';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, runJob } from '../../../src/platforms/swarm/client';
 import { eventually } from './eventually';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { HTTP_PORT } from '../../../src/core/model/portNumbers';
+import { HTTP_PORT } from '../../../src/core/model/network';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
 
 const LIMIT_MS = 10_000;

@@ -5,10 +5,10 @@ import path from 'node:path';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
-import { runCommand } from '../../../src/core/nodes/command';
+import { runCommand } from '../../../src/core/ssh/command';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { EngineSettings } from '../../../src/core/ports/engine';
-import type { SecretStore } from '../../../src/core/ports/secrets';
+import type { SecretStore } from '../../../src/core/ports/host';
 import { stage } from './stage';
 
 export const context: OperationContext = { signal: new AbortController().signal, report: () => undefined };

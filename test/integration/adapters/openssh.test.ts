@@ -8,8 +8,7 @@ import ssh2 from 'ssh2';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createDialer } from '../../../src/adapters/net/dialer';
 import { createNodeGateway } from '../../../src/adapters/ssh/gateway';
-import type { NodeConnection, NodeEndpoint } from '../../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../../src/core/ports/nodeGateway';
+import type { NodeConnection, NodeEndpoint, NodeGateway } from '../../../src/core/ports/nodeConnection';
 import { startOpenSsh, whyNot, type OpenSsh } from './openssh';
 import { makeEd25519Pair } from '../../../practice/src/daemons/sshd/ed25519';
 

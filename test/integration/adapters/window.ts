@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { EngineOptions } from '../../../src/core/ports/engine';
-import type { SecretStore } from '../../../src/core/ports/secrets';
+import type { SecretStore } from '../../../src/core/ports/host';
 import { SETTINGS } from '../../samples';
 
 export function memorySecrets(): SecretStore {

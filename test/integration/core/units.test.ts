@@ -14,7 +14,7 @@ import { fileSecrets, openReadyClusterOn } from '../readyCluster';
 import { Computer, context } from './window';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
-import { systemctl } from '../../../src/core/nodes/systemctl';
+import { systemctl } from '../../../src/core/ssh/systemctl';
 
 const run = promisify(execFile);
 const ROUTER = 'deis-router@1.service';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/model/requests';
-import type { SecretStore } from '../../../src/core/ports/secrets';
+import type { SecretStore } from '../../../src/core/ports/host';
 import { memorySecrets, newFolder, windowOptions } from '../adapters/window';
 import { removeFolder } from '../removeFolder';
 

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { DeployContext } from '../../../src/core/ports/deployer';
+import type { DeployContext } from '../../../src/core/ports/apps';
 import type { Deployed } from '../../../src/core/apps/deployOperations';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
-import type { SecretStore } from '../../../src/core/ports/secrets';
+import type { SecretStore } from '../../../src/core/ports/host';
 import { context, slowDownBeforeStart } from '../core/window';
 import { NOTHING, one, SMALL, World } from './world';
 import { PRACTICE_SPEC, SETTINGS } from '../../samples';

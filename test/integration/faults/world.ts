@@ -7,7 +7,7 @@ import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
-import type { SecretStore } from '../../../src/core/ports/secrets';
+import type { SecretStore } from '../../../src/core/ports/host';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { Computer } from '../core/window';
 import { at, listAt } from '../../../practice/test/integration/support';

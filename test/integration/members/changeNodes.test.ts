@@ -6,7 +6,7 @@ import { isCancelled } from '../../../src/core/model/errors';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { isRouter, routerNumber } from '../../../src/platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
-import { isRunning } from '../../../src/core/model/unitHealth';
+import { isRunning } from '../../../src/core/model/units';
 import type { Operator } from '../../../src/core/operator';
 import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';

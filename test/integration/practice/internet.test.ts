@@ -3,7 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { createOutsideApi } from '../../../src/adapters/outside/outsideApi';
 import { mirrored } from '../../../src/adapters/outside/ask';
 import { DOCKER, ETCD, FLEET, UNIT_FILES } from '../../../src/platforms/deis/model/sources';
-import type { OutsideApi } from '../../../src/core/ports/outside';
+import type { OutsideApi } from '../../../src/core/ports/provider';
 import { publishedSum } from '../../../practice/src/network/internet/standIns';
 import { at, startPractice, TOKEN, type Practice } from '../../../practice/test/integration/support';
 

@@ -3,7 +3,7 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { mirrored } from '../../../src/adapters/outside/ask';
 import { createOutsideApi } from '../../../src/adapters/outside/outsideApi';
 import { DOCKER } from '../../../src/platforms/deis/model/sources';
-import type { OutsideApi } from '../../../src/core/ports/outside';
+import type { OutsideApi } from '../../../src/core/ports/provider';
 import { publishedSum } from '../../../practice/src/network/internet/standIns';
 import { removeFolder } from '../removeFolder';
 import { startNodes, type Nodes } from '../../../practice/test/integration/nodes';

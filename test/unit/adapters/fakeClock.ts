@@ -1,4 +1,4 @@
-import type { Clock } from '../../../src/core/ports/clock';
+import type { Clock } from '../../../src/core/ports/host';
 import { createClock } from '../../../src/adapters/net/clock';
 
 /** Sleeps take no time and are recorded. Deadlines are real. */

@@ -9,8 +9,8 @@ import type { NodeStatus } from '../../../src/agent/protocol';
 import { findContext, fromContext } from '../../../src/core/apps/buildContext';
 import { createDeployOperations } from '../../../src/core/apps/deployOperations';
 import { findWindowsScripts } from '../../../src/core/apps/windowsScripts';
-import type { OperatorParts } from '../../../src/core/cluster/operatorParts';
-import { checkBuilder } from '../../../src/platforms/swarm/apps/buildValues';
+import type { OperatorParts } from '../../../src/core/jobs/operatorParts';
+import { checkBuilder } from '../../../src/platforms/swarm/apps/deployer';
 import { AgentFailure } from '../../../src/platforms/swarm/client';
 
 type Files = Record<string, string | Buffer>;

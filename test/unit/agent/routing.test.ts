@@ -3,11 +3,11 @@ import { describe, it } from 'node:test';
 import { listeningPattern } from '../../../src/agent/health/checkSpec';
 import { hasMajority } from '../../../src/agent/cluster/members';
 import type { AppRecord, State } from '../../../src/agent/cluster/records';
-import { isUneven } from '../../../src/agent/service/upkeep';
+import { isUneven } from '../../../src/agent/daemon/reconcile';
 import type { Container } from '../../../src/agent/protocol';
 import { toContainer } from '../../../src/agent/routing/ownContainers';
 import { planRoutes } from '../../../src/agent/routing/routes';
-import { describeApps } from '../../../src/agent/service/status';
+import { describeApps } from '../../../src/agent/daemon/status';
 
 const app = (name: string, web = 3): AppRecord => ({
   kind: 'app',

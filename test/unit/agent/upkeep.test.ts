@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chooseNode, type Health } from '../../../src/agent/address/addressMover';
+import { chooseNode, type Health } from '../../../src/agent/reservedIp/reservedIpMover';
 import type { Agent } from '../../../src/agent/apps/agent';
 import { checkRoom } from '../../../src/agent/apps/distribute';
 import type { Task } from '../../../src/agent/apps/services';

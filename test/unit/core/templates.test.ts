@@ -6,8 +6,8 @@ import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { findProblem, parseDockerfile } from '../../../src/core/apps/dockerfile';
 import { readPorts } from '../../../src/core/apps/exposedPorts';
-import { draftDockerfiles, explainNoDraft, type NewFiles } from '../../../src/core/templates/draftDockerfiles';
-import { chooseVersion } from '../../../src/core/templates/versions';
+import { draftDockerfiles, explainNoDraft, type NewFiles } from '../../../src/core/apps/templates/draftDockerfiles';
+import { chooseVersion } from '../../../src/core/apps/templates/versions';
 
 type Files = Readonly<Record<string, string | object>>;
 

@@ -5,7 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { draftDockerfiles } from '../../../src/core/templates/draftDockerfiles';
+import { draftDockerfiles } from '../../../src/core/apps/templates/draftDockerfiles';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,4 +1,4 @@
-import type { Clock, Deadline } from '../../../src/core/ports/clock';
+import type { Clock, Deadline } from '../../../src/core/ports/host';
 
 interface Waiter {
   readonly due: number;

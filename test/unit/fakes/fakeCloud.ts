@@ -2,7 +2,7 @@ import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { CloudApi } from '../../../src/core/ports/cloud';
 import type { StoredRecord } from '../../../src/core/model/dnsRecords';
 import type { Droplet, DropletAction, Firewall, SshKey } from '../../../src/core/model/cloud';
-import { fingerprintOf } from '../../../src/core/keys/sshFormat';
+import { fingerprintOf } from '../../../src/core/ssh/keys/sshFormat';
 import type { FakeClock } from './fakeClock';
 import { FakeReservedIps } from './fakeReservedIps';
 

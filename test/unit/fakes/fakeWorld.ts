@@ -1,10 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { ClusterError } from '../../../src/core/model/errors';
-import type { Log } from '../../../src/core/ports/log';
-import type { NodeConnection, NodeEndpoint } from '../../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../../src/core/ports/nodeGateway';
+import type { Log, SecretStore } from '../../../src/core/ports/host';
+import type { NodeConnection, NodeEndpoint, NodeGateway } from '../../../src/core/ports/nodeConnection';
 import type { Provider } from '../../../src/core/ports/provider';
-import type { SecretStore } from '../../../src/core/ports/secrets';
 import type { EtcdApi } from '../../../src/platforms/deis/clients/etcdApi';
 import type { FleetApi } from '../../../src/platforms/deis/clients/fleetApi';
 import { FakeClock } from './fakeClock';

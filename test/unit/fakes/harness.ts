@@ -7,7 +7,7 @@ import { createRepositories } from '../../../src/adapters/git/userRepositories';
 import { userSsh } from '../../../src/adapters/git/userSsh';
 import { createGitClient } from '../../../src/adapters/git/gitClient';
 import { createOperator } from '../../../src/core/createOperator';
-import { generatePrivateKey } from '../../../src/core/keys/privateKey';
+import { generatePrivateKey } from '../../../src/core/ssh/keys/privateKey';
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { describeRunning } from '../../../src/platforms/deis/apps/describeRunning';
+import { describeRunning } from '../../../src/platforms/deis/apps/deisApps';
 import { withoutRepetition } from '../../../src/ui/withoutRepetition';
 
 describe('Progress', () => {

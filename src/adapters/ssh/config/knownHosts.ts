@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import ssh2 from 'ssh2';
 import { invalidInput } from '../../../core/model/errors';
-import { SSH_PORT } from '../../../core/model/portNumbers';
+import { SSH_PORT } from '../../../core/model/network';
 import { HOST_KEY_TYPES } from '../hostKeys';
 import { matchesList } from './patterns';
 import { readLines } from './sshUser';

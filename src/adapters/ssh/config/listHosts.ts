@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import { describeLogin } from '../../../core/model/serverLogin';
-import type { ConfiguredHost } from '../../../core/ports/serverLogins';
+import type { ConfiguredHost } from '../../../core/ports/servers';
 import { readConfig, type ConfigLine } from './readConfig';
 import { resolveRoute } from './resolveRoute';
 import type { SshUser } from './sshUser';

@@ -2,11 +2,10 @@ import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { invalidInput } from '../../../core/model/errors';
-import { SSH_PORT } from '../../../core/model/portNumbers';
+import { SSH_PORT } from '../../../core/model/network';
 import { HOST_PATTERN, MAX_JUMPS, USER_PATTERN, type SshHop } from '../../../core/model/serverLogin';
 import { parseServerName, readPort, type NamedServer } from '../../../core/model/serverNames';
-import { HostSettings } from './hostSettings';
-import { jumpOfCommand } from './jumpOfCommand';
+import { HostSettings, isUsedKeyword } from './hostSettings';
 import type { HostKeyPlace } from './knownHosts';
 import type { ConfigLine } from './readConfig';
 import { expandPath, expandTokens, type SshUser } from './sshUser';
@@ -143,4 +142,36 @@ function lastOfChain(chain: string): NamedServer | undefined {
   if (chain === 'none') return undefined;
   const comma = chain.lastIndexOf(',');
   return { host: chain.slice(comma + 1), ...(comma !== -1 && { jump: chain.slice(0, comma) }) };
+}
+
+/** Options without a value that don't change where ssh goes. */
+const HARMLESS = /^-[46AaCqTtvXxYN]+$/;
+
+/** The jump host of `ProxyCommand ssh -W %h:%p JUMP` or `ssh JUMP nc %h %p`. Undefined for any other command. */
+export function jumpOfCommand(command: readonly string[]): NamedServer | undefined {
+  const [program = '', ...words] = command[0] === 'exec' ? command.slice(1) : command;
+  if (!/(?:^|[/\\])ssh$/i.test(program.replace(/\.exe$/i, ''))) return undefined;
+  const options = new Map<string, string>();
+  const rest: string[] = [];
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    const [, letter, attached = ''] = /^-[46AaCqTtvXxYN]*([WlpiJoe])(.*)$/.exec(word) ?? [];
+    const value = letter === undefined || attached !== '' ? attached : (words.shift() ?? '');
+    if (letter === 'o' && isUsedKeyword(value.toLowerCase().split(/[\s=]/)[0] ?? '')) return undefined;
+    if (letter !== undefined) options.set(letter, value);
+    else if (!HARMLESS.test(word) && word !== '2>/dev/null') rest.push(word);
+  }
+  const [host, ...remote] = rest;
+  const isForwarding = options.has('W')
+    ? /^(?:%h|\[%h\]):%p$/.test(options.get('W') ?? '') && remote.length === 0
+    : /^(?:nc|netcat|ncat) %h %p$/.test(remote.join(' '));
+  const [user, keyFile, jump] = [options.get('l'), options.get('i'), options.get('J')];
+  const port = readPort(options.get('p') ?? '');
+  if (host === undefined || !isForwarding || (options.has('p') && port === undefined)) return undefined;
+  return {
+    host,
+    ...(user !== undefined && { user }),
+    ...(port !== undefined && { port }),
+    ...(keyFile !== undefined && { keyFile }),
+    ...(jump !== undefined && { jump }),
+  };
 }

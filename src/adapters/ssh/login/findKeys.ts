@@ -1,6 +1,6 @@
 import path from 'node:path';
 import ssh2, { type BaseAgent, type ParsedKey } from 'ssh2';
-import type { KeyBlock } from '../../../core/keys/keyText';
+import type { KeyBlock } from '../../../core/ssh/keys/keyText';
 import type { SshHop } from '../../../core/model/serverLogin';
 import { unlessAborted } from '../../net/abort';
 import { DEFAULT_AGENT, DEFAULT_KEYS } from '../config/resolveRoute';

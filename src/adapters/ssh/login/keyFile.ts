@@ -1,8 +1,8 @@
 import { createPrivateKey } from 'node:crypto';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { messageOf } from '../../../core/model/errors';
-import { findKeyBlock, type KeyBlock } from '../../../core/keys/keyText';
-import { ed25519PrivateFile, readOpenSshHeader } from '../../../core/keys/sshFormat';
+import { findKeyBlock, type KeyBlock } from '../../../core/ssh/keys/keyText';
+import { ed25519PrivateFile, readOpenSshHeader } from '../../../core/ssh/keys/sshFormat';
 import { readLines } from '../config/sshUser';
 
 const MAX_MIB = 1;

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import { describeHop, type SshHop } from '../../../core/model/serverLogin';
-import type { LoginAnswers } from '../../../core/ports/serverLogins';
+import type { LoginAnswers } from '../../../core/ports/servers';
 import type { SshUser } from '../config/sshUser';
 import type { Transport } from '../transport';
 import { findKeys, lineOf, usable, type LockedKey, type UserKey } from './findKeys';

@@ -1,9 +1,9 @@
 import pLimit from 'p-limit';
 import type { ParsedKey } from 'ssh2';
 import * as v from 'valibot';
-import type { KeyBlock } from '../../../core/keys/keyText';
+import type { KeyBlock } from '../../../core/ssh/keys/keyText';
 import { keyPassphrasesSecret } from '../../../core/model/secretKeys';
-import type { SecretStore } from '../../../core/ports/secrets';
+import type { SecretStore } from '../../../core/ports/host';
 import { openKey } from './keyFile';
 
 const storedSchema = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.string()));

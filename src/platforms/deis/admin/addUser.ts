@@ -4,7 +4,7 @@ import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { HEALTH_CHECK_PATH } from '../../../core/model/routers';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import type { Invitation, UserRequest } from '../../../core/ports/users';
+import type { Invitation, UserRequest } from '../../../core/ports/platformAdmin';
 import { readAdminAccount } from '../apps/adminAccount';
 import { withController } from '../apps/withController';
 import { clientsOf } from '../clients/clients';

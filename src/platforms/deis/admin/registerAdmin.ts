@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
 import { generatePassword } from '../../../core/model/credentials';
 import { ClusterError, ignoring } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitForValue } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';

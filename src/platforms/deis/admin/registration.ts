@@ -1,5 +1,5 @@
-import type { RegistrationMode } from '../../../core/model/registrationModes';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import type { RegistrationMode } from '../../../core/model/credentials';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';

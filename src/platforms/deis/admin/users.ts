@@ -1,8 +1,8 @@
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { unverified, type Run } from '../../../core/ports/step';
-import type { Login, Users } from '../../../core/ports/users';
+import type { Login, Users } from '../../../core/ports/platformAdmin';
 import { readAdminAccount, requireAdminAccount, storeAdminAccount } from '../apps/adminAccount';
 import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../../core/model/errors';
 import { parseReply } from '../../../core/parse/reply';
-import type { SecretStore } from '../../../core/ports/secrets';
+import type { SecretStore } from '../../../core/ports/host';
 import { adminSecret } from '../../../core/model/secretKeys';
 
 const schema = v.object({ username: v.string(), password: v.string(), token: v.optional(v.string()) });

@@ -1,6 +1,6 @@
-import { ensureQuorum } from '../../../core/machines/explain';
+import { ensureQuorum } from '../../../core/provision/explain';
 import { ignoring } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { waitForValue } from '../../../core/plan/poll';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';

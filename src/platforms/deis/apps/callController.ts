@@ -1,5 +1,5 @@
 import { ClusterError, isCancelled } from '../../../core/model/errors';
-import type { AppChange } from '../../../core/ports/platformApps';
+import type { AppChange } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
 import type { Controller } from '../clients/controllerApi';

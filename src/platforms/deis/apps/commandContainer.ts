@@ -3,7 +3,7 @@ import { isCancelledByDestroy } from '../../../core/model/errors';
 import { connectionLost, runInTerminal } from '../../../core/apps/runInTerminal';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { CommandOutput, CommandTerminal } from '../../../core/ports/platformApps';
+import type { CommandOutput, CommandTerminal } from '../../../core/ports/apps';
 
 export interface Container {
   /** With the address of the registry. */

@@ -1,5 +1,5 @@
 import type { ConfigChanges } from '../../../core/model/apps';
-import { joinNames } from '../../../core/model/joinNames';
+import { joinNames } from '../../../core/model/format';
 import { looksLikeTime } from '../clients/controller';
 import { configKeyProblem, configValueProblem, OTHER_TIME_FORMATS } from './appRules';
 

@@ -1,4 +1,4 @@
-import type { LogFollower } from '../../../core/ports/platformApps';
+import type { LogFollower } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import { parseLog } from '../clients/controller';
 import { withController } from './withController';

@@ -1,5 +1,5 @@
 import { invalidInput } from '../../../core/model/errors';
-import { readDomain } from '../../../core/nodes/readDomain';
+import { readDomain } from '../../../core/ssh/readDomain';
 import type { Run } from '../../../core/ports/step';
 import { getKey, setKey } from '../clients/anyNode';
 import { PLATFORM_ADDRESSES } from './appRules';

@@ -1,6 +1,6 @@
 import { parseProcessUnit } from '../../../core/model/apps';
 import { isStarted } from '../../../core/model/routers';
-import type { Routing } from '../../../core/ports/routing';
+import type { Routing } from '../../../core/ports/platformTraits';
 import type { Clients } from '../clients/clients';
 import { isRouter } from '../model/platformUnits';
 import { DOMAIN_KEY } from '../clients/storedConfig';

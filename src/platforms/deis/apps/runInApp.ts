@@ -1,16 +1,15 @@
 import { lostCommand } from '../../../core/apps/runInTerminal';
 import { parseProcessUnit } from '../../../core/model/apps';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { isNodeFailure, nodesToAsk, withNode } from '../../../core/nodes/nodes';
+import { isNodeFailure, nodesToAsk, withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { AppCommand, CommandOutput } from '../../../core/ports/platformApps';
+import type { AppCommand, CommandOutput } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import type { Controller } from '../clients/controllerApi';
 import { askController } from './askController';
 import { runContainer, type Container } from './commandContainer';
-import { commandWords } from './commandWords';
 import { findRegistry } from './registry';
 import { readRunning } from './restore';
 import { withController } from './withController';
@@ -126,3 +125,33 @@ async function readCommandImage(controller: Controller, app: string): Promise<Co
     isFromBuildpack: build?.types.includes('cmd') === false,
   };
 }
+
+/** Quoted text, an escaped character, or one that means nothing to a shell. */
+const PART = /'([^']*)'|"((?:[^"\\$`]|\\[^])*)"|\\([^])|([^\s'"\\$`|&;<>()*?])/gy;
+
+/**
+ * The program and the arguments of a command, for an image that has no shell to read it.
+ * @throws ClusterError invalidInput if the command needs a shell
+ */
+export function commandWords(app: string, command: string): string[] {
+  const words: string[] = [];
+  for (let rest = command.trim(); rest !== '';) {
+    const parts = [...rest.matchAll(PART)];
+    if (parts.length === 0 || rest.startsWith('#') || (words.length === 0 && /^\w+=/.test(rest))) throw needsShell(app);
+    words.push(
+      parts
+        .map(
+          ([, single, double, escaped, plain]) => single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? escaped ?? plain,
+        )
+        .join(''),
+    );
+    // A line break would begin another command.
+    rest = rest.slice(parts.reduce((sum, [text]) => sum + text.length, 0)).replace(/^[ \t]+/, '');
+  }
+  return words;
+}
+
+const needsShell = (app: string): ClusterError =>
+  invalidInput(
+    `The image of ${app} has no shell (/bin/sh), so variables, patterns, pipes and redirections don't work. Enter one program of the image with its arguments, and put special characters in single quotes.`,
+  );

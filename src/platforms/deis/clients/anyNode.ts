@@ -1,4 +1,4 @@
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import type { Run } from '../../../core/ports/step';
 import type { FleetMachine, Unit } from '../model/units';
 import { clientsOf } from './clients';

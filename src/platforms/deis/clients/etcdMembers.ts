@@ -1,9 +1,9 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { JournalNode } from '../../../core/model/journal';
-import { isJoining, type Member } from '../../../core/model/members';
-import { onAnyNode, onEachNode } from '../../../core/nodes/nodes';
+import { isJoining, type Member } from '../../../core/model/quorum';
+import { onAnyNode, onEachNode } from '../../../core/ssh/nodes';
 import { isTransient } from '../../../core/plan/retry';
-import type { ChangeVotes } from '../../../core/ports/membership';
+import type { ChangeVotes } from '../../../core/ports/maintenance';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from './clients';

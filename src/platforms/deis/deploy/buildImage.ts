@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { withNode } from '../../../core/nodes/nodes';
+import { runCommand } from '../../../core/ssh/command';
+import { withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { Run } from '../../../core/ports/step';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { CLEANING_MS, quietly, type Builder } from './builder';
-import type { DeployContext } from '../../../core/ports/deployer';
+import type { DeployContext } from '../../../core/ports/apps';
 import { findRegistry } from '../apps/registry';
 
 /** After its node has failed, the registry starts on another one within two minutes. */

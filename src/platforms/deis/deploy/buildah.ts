@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/ssh/command';
 import { createLineReader, splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { Run } from '../../../core/ports/step';
@@ -10,14 +10,14 @@ import { BuildahOutput, explainPull, isLog, isPullLimit } from './buildahOutput'
 import { upload } from '../../../core/apps/upload';
 import { quietly, reportStep, type Builder, type BuildJob } from './builder';
 import { BuildFailure } from '../../../core/apps/buildFailure';
-import type { DeployContext } from '../../../core/ports/deployer';
-import type { PackedFolder } from '../../../core/ports/deployTools';
+import type { DeployContext } from '../../../core/ports/apps';
+import type { PackedFolder } from '../../../core/ports/tools';
 import { guardDisk } from './diskGuard';
 import { parseDockerfile } from '../../../core/apps/dockerfile';
 import { forBuildah, type Rewritten } from './forBuildah';
 import { installBuildah } from './installBuildah';
 import { neededImages, readStages, type NeededImage } from '../../../core/apps/stages';
-import { systemctl } from '../../../core/nodes/systemctl';
+import { systemctl } from '../../../core/ssh/systemctl';
 
 /** One build at a time on a node: it has little memory, and cleaning up would hit the other build. */
 const LOCK = '/run/deis-build.lock';

@@ -1,6 +1,6 @@
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { DeployContext } from '../../../core/ports/deployer';
+import type { DeployContext } from '../../../core/ports/apps';
 
 export const CLEANING_MS = 60_000;
 

@@ -4,7 +4,7 @@ import type { Run } from '../../../core/ports/step';
 import { buildWithBuildah } from './buildah';
 import type { Builder } from './builder';
 import { lineFailure } from '../../../core/apps/buildFailure';
-import type { PackedFolder } from '../../../core/ports/deployTools';
+import type { PackedFolder } from '../../../core/ports/tools';
 import { buildWithDocker } from './dockerBuild';
 import { findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
 import { readPorts, withPort } from '../../../core/apps/exposedPorts';

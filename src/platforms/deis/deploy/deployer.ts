@@ -1,8 +1,8 @@
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/deployer';
-import type { GitState, PackedFolder } from '../../../core/ports/deployTools';
+import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/apps';
+import type { GitState, PackedFolder } from '../../../core/ports/tools';
 import type { Run } from '../../../core/ports/step';
 import { askController } from '../apps/askController';
 import { configProblem } from '../apps/configRules';

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
+import { runCommand } from '../../../core/ssh/command';
 import { parseDf, type FileSystemUse } from '../../../core/parse/df';
 import type { Run } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';

@@ -2,7 +2,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { DeployContext } from '../../../core/ports/deployer';
+import type { DeployContext } from '../../../core/ports/apps';
 import script from './installBuildah.sh';
 
 /** Three attempts, each of which may wait a minute for another apt. */

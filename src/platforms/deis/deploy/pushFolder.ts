@@ -1,9 +1,9 @@
-import type { OpenSshReader } from '../../../core/keys/privateKey';
+import type { OpenSshReader } from '../../../core/ssh/keys/privateKey';
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { stripColours } from '../../../core/parse/lines';
-import type { DeployContext } from '../../../core/ports/deployer';
-import type { GitClient } from '../../../core/ports/deployTools';
+import type { DeployContext } from '../../../core/ports/apps';
+import type { GitClient } from '../../../core/ports/tools';
 import type { Run } from '../../../core/ports/step';
 import { getKey } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';

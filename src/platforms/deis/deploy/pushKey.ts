@@ -2,8 +2,8 @@ import { createPublicKey, generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
-import type { OpenSshReader } from '../../../core/keys/privateKey';
-import { ed25519PublicLine, rsaPublicLine, sshString } from '../../../core/keys/sshFormat';
+import type { OpenSshReader } from '../../../core/ssh/keys/privateKey';
+import { ed25519PublicLine, rsaPublicLine, sshString } from '../../../core/ssh/keys/sshFormat';
 import type { Run } from '../../../core/ports/step';
 import { pushKeySecret } from '../../../core/model/secretKeys';
 

@@ -1,9 +1,9 @@
 import { CONFIRM_MS, movedController, readControllerAddress } from '../apps/releaseOnce';
 import { ClusterError } from '../../../core/model/errors';
-import { ensureQuorum } from '../../../core/machines/explain';
-import { readMemberStatus } from '../../../core/machines/memberStatus';
+import { ensureQuorum } from '../../../core/provision/explain';
+import { readMemberStatus } from '../../../core/provision/memberStatus';
 import type { Run } from '../../../core/ports/step';
-import type { Disposable } from '../../../core/ports/disposable';
+import type { Disposable } from '../../../core/ports/host';
 
 const LOOK_MS = 30_000;
 

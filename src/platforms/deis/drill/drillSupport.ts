@@ -1,4 +1,4 @@
-import type { DrillStorage, DrillSupport, StoredDataState } from '../../../core/ports/drillSupport';
+import type { DrillStorage, DrillSupport, StoredDataState } from '../../../core/ports/platform';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 import { cephHealth } from '../members/ceph';

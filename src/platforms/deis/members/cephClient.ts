@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import { commandFailed, succeeds } from '../../../core/nodes/command';
-import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { commandFailed, succeeds } from '../../../core/ssh/command';
+import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../../../core/ssh/nodes';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';

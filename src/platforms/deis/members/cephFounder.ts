@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { nodeNamed } from '../../../core/nodes/nodes';
+import { nodeNamed } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { getKey, setKey } from '../clients/anyNode';

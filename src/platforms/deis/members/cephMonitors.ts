@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand, succeeds } from '../../../core/nodes/command';
-import { nodeNamed, onAllNodes, onEachNode, withNode } from '../../../core/nodes/nodes';
-import { isRunning, systemctl } from '../../../core/nodes/systemctl';
+import { runCommand, succeeds } from '../../../core/ssh/command';
+import { nodeNamed, onAllNodes, onEachNode, withNode } from '../../../core/ssh/nodes';
+import { isRunning, systemctl } from '../../../core/ssh/systemctl';
 import { SILENCE_MS, waitFor, waitForValue } from '../../../core/plan/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { unverified, type Run, type Step } from '../../../core/ports/step';

@@ -1,4 +1,4 @@
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { record, type Run, type Step } from '../../../core/ports/step';
 import { putUnit } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';

@@ -1,10 +1,10 @@
-import { ensureVotes } from '../../../core/members/forecastVotes';
+import { ensureVotes } from '../../../core/maintenance/forecastVotes';
 import { ClusterError, ignoring } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { readLine } from '../../../core/nodes/files';
-import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
-import { nodeNamed, withNode } from '../../../core/nodes/nodes';
-import { systemctl, writeDropIn } from '../../../core/nodes/systemctl';
+import { runCommand } from '../../../core/ssh/command';
+import { readLine } from '../../../core/ssh/files';
+import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
+import { nodeNamed, withNode } from '../../../core/ssh/nodes';
+import { systemctl, writeDropIn } from '../../../core/ssh/systemctl';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { unverified, type Run, type Step } from '../../../core/ports/step';

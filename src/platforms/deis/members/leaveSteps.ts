@@ -1,9 +1,9 @@
-import { ensurePoweredOff } from '../../../core/machines/powerSteps';
-import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
+import { ensurePoweredOff } from '../../../core/provision/powerSteps';
+import { hasLeft, leavingOf } from '../../../core/maintenance/oldMachine';
 import { ClusterError, ignoring } from '../../../core/model/errors';
-import { succeeds } from '../../../core/nodes/command';
-import { withNode } from '../../../core/nodes/nodes';
-import { systemctl } from '../../../core/nodes/systemctl';
+import { succeeds } from '../../../core/ssh/command';
+import { withNode } from '../../../core/ssh/nodes';
+import { systemctl } from '../../../core/ssh/systemctl';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 import type { EtcdMember } from '../clients/etcdApi';

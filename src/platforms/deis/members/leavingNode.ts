@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand, succeeds } from '../../../core/nodes/command';
-import { withNode } from '../../../core/nodes/nodes';
+import { runCommand, succeeds } from '../../../core/ssh/command';
+import { withNode } from '../../../core/ssh/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 

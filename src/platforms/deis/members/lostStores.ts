@@ -1,6 +1,6 @@
-import { ensurePoweredOff } from '../../../core/machines/powerSteps';
-import { findDroplet } from '../../../core/members/quorumLoss';
-import { nodeNamed, onEachNode, type Outcome } from '../../../core/nodes/nodes';
+import { ensurePoweredOff } from '../../../core/provision/powerSteps';
+import { findDroplet } from '../../../core/maintenance/quorumLoss';
+import { nodeNamed, onEachNode, type Outcome } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { parseStuckGroups } from '../clients/ceph';

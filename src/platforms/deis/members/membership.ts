@@ -1,6 +1,6 @@
 import { voteOf } from '../../../core/model/snapshot';
 import type { ClusterSpec } from '../../../core/model/cluster';
-import type { Membership } from '../../../core/ports/membership';
+import type { Membership } from '../../../core/ports/maintenance';
 import { inScope, type Step } from '../../../core/ports/step';
 import { baseOf } from '../bases/base';
 import { hasSwapUnit } from '../bases/shared/swapUnit';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import { joinNames } from '../../../core/model/joinNames';
-import { nodeNamed } from '../../../core/nodes/nodes';
+import { joinNames } from '../../../core/model/format';
+import { nodeNamed } from '../../../core/ssh/nodes';
 import {
   isUnavailable,
   notLaunched,

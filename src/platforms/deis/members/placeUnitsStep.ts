@@ -1,4 +1,4 @@
-import { nodeNamed } from '../../../core/nodes/nodes';
+import { nodeNamed } from '../../../core/ssh/nodes';
 import { inScope, unverified, type Run, type Step } from '../../../core/ports/step';
 import { isRouter, type PlatformUnit } from '../model/platformUnits';
 import { preseedStep } from '../setup/preseedStep';

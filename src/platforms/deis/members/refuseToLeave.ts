@@ -1,13 +1,13 @@
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
+import { runCommand } from '../../../core/ssh/command';
+import { isNodeFailure, withNode } from '../../../core/ssh/nodes';
 import { quorumSize } from '../../../core/model/quorum';
 import type { Run } from '../../../core/ports/step';
 import { refuseToLeaveCeph, returnData } from './ceph';
 import { countVotes } from '../clients/etcdMembers';
-import { findGone } from '../../../core/members/quorumLoss';
-import { ensureVotes } from '../../../core/members/forecastVotes';
-import { systemctl } from '../../../core/nodes/systemctl';
+import { findGone } from '../../../core/maintenance/quorumLoss';
+import { ensureVotes } from '../../../core/maintenance/forecastVotes';
+import { systemctl } from '../../../core/ssh/systemctl';
 
 const ADVICE =
   'Power on the other nodes, or delete the droplet of a node that is lost for good. Then run Resume Setup.';

@@ -1,7 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { UnitInstance } from '../../../core/model/snapshot';
-import { hasStopped, isRunning } from '../../../core/model/unitHealth';
-import { withoutSuffix } from '../../../core/model/units';
+import { hasStopped, isRunning, withoutSuffix } from '../../../core/model/units';
 import { SILENCE_MS, waitForValue } from '../../../core/plan/poll';
 import { record, unverified, type Run, type Step } from '../../../core/ports/step';
 import { getUnit, putUnit } from '../clients/anyNode';

@@ -1,5 +1,5 @@
 import type { PlatformPorts } from '../../../core/model/exposure';
-import { HTTP_PORT, HTTPS_PORT } from '../../../core/model/portNumbers';
+import { HTTP_PORT, HTTPS_PORT } from '../../../core/model/network';
 
 /** The routers forward it to deis-builder, for `git push`. */
 export const BUILDER_PORT = 2222;

@@ -1,8 +1,8 @@
 import { isBilled, type ClusterSpec } from '../../../core/model/cluster';
-import { joinNames } from '../../../core/model/joinNames';
+import { joinNames } from '../../../core/model/format';
 import { obstacle, warning, type Obstacle, type Verdict } from '../../../core/model/obstacles';
-import type { Finding } from '../../../core/ports/outside';
-import type { Downloads, Findings } from '../../../core/ports/planning';
+import type { Finding } from '../../../core/ports/provider';
+import type { Downloads, Findings } from '../../../core/ports/platformTraits';
 import { baseOf } from '../bases/base';
 import { BUILDER_BASE_IMAGE, platformImages, type NeededImage } from '../model/platformImages';
 import { DOCKER, ETCD, FLEET, UNIT_FILES, type SourceFile } from '../model/sources';

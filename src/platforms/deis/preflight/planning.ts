@@ -1,5 +1,5 @@
 import { isSimulated, type ClusterSpec } from '../../../core/model/cluster';
-import type { Planning, PlanTexts } from '../../../core/ports/planning';
+import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { plain } from '../../../core/preflight/planDocument';
 import { baseOf, COREOS_IMAGE, DEBIAN_IMAGE } from '../bases/base';
 import { hasSwapUnit } from '../bases/shared/swapUnit';

@@ -1,8 +1,8 @@
-import { onEachNode } from '../../../core/nodes/nodes';
-import { activeState, systemctl } from '../../../core/nodes/systemctl';
+import { onEachNode } from '../../../core/ssh/nodes';
+import { activeState, systemctl } from '../../../core/ssh/systemctl';
 import { waitFor } from '../../../core/plan/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { Part } from '../../../core/ports/repairs';
+import type { Part } from '../../../core/ports/maintenance';
 import { verifyStep, type Run } from '../../../core/ports/step';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { SWAP_UNIT } from '../model/platformUnits';

@@ -2,10 +2,10 @@ import { baseOf } from '../bases/base';
 import { SETTINGS_FILE, SWAPPINESS } from '../bases/shared/nodeFiles';
 import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import { holdsOnAll, onEachNode, throwPermanentError } from '../../../core/nodes/nodes';
-import { systemctl } from '../../../core/nodes/systemctl';
-import { readLine } from '../../../core/nodes/files';
-import { READY, readStage, waitForFirstBoot } from '../../../core/machines/firstBoot';
+import { holdsOnAll, onEachNode, throwPermanentError } from '../../../core/ssh/nodes';
+import { systemctl } from '../../../core/ssh/systemctl';
+import { readLine } from '../../../core/ssh/files';
+import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';
 
 /** On CoreOS only the settings are checked. */
 export const baseStep: Step = {

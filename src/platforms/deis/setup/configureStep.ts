@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { readPrivateKey } from '../../../core/keys/privateKey';
+import { readPrivateKey } from '../../../core/ssh/keys/privateKey';
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
+import { runCommand } from '../../../core/ssh/command';
+import { adoptDomain, domainOf } from '../../../core/ssh/readDomain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { record, type Run, type Step } from '../../../core/ports/step';
 import { DEISCTL } from '../bases/deisctl/installDeisctl';

@@ -1,8 +1,8 @@
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
-import { runCommand, succeeds } from '../../../core/nodes/command';
-import { lastJournalLines } from '../../../core/nodes/journalctl';
-import { nodesToAsk, onEachNode, withNode } from '../../../core/nodes/nodes';
-import { activeState, systemctl } from '../../../core/nodes/systemctl';
+import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { runCommand, succeeds } from '../../../core/ssh/command';
+import { lastJournalLines } from '../../../core/ssh/journalctl';
+import { nodesToAsk, onEachNode, withNode } from '../../../core/ssh/nodes';
+import { activeState, systemctl } from '../../../core/ssh/systemctl';
 import { waitFor } from '../../../core/plan/poll';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { tryAgain } from '../../../core/plan/tryAgain';

@@ -1,5 +1,5 @@
-import { describeFullDisk } from '../../../core/nodes/freeDisk';
-import { nodesInScope, withNode } from '../../../core/nodes/nodes';
+import { describeFullDisk } from '../../../core/ssh/freeDisk';
+import { nodesInScope, withNode } from '../../../core/ssh/nodes';
 import { waitForNone } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';

@@ -1,5 +1,5 @@
 import type { Run } from '../../../core/ports/step';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { clientsOf } from '../clients/clients';
 
 /** etcd keys for images that are only at another registry. `get_image` on the nodes reads them. */

@@ -1,8 +1,8 @@
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
-import { joinNames } from '../../../core/model/joinNames';
-import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
-import { withNode } from '../../../core/nodes/nodes';
+import { joinNames } from '../../../core/model/format';
+import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
+import { withNode } from '../../../core/ssh/nodes';
 import { isTransient } from '../../../core/plan/retry';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { tryAgain } from '../../../core/plan/tryAgain';

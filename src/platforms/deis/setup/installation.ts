@@ -1,9 +1,8 @@
-import type { Installation } from '../../../core/ports/installation';
-import type { Settings } from '../../../core/ports/settings';
+import type { Installation, Settings } from '../../../core/ports/platformAdmin';
 import { DOCKER, ETCD, FLEET } from '../model/sources';
 import { platformImages } from '../model/platformImages';
 import { platformUnits } from '../model/platformUnits';
-import { domainOf } from '../../../core/nodes/readDomain';
+import { domainOf } from '../../../core/ssh/readDomain';
 import { readPlatformConfig } from '../clients/storedConfig';
 import { configureStep, createConfigureStep } from './configureStep';
 import { deisctlStep } from './deisctlStep';

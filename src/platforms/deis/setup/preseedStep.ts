@@ -1,8 +1,8 @@
 import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { setImages } from './imageSettings';
-import { holdsOnAll, onEachNode } from '../../../core/nodes/nodes';
-import { systemctl, isRunning } from '../../../core/nodes/systemctl';
+import { holdsOnAll, onEachNode } from '../../../core/ssh/nodes';
+import { systemctl, isRunning } from '../../../core/ssh/systemctl';
 
 const UNIT = 'deis-preseed';
 

@@ -1,9 +1,9 @@
 import { ClusterError } from '../../../core/model/errors';
-import { commandFailed } from '../../../core/nodes/command';
-import { followJournal } from '../../../core/nodes/journalctl';
-import { withNode } from '../../../core/nodes/nodes';
-import { isRunning, systemctl } from '../../../core/nodes/systemctl';
-import type { Disposable } from '../../../core/ports/disposable';
+import { commandFailed } from '../../../core/ssh/command';
+import { followJournal } from '../../../core/ssh/journalctl';
+import { withNode } from '../../../core/ssh/nodes';
+import { isRunning, systemctl } from '../../../core/ssh/systemctl';
+import type { Disposable } from '../../../core/ports/host';
 import type { Run } from '../../../core/ports/step';
 import { DEISCTL } from '../bases/deisctl/installDeisctl';
 import { createDeisctlReader, type DeisctlEvent } from '../clients/deisctl';

@@ -1,8 +1,8 @@
-import { readBootstrapSecret, readFirstLogin } from '../../../core/keys/firstLogin';
-import { HTTP_PORT } from '../../../core/model/portNumbers';
+import { readBootstrapSecret, readFirstLogin } from '../../../core/ssh/keys/firstLogin';
+import { HTTP_PORT } from '../../../core/model/network';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
-import { nodeNamed, withNode } from '../../../core/nodes/nodes';
-import type { BootCondition, PlatformSetup } from '../../../core/ports/platformSetup';
+import { nodeNamed, withNode } from '../../../core/ssh/nodes';
+import type { BootCondition, PlatformSetup } from '../../../core/ports/platform';
 import type { Run } from '../../../core/ports/step';
 import { adminSteps } from '../admin/adminSteps';
 import { baseOf } from '../bases/base';

@@ -1,10 +1,10 @@
 import { describeUnfinished } from '../../../core/model/describeChange';
 import { ClusterError } from '../../../core/model/errors';
-import { joinNames } from '../../../core/model/joinNames';
+import { joinNames } from '../../../core/model/format';
 import type { JournalNode } from '../../../core/model/journal';
-import { isRunning } from '../../../core/model/unitHealth';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
-import { readUpTimes } from '../../../core/nodes/systemctl';
+import { isRunning } from '../../../core/model/units';
+import { onAnyNode, withNode } from '../../../core/ssh/nodes';
+import { readUpTimes } from '../../../core/ssh/systemctl';
 import { SILENCE_MS } from '../../../core/plan/poll';
 import { isTransient } from '../../../core/plan/retry';
 import { Stopwatch } from '../../../core/plan/stopwatch';

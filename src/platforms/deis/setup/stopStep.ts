@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../core/model/errors';
-import { joinNames } from '../../../core/model/joinNames';
-import { hasStopped } from '../../../core/model/unitHealth';
+import { joinNames } from '../../../core/model/format';
+import { hasStopped } from '../../../core/model/units';
 import { SILENCE_MS, waitForNone } from '../../../core/plan/poll';
 import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';

@@ -1,10 +1,10 @@
 import { hasWholeSwap } from '../../../core/model/cluster';
 import { ClusterError } from '../../../core/model/errors';
-import { isRunning } from '../../../core/model/unitHealth';
-import { runCommand } from '../../../core/nodes/command';
-import { freeDiskMb } from '../../../core/nodes/freeDisk';
-import { lastJournalLines } from '../../../core/nodes/journalctl';
-import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/nodes/nodes';
+import { isRunning } from '../../../core/model/units';
+import { runCommand } from '../../../core/ssh/command';
+import { freeDiskMb } from '../../../core/ssh/freeDisk';
+import { lastJournalLines } from '../../../core/ssh/journalctl';
+import { nodesInScope, onAnyNode, onEachNode, throwPermanentError, withNode } from '../../../core/ssh/nodes';
 import { parseSwaps } from '../../../core/parse/proc';
 import { waitForNone } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';

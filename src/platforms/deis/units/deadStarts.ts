@@ -1,9 +1,9 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { UnitInstance } from '../../../core/model/snapshot';
-import { runCommand } from '../../../core/nodes/command';
-import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
-import { isNodeFailure, withNode } from '../../../core/nodes/nodes';
-import { parseProperties, systemctl } from '../../../core/nodes/systemctl';
+import { runCommand } from '../../../core/ssh/command';
+import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
+import { isNodeFailure, withNode } from '../../../core/ssh/nodes';
+import { parseProperties, systemctl } from '../../../core/ssh/systemctl';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';

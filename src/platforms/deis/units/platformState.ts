@@ -1,7 +1,7 @@
 import type { Journal } from '../../../core/model/journal';
 import type { UnitInstance } from '../../../core/model/snapshot';
-import { isRunning } from '../../../core/model/unitHealth';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { isRunning } from '../../../core/model/units';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 import {

@@ -1,12 +1,11 @@
 import { ClusterError } from '../../../core/model/errors';
 import type { UnitInstance } from '../../../core/model/snapshot';
-import { hasFailed, isRestarting, isRunning } from '../../../core/model/unitHealth';
-import { isDeisUnit } from '../../../core/model/units';
-import { describeLog, lastJournalLines } from '../../../core/nodes/journalctl';
-import { withNode } from '../../../core/nodes/nodes';
+import { hasFailed, isDeisUnit, isRestarting, isRunning } from '../../../core/model/units';
+import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
+import { withNode } from '../../../core/ssh/nodes';
 import { Stopwatch } from '../../../core/plan/stopwatch';
 import { tryAgain } from '../../../core/plan/tryAgain';
-import type { Clock } from '../../../core/ports/clock';
+import type { Clock } from '../../../core/ports/host';
 import type { Run } from '../../../core/ports/step';
 import { BUILDER } from '../model/platformUnits';
 import { nodeOfMachine, notLaunched, notRunning, type MissingRow, type PlatformState } from './platformState';

@@ -1,6 +1,5 @@
-import { conditionOf, isRestarting, isRunning } from '../../../core/model/unitHealth';
+import { conditionOf, isDeisUnit, isRestarting, isRunning } from '../../../core/model/units';
 import type { CrashSeen } from './fleetSeen';
-import { isDeisUnit } from '../../../core/model/units';
 import type { UnitInstance } from '../../../core/model/snapshot';
 
 /**

@@ -1,6 +1,6 @@
 import { BUILDER, isPlatformUnit, isStateful, platformUnits } from '../model/platformUnits';
 import type { ClusterSpec } from '../../../core/model/cluster';
-import { joinNames } from '../../../core/model/joinNames';
+import { joinNames } from '../../../core/model/format';
 import { wantedRouters } from '../model/routerCount';
 import type { PlatformSnapshot } from '../../../core/model/snapshot';
 import type { FleetSeen } from './fleetSeen';

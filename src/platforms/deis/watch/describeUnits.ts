@@ -1,15 +1,13 @@
 import { isAppUnit } from '../../../core/model/apps';
 import { hasWholeSwap } from '../../../core/model/cluster';
 import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
-import { conditionOf, healthOf, isRunning } from '../../../core/model/unitHealth';
-import { isDeisUnit } from '../../../core/model/units';
-import type { Units, UnitView } from '../../../core/ports/unitWatch';
+import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/units';
+import type { UnitView, Units } from '../../../core/ports/unitWatch';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { BUILDER, isPlatformUnit, SWAP_UNIT } from '../model/platformUnits';
 import { isMoving } from './arrivals';
 import { isRecovering, restartingSince } from './crashes';
 import { describePlatform, describePlatformTrouble } from './describePlatform';
-import { describeTrouble } from './describeTrouble';
 import type { FleetSeen } from './fleetSeen';
 import { fits } from './unitSeen';
 
@@ -122,3 +120,58 @@ function findSwapLosses({ spec, nodes }: UnitView, wanted: readonly ObservedUnit
     ...(idle.length === 0 ? [] : [`${SWAP_UNIT} is not running on ${idle.join(', ')}`]),
   ];
 }
+
+/** The worst problem of the units, in one short sentence. `wanted`: the current instances of launched units. */
+export function describeTrouble(
+  nodes: readonly NodeSnapshot[],
+  units: Pick<Units, 'missingUnits' | 'missingRows' | 'platform' | 'isCurrent'>,
+  wanted: readonly ObservedUnit[],
+): string | undefined {
+  const { missingRows, platform } = units;
+  const [failed = [], starting = [], resting = []] = ['failed', 'starting', 'stopped'].map((health) =>
+    wanted.filter((row) => healthOf(row) === health),
+  );
+  // Processes of apps move by themselves when their node fails.
+  const missingUnits = units.missingUnits.filter((name) => !isAppUnit(name));
+  if (!units.isCurrent) {
+    return 'fleet does not answer';
+  }
+  const [first] = failed;
+  if (first !== undefined) {
+    const what = first.restartingSince === undefined ? 'failed' : 'keeps crashing';
+    return failed.length === 1 ? `${first.name} ${what}${placeOf(first)}` : `${failed.length} units failed`;
+  }
+  if (missingUnits.length > 0) {
+    return missingUnits.length === 1
+      ? `${missingUnits[0] ?? ''} is not scheduled on a node`
+      : `${missingUnits.length} units are not scheduled on a node`;
+  }
+  const platformTrouble = platform === undefined ? undefined : describePlatformTrouble(platform);
+  if (platformTrouble !== undefined) {
+    return platformTrouble;
+  }
+  // Units on a node that is cut off are not reported separately.
+  const working = nodes.filter(({ state, lacksQuorum }) => state === 'ready' && lacksQuorum !== true);
+  const absent = missingRows.filter(({ node }) => working.some(({ name }) => name === node));
+  if (absent.length > 0) {
+    return absent.length === 1
+      ? `${absent[0]?.name ?? ''} is missing on ${absent[0]?.node ?? ''}`
+      : `${absent.length} instances of global units are missing`;
+  }
+  const [stopped] = resting;
+  if (stopped !== undefined) {
+    return resting.length === 1
+      ? `${stopped.name} is not running${placeOf(stopped)}`
+      : `${resting.length} units are not running`;
+  }
+  const [late] = starting;
+  if (late === undefined) {
+    return undefined;
+  }
+  if (starting.length > 1) {
+    return `${starting.length} units are still starting`;
+  }
+  return isRunning(late) ? `${late.name} has just restarted${placeOf(late)}` : '1 unit is still starting';
+}
+
+const placeOf = ({ node }: { readonly node?: string }): string => (node === undefined ? '' : ` on ${node}`);

@@ -7,7 +7,7 @@ import { crashedOn, rememberCrashes, withUpTimes } from './crashes';
 import { describeUnits } from './describeUnits';
 import { fleetSeen, type FleetSeen } from './fleetSeen';
 import { toUnitSeen } from './unitSeen';
-import { readUnitStart, readUpTimes } from '../../../core/nodes/systemctl';
+import { readUnitStart, readUpTimes } from '../../../core/ssh/systemctl';
 
 export const createFleetWatch = (clients: Clients): UnitWatch<FleetSeen> => ({
   schema: fleetSeen,

@@ -1,4 +1,4 @@
-import type { Votes } from '../../../core/ports/votes';
+import type { Votes } from '../../../core/ports/platformTraits';
 import { baseOf } from '../bases/base';
 import type { EtcdApi } from '../clients/etcdApi';
 import { toMember } from '../clients/etcdMembers';

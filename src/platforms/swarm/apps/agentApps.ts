@@ -1,6 +1,6 @@
 /** What the files for apps share on their way to the agent. */
 import type { App } from '../../../agent/protocol';
-import { ensureQuorum } from '../../../core/machines/explain';
+import { ensureQuorum } from '../../../core/provision/explain';
 import { ClusterError } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';

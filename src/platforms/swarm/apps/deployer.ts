@@ -1,5 +1,5 @@
 import { packFolder, type PreparedFolder } from '../../../agent/images/packFolder';
-import type { App, Step } from '../../../agent/protocol';
+import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../agent/protocol';
 import { asksForLogin, imageNameProblem } from '../../../agent/rules';
 import { BuildFailure } from '../../../core/apps/buildFailure';
 import { rotationOf } from '../../../core/apps/deployNotes';
@@ -7,15 +7,17 @@ import { neededImages, readStages } from '../../../core/apps/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
+import { onAnyNode } from '../../../core/ssh/nodes';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/deployer';
+import type { Deploy, DeployContext, DeploySource, Deployer, Released } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import { callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
+import { AgentFailure, callAgent, failedWith, onOneAgent, runJob, type JobOptions, type Progress } from '../client';
 import { readApp, runChange, withQuorum } from './agentApps';
-import { checkBuilder, offerUnlisted } from './buildValues';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
+import { findUses, namesOf } from '../../../core/apps/buildValues';
+import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
+import { joinNames } from '../../../core/model/format';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -170,4 +172,31 @@ function explain(error: unknown, app: string, node: NodeConnection): unknown {
     error.message.replace(/^The build failed/, `$& at line ${line} of the Dockerfile`),
     Number(line),
   );
+}
+
+/** What the extension checks about an app's build values before it sends a folder. */
+
+/** Offers the configured values that the Dockerfile takes, but that the app's setting does not list. */
+export async function offerUnlisted(app: App, { instructions }: PreparedFolder, context: DeployContext): Promise<void> {
+  const listed = app.settings?.buildValues ?? [];
+  const uses = findUses(instructions, app.configNames).filter(({ name }) => !mayReachBuild(name, listed));
+  if (uses.length > 0) await context.offerBuildValues?.(uses, listed);
+}
+
+/**
+ * An old agent builds without values. A Dockerfile with its own ARGs has always been built that way there, so it only gets a warning.
+ * @throws AgentFailure oldAgents
+ */
+export function checkBuilder(
+  { agent }: NodeStatus,
+  app: App | undefined,
+  { instructions, publicValues }: PreparedFolder,
+  warn: (text: string) => void,
+): void {
+  if (agent.version >= SETTINGS_VERSION) return;
+  const uses = findUses(instructions, [...(app?.configNames ?? []), ...Object.keys(publicValues)].filter(isPublicName));
+  if (uses.length === 0) return;
+  const message = `The cluster's agents are too old to pass ${joinNames(namesOf(uses))} to a build. Run Update Nodes, then deploy again.`;
+  if (uses.some(({ by }) => by === 'public')) throw new AgentFailure('oldAgents', message);
+  warn(message);
 }

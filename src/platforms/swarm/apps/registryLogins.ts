@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { registryLoginsSecret } from '../../../core/model/secretKeys';
 import { parseReply } from '../../../core/parse/reply';
-import type { DeployContext, RegistryLogin } from '../../../core/ports/deployer';
+import type { DeployContext, RegistryLogin } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 
 const schema = v.array(v.object({ registry: v.string(), username: v.string(), password: v.string() }));

@@ -1,5 +1,5 @@
 import { HEALTH_PATH, PORTS } from '../../../agent/protocol';
-import type { Routing } from '../../../core/ports/routing';
+import type { Routing } from '../../../core/ports/platformTraits';
 import { callAgent, readStatus } from '../client';
 
 const ROUTER_MS = 3_000;

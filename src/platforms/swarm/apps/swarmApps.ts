@@ -1,17 +1,16 @@
 import { randomBytes } from 'node:crypto';
-import { terminalCommand, type App as AgentApp, type Input } from '../../../agent/protocol';
+import { terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../agent/protocol';
 import * as rules from '../../../agent/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
 import { DEFAULT_SETTINGS } from '../../../core/model/appSettings';
 import type { App, AppDetails } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import type { AppCommand, CommandOutput, PlatformApps } from '../../../core/ports/platformApps';
+import { onAnyNode } from '../../../core/ssh/nodes';
+import type { AppCommand, CommandOutput, LogFollower, PlatformApps } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import { callAgent, callCluster, failedWith, onOneAgent, runJob, type Progress } from '../client';
 import { readApp, readApps, runChange, withQuorum } from './agentApps';
-import { followLogs, readLogs } from './logs';
 
 /** Of a command without a terminal. Its end is kept. */
 const MAX_OUTPUT = 2 ** 22;
@@ -165,4 +164,37 @@ async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promi
       throw ClusterError.is(error, 'sshClosed') ? lostCommand(app, error) : error;
     }
   });
+}
+
+const format = ({ time, process, version, text }: LogLine): string =>
+  `${time.slice(0, 19)}Z ${process} v${version}: ${text}`;
+
+const read = (run: Run, input: Input<'logs'>, onEvent: (event: Progress) => void): Promise<unknown> =>
+  onOneAgent(run, (node) => runJob(node, 'logs', input, { signal: run.signal, onEvent }), { needsQuorum: false });
+
+export async function readLogs(run: Run, app: string, lines: number): Promise<string> {
+  let text = '';
+  await read(run, { app, lines, follow: false }, (event) => {
+    if (event.event === 'log') text += `${format(event)}\n`;
+  });
+  return text;
+}
+
+/** When its node fails, the next call goes on through another one. */
+export function followLogs(app: string, lines: number): LogFollower {
+  /** By process, because the clocks of the nodes differ. */
+  const newest = new Map<string, string>();
+  return async (run, write) => {
+    // A followed log does not tell where its old lines end.
+    if (newest.size === 0 && (await readLogs(run, app, 1)) === '') write([]);
+    const shown = new Map(newest);
+    await read(run, { app, lines, follow: true }, (event) => {
+      if (event.event === 'warning') write([event.text]);
+      if (event.event !== 'log') return;
+      const process = `${event.process} ${event.version}`;
+      if (event.time <= (shown.get(process) ?? '')) return;
+      newest.set(process, event.time);
+      write([format(event)]);
+    });
+  };
 }

@@ -1,9 +1,9 @@
 import { GIT_UNIT } from '../../../agent/git/sshd';
 import { GIT_USER, PORTS } from '../../../agent/protocol';
 import { localPortOf } from '../../../core/apps/appAddresses';
-import { runCommand } from '../../../core/nodes/command';
-import { isRunning } from '../../../core/nodes/systemctl';
-import type { GitServer } from '../../../core/ports/gitServer';
+import { runCommand } from '../../../core/ssh/command';
+import { isRunning } from '../../../core/ssh/systemctl';
+import type { GitServer } from '../../../core/ports/apps';
 import { callCluster } from '../client';
 import { withQuorum } from './agentApps';
 

@@ -1,9 +1,9 @@
 import { directoryProblem, emailProblem, isLetsEncrypt, PEM_LABEL } from '../../../agent/httpsProtocol';
 import { isStaging } from '../../../core/model/certificates';
 import { ClusterError } from '../../../core/model/errors';
-import { runCommand } from '../../../core/nodes/command';
-import { onAnyNode } from '../../../core/nodes/nodes';
-import type { Authority, Https } from '../../../core/ports/https';
+import { runCommand } from '../../../core/ssh/command';
+import { onAnyNode } from '../../../core/ssh/nodes';
+import type { Authority, Https } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { callAgent, callCluster, failedWith, readStatusInQuorum } from '../client';
 import { withQuorum } from './agentApps';

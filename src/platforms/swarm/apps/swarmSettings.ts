@@ -1,6 +1,6 @@
 import { configKeyProblem, domainProblem, networkProblem, oldAgentsMessage } from '../../../agent/rules';
 import { refuse } from '../../../core/model/appRules';
-import type { AppSettingsSupport } from '../../../core/ports/appSettings';
+import type { AppSettingsSupport } from '../../../core/ports/apps';
 import { AgentFailure, callCluster, failedWith } from '../client';
 import { withQuorum } from './agentApps';
 import { changeApp } from './swarmApps';

@@ -17,8 +17,8 @@ import {
   SOCKET_PATH,
 } from '../../../agent/protocol';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
-import { commandFailed } from '../../../core/nodes/command';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { commandFailed } from '../../../core/ssh/command';
+import { onAnyNode, withNode } from '../../../core/ssh/nodes';
 import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/plan/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';

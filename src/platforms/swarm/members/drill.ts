@@ -1,5 +1,5 @@
 import { UNITS } from '../../../agent/protocol';
-import type { DrillSupport } from '../../../core/ports/drillSupport';
+import type { DrillSupport } from '../../../core/ports/platform';
 import { callAgent, readStatus } from '../client';
 import { processUnit } from '../watch/unitNames';
 import type { UnitInstance } from '../../../core/model/snapshot';

@@ -1,18 +1,18 @@
 import type { Member } from '../../../agent/protocol';
-import { readMemberStatus, type MemberStatus } from '../../../core/machines/memberStatus';
-import { forecastVotes } from '../../../core/members/forecastVotes';
-import { hasLeft, leavingOf } from '../../../core/members/oldMachine';
+import { readMemberStatus, type MemberStatus } from '../../../core/provision/memberStatus';
+import { forecastVotes } from '../../../core/maintenance/forecastVotes';
+import { hasLeft, leavingOf } from '../../../core/maintenance/oldMachine';
 import { ClusterError } from '../../../core/model/errors';
 import type { JournalNode } from '../../../core/model/journal';
-import { withNode } from '../../../core/nodes/nodes';
+import { withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/plan/poll';
-import type { ChangeVotes, Membership } from '../../../core/ports/membership';
+import type { ChangeVotes, Membership } from '../../../core/ports/maintenance';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster } from '../client';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
-import { tellDropletsStep } from './addressMover';
+import { tellDropletsStep } from './reservedIpMover';
 
 /** The images of all kept releases are copied from the other nodes. */
 const IMAGES_MS = 15 * 60_000;

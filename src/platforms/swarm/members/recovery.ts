@@ -1,9 +1,9 @@
 import type { NodeStatus } from '../../../agent/protocol';
 import { recoveryCopyFolder, SWARM_FOLDER } from '../../../agent/upkeepProtocol';
-import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/members/recoverSteps';
-import { runCommand } from '../../../core/nodes/command';
-import { isNodeFailure, onEachNode, withNode } from '../../../core/nodes/nodes';
-import type { Recovery } from '../../../core/ports/recovery';
+import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/maintenance/recoverSteps';
+import { runCommand } from '../../../core/ssh/command';
+import { isNodeFailure, onEachNode, withNode } from '../../../core/ssh/nodes';
+import type { Recovery } from '../../../core/ports/maintenance';
 import type { Run, Step } from '../../../core/ports/step';
 import { callAgent, failedWith, readStatus } from '../client';
 import { readNodeStatus, rejoin } from './rejoin';

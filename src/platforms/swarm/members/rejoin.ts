@@ -1,5 +1,5 @@
 import type { NodeStatus } from '../../../agent/protocol';
-import { onAnyNode, withNode } from '../../../core/nodes/nodes';
+import { onAnyNode, withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { Run } from '../../../core/ports/step';

@@ -1,12 +1,12 @@
 import { UNITS, type NodeStatus, type Part as NodePart } from '../../../agent/protocol';
-import { onEachNode } from '../../../core/nodes/nodes';
-import type { Part, Repairs } from '../../../core/ports/repairs';
+import { onEachNode } from '../../../core/ssh/nodes';
+import type { Part, Repairs } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
 import { failedWith, readStatus } from '../client';
 import { agentStep } from '../setup/agentStep';
 import { isOutdated } from '../setup/chooseAgent';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
-import { dropletsPart } from './addressMover';
+import { dropletsPart } from './reservedIpMover';
 
 /** Leaves out the node of an unfinished change, which is Resume Setup's. */
 async function readNodes(run: Run) {

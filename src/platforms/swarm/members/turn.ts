@@ -1,6 +1,6 @@
 import { TURN, type Purpose } from '../../../agent/upkeepProtocol';
 import { messageOf } from '../../../core/model/errors';
-import { nodeNamed } from '../../../core/nodes/nodes';
+import { nodeNamed } from '../../../core/ssh/nodes';
 import { waitFor, waitForValue } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';

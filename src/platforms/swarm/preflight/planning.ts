@@ -1,7 +1,7 @@
 import type { Image, Size } from '../../../core/model/cloud';
 import { hasDroplets, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
 import { obstacle, type Obstacle } from '../../../core/model/obstacles';
-import type { Planning, PlanTexts } from '../../../core/ports/planning';
+import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { swapSizeMbFor } from '../setup/userData';
 import { SERVER_SOFTWARE } from '../setup/serverSoftware';
 

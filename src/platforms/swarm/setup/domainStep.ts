@@ -1,5 +1,5 @@
-import { onAnyNode } from '../../../core/nodes/nodes';
-import { adoptDomain, domainOf } from '../../../core/nodes/readDomain';
+import { onAnyNode } from '../../../core/ssh/nodes';
+import { adoptDomain, domainOf } from '../../../core/ssh/readDomain';
 import { record, type Run, type Step } from '../../../core/ports/step';
 import { callCluster, readStatusInQuorum } from '../client';
 

@@ -1,9 +1,9 @@
 import { PORTS } from '../../../agent/protocol';
-import { readFirstLogin } from '../../../core/keys/firstLogin';
-import { READY, readStage, waitForFirstBoot } from '../../../core/machines/firstBoot';
+import { readFirstLogin } from '../../../core/ssh/keys/firstLogin';
+import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';
 import type { PlatformPorts } from '../../../core/model/exposure';
-import { holdsOnAll, withNode } from '../../../core/nodes/nodes';
-import type { PlatformSetup } from '../../../core/ports/platformSetup';
+import { holdsOnAll, withNode } from '../../../core/ssh/nodes';
+import type { PlatformSetup } from '../../../core/ports/platform';
 import { inScope, type Run, type Step } from '../../../core/ports/step';
 import { readStatus } from '../client';
 import { agentStep } from './agentStep';

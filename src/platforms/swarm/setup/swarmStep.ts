@@ -1,7 +1,7 @@
 import type { NodeStatus, Result } from '../../../agent/protocol';
-import { noticeLostQuorum } from '../../../core/machines/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
-import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/nodes/nodes';
+import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/ssh/nodes';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import { waitFor } from '../../../core/plan/poll';
 import { record, type Run, type Step } from '../../../core/ports/step';

@@ -1,7 +1,7 @@
-import { cloudConfigText } from '../../../core/machines/cloudConfigText';
+import { cloudConfigText } from '../../../core/provision/cloudConfigText';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';
-import type { FirstLogin } from '../../../core/keys/firstLogin';
+import type { FirstLogin } from '../../../core/ssh/keys/firstLogin';
 
 export interface SwarmUserDataInput extends FirstLogin {
   /** 0: no swap. */

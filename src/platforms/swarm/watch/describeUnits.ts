@@ -1,5 +1,5 @@
 import { UNITS } from '../../../agent/protocol';
-import { joinNames } from '../../../core/model/joinNames';
+import { joinNames } from '../../../core/model/format';
 import { voteOf, type NodeSnapshot, type NodeUpkeep, type ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';

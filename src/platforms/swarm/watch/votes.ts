@@ -1,7 +1,7 @@
 import type { NodeStatus } from '../../../agent/protocol';
 import { quorumSize } from '../../../core/model/quorum';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { Votes } from '../../../core/ports/votes';
+import type { Votes } from '../../../core/ports/platformTraits';
 import { AgentFailure, readStatus } from '../client';
 
 /** After the death of a leader, the others were without one for 8 to 22 s. */

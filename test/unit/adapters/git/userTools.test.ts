@@ -5,9 +5,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { findGitHome } from '../../../../src/adapters/git/findGitHome';
+import { findGitHome, userSsh } from '../../../../src/adapters/git/userSsh';
 import { createRepositories } from '../../../../src/adapters/git/userRepositories';
-import { userSsh } from '../../../../src/adapters/git/userSsh';
 
 const { signal } = new AbortController();
 const run = (program: string, ...words: string[]): string =>

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
 import { createDiscoveryApi } from '../../../../src/adapters/net/discovery';
-import type { DiscoveryApi } from '../../../../src/core/ports/discovery';
+import type { DiscoveryApi } from '../../../../src/core/ports/provider';
 import { startLab, type Answer, type Lab } from '../labServer';
 
 const TOKEN = '3c067abea3794172966fe743432f87e3';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { askInternet, mirrored } from '../../../../src/adapters/outside/ask';
 import { createOutsideApi, type OutsideDeps } from '../../../../src/adapters/outside/outsideApi';
-import type { OutsideApi } from '../../../../src/core/ports/outside';
+import type { OutsideApi } from '../../../../src/core/ports/provider';
 import { json } from '../labServer';
 import { startRegistries, type RegistryStandIn } from './registryStandIn';
 

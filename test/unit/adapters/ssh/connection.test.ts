@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServerChannel } from 'ssh2';
 import { createClock } from '../../../../src/adapters/net/clock';
-import type { Clock } from '../../../../src/core/ports/clock';
-import type { NodeConnection } from '../../../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../../../src/core/ports/nodeGateway';
+import type { Clock } from '../../../../src/core/ports/host';
+import type { NodeConnection, NodeGateway } from '../../../../src/core/ports/nodeConnection';
 import {
   endpointOf,
   gatewayTo,

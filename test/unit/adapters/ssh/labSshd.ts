@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import ssh2, { type Algorithms, type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2';
-import type { Clock } from '../../../../src/core/ports/clock';
-import type { NodeEndpoint } from '../../../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../../../src/core/ports/nodeGateway';
+import type { Clock } from '../../../../src/core/ports/host';
+import type { NodeEndpoint, NodeGateway } from '../../../../src/core/ports/nodeConnection';
 import { clockOf, createClock } from '../../../../src/adapters/net/clock';
 import { createDialer } from '../../../../src/adapters/net/dialer';
 import { createNodeGateway } from '../../../../src/adapters/ssh/gateway';

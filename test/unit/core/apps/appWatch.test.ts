@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { AppWatch } from '../../../../src/core/apps/appWatch';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
-import type { PlatformApps } from '../../../../src/core/ports/platformApps';
+import type { PlatformApps } from '../../../../src/core/ports/apps';
 import { readDetails } from '../../../../src/platforms/deis/apps/appDetails';
 import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';

@@ -9,7 +9,7 @@ import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
 import type { Misfit } from '../../../../src/core/model/misfits';
-import type { NodeUpdates } from '../../../../src/core/ports/nodeUpdates';
+import type { NodeUpdates } from '../../../../src/core/ports/maintenance';
 
 const TINY: ClusterSpec = {
   ...SPEC,

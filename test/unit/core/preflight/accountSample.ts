@@ -2,8 +2,7 @@ import type { Account, Image, Region, Size } from '../../../../src/core/model/cl
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import type { OperationContext } from '../../../../src/core/model/requests';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
-import type { OutsideApi } from '../../../../src/core/ports/outside';
-import type { Provider } from '../../../../src/core/ports/provider';
+import type { OutsideApi, Provider } from '../../../../src/core/ports/provider';
 import { SPEC as GUIDE_SPEC } from '../../../samples';
 
 /** The guide's cluster, with a size that this account offers. */

@@ -4,7 +4,7 @@ import type { Account } from '../../../../src/core/model/cloud';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Obstacle } from '../../../../src/core/model/obstacles';
-import type { Finding } from '../../../../src/core/ports/outside';
+import type { Finding } from '../../../../src/core/ports/provider';
 import { evaluateSurvey, runPreflight, type Known } from '../../../../src/core/preflight/preflight';
 import { takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';

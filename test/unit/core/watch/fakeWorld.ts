@@ -1,8 +1,8 @@
 import { ClusterError } from '../../../../src/core/model/errors';
-import { firewallSpec } from '../../../../src/core/machines/firewall';
+import { firewallSpec } from '../../../../src/core/provision/firewall';
 import type { Account, Droplet, DropletAction, Firewall, Size } from '../../../../src/core/model/cloud';
 import type { FleetMachine, Unit } from '../../../../src/platforms/deis/model/units';
-import type { Log } from '../../../../src/core/ports/log';
+import type { Log } from '../../../../src/core/ports/host';
 import type { ExecResult, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import type { Provider } from '../../../../src/core/ports/provider';
 import type { EtcdMember } from '../../../../src/platforms/deis/clients/etcdApi';

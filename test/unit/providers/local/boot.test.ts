@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { hostKeyStep } from '../../../../src/core/machines/hostKeyStep';
+import { hostKeyStep } from '../../../../src/core/provision/hostKeyStep';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Run } from '../../../../src/core/ports/step';
 import { createComputer } from '../../../../src/providers/local/computer';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { createFaultApi } from '../../../../src/providers/practice/faults';
 import type { ClusterError } from '../../../../src/core/model/errors';
-import type { FaultApi } from '../../../../src/core/ports/faults';
+import type { FaultApi } from '../../../../src/core/ports/provider';
 import { json, startLab, type Answer, type Lab } from '../../adapters/labServer';
 
 describe('The adapter for simulated failures', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it, mock } from 'node:test';
-import { Slowdown } from '../../../../src/providers/practice/slowdown';
-import type { Speed } from '../../../../src/core/ports/speed';
+import { Slowdown } from '../../../../src/providers/practice/speed';
+import type { Speed } from '../../../../src/core/ports/provider';
 
 describe('The speed that a practice cloud reaches', () => {
   let slowdown: Slowdown;

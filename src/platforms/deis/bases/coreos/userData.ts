@@ -1,5 +1,5 @@
 import type { UserDataInput } from '../shared/userDataInput';
-import { cloudConfigText } from '../../../../core/machines/cloudConfigText';
+import { cloudConfigText } from '../../../../core/provision/cloudConfigText';
 import { checkPlain } from '../shared/checkPlain';
 import { deisctlFiles } from '../deisctl/installDeisctl';
 import { platformFiles, platformPrograms, PROGRAMS_FOLDER, type NodeFile } from '../shared/nodeFiles';

@@ -1,6 +1,6 @@
-import { runCommand, succeeds } from '../../../../core/nodes/command';
-import { writeFile } from '../../../../core/nodes/files';
-import { onEachNode } from '../../../../core/nodes/nodes';
+import { runCommand, succeeds } from '../../../../core/ssh/command';
+import { writeFile } from '../../../../core/ssh/files';
+import { onEachNode } from '../../../../core/ssh/nodes';
 import type { Run } from '../../../../core/ports/step';
 import { program } from '../shared/nodeFiles';
 import script from './docker.sh';

@@ -1,5 +1,5 @@
 import type { SourceFile } from '../../model/sources';
-import type { FirstLogin } from '../../../../core/keys/firstLogin';
+import type { FirstLogin } from '../../../../core/ssh/keys/firstLogin';
 
 export interface UserDataInput extends FirstLogin {
   /** Absent: etcd waits for the list of members, which is written over SSH. */

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import type { AppOperations } from '../../../../../src/core/apps/appOperations';
-import { commandWords } from '../../../../../src/platforms/deis/apps/commandWords';
+import { commandWords } from '../../../../../src/platforms/deis/apps/runInApp';
 import { ClusterError, isCancelled } from '../../../../../src/core/model/errors';
-import type { ExecResult, NodeConnection } from '../../../../../src/core/ports/nodeConnection';
-import type { NodeGateway } from '../../../../../src/core/ports/nodeGateway';
+import type { ExecResult, NodeConnection, NodeGateway } from '../../../../../src/core/ports/nodeConnection';
 import { adminSecret } from '../../../../../src/core/model/secretKeys';
 import { SPEC } from '../../../../samples';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import type { DeployContext } from '../../../../../src/core/ports/deployer';
+import type { DeployContext } from '../../../../../src/core/ports/apps';
 import { releaseImage } from '../../../../../src/platforms/deis/deploy/release';
 import { releasePush } from '../../../../../src/platforms/deis/deploy/releasePush';
 import { ClusterError } from '../../../../../src/core/model/errors';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ensureQuorum, explainFailure } from '../../../../../src/core/machines/explain';
+import { ensureQuorum, explainFailure } from '../../../../../src/core/provision/explain';
 import { movedUnitsStep } from '../../../../../src/platforms/deis/members/movedUnitsStep';
 import type { Operator } from '../../../../../src/core/operator';
 import { JournalFile } from '../../../../../src/core/plan/journalFile';

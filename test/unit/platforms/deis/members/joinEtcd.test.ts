@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import { explainFailure } from '../../../../../src/core/machines/explain';
+import { explainFailure } from '../../../../../src/core/provision/explain';
 import { listForJoin } from '../../../../../src/platforms/deis/clients/etcdMembers';
 import { joinEtcdStep } from '../../../../../src/platforms/deis/members/joinEtcdStep';
 import { runPlan } from '../../../../../src/core/plan/runPlan';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { recoverMonitorsStep } from '../../../../../src/platforms/deis/members/cephMonitors';
-import { recoverPlan } from '../../../../../src/core/members/recoverSteps';
+import { recoverPlan } from '../../../../../src/core/maintenance/recoverSteps';
 import type { Journal } from '../../../../../src/core/model/journal';
 import { waitUntil } from '../../../../../src/core/plan/poll';
 import { runPlan } from '../../../../../src/core/plan/runPlan';

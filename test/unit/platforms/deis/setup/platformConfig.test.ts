@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../../src/core/operator';
-import { generatePrivateKey } from '../../../../../src/core/keys/privateKey';
+import { generatePrivateKey } from '../../../../../src/core/ssh/keys/privateKey';
 import { code, context, Harness, OWN_KEY, type Window } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
 

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { readChoices, suggest } from '../../../../../src/core/cluster/suggest';
+import { readChoices, suggest } from '../../../../../src/core/lifecycle/suggest';
 import type { Image, Size } from '../../../../../src/core/model/cloud';
 import type { ClusterSpec } from '../../../../../src/core/model/cluster';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { PlanPreview } from '../../../../../src/core/model/requests';
-import type { Computer } from '../../../../../src/core/ports/computer';
-import type { Provider } from '../../../../../src/core/ports/provider';
+import type { Computer, Provider } from '../../../../../src/core/ports/provider';
 import { previewPlan } from '../../../../../src/core/preflight/preview';
 import { createDeisPlatform } from '../../../../../src/platforms/deis/platform';
 import { swarmPlatform as platform } from '../../../../../src/platforms/swarm/platform';

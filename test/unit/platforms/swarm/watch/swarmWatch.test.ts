@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import type { Container, NodeStatus } from '../../../../../src/agent/protocol';
-import { describeApps } from '../../../../../src/agent/service/status';
+import { describeApps } from '../../../../../src/agent/daemon/status';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { nodesWithRouter } from '../../../../../src/core/model/routers';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';

@@ -1,0 +1,166 @@
+import {
+  applyService,
+  listServices,
+  listTasks,
+  removeService,
+  serviceTargets,
+  type Service,
+  type Task,
+} from '../apps/services';
+import type { Agent } from '../apps/agent';
+import { storeSwarmSettings } from '../cluster/swarmSettings';
+import { readReported } from '../cluster/reported';
+import { nextRestartSeconds, recentEnds, RESTART_SECONDS } from '../health/crashLoop';
+import { isConflict } from '../docker/api';
+import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
+import {
+  isUnderstood,
+  readRelease,
+  readState,
+  releaseDomain,
+  removeUnusedReleases,
+  updateApp,
+  type AppRecord,
+  type TurnRecord,
+} from '../cluster/records';
+import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/placement';
+
+/** How long a fault must last before the leader acts on it. */
+const SETTLE_MS = 10 * SECOND;
+const MOVE_MS = 3 * MINUTE;
+
+/** Whether a process should move: one of the `nodes` has two fewer than another. */
+export function isUneven(tasks: readonly Pick<Task, 'nodeId'>[], nodes: readonly string[]): boolean {
+  const counts = nodes.map((node) => tasks.filter(({ nodeId }) => nodeId === node).length);
+  return Math.max(...counts) - Math.min(...counts) >= 2;
+}
+
+/**
+ * The leader's work: it makes the services match the records, whatever became of the node that was changing them, and spreads
+ * processes. It takes no lock. It reads the services before the records, and Swarm refuses a write to a service that changed since.
+ */
+export class Reconciler {
+  readonly #agent: Agent;
+  readonly #placement: Placement;
+  readonly #abandoned = new Durations();
+  readonly #uneven = new Durations();
+  readonly #mixed = new Durations();
+  /** The service that has one process more for a move, and since when. */
+  #moving: { readonly name: string; readonly since: number } | undefined;
+  #sweptAt = -Infinity;
+
+  constructor(agent: Agent) {
+    this.#agent = agent;
+    this.#placement = new Placement(agent);
+  }
+
+  async run(): Promise<void> {
+    if (!this.#agent.view.isLeader) return;
+    const services = await listServices();
+    const tasks = await listTasks({ 'desired-state': ['running'] });
+    const records = await readState();
+    const { apps, domains, turn } = records;
+    const isGone = (app: string): boolean => isUnderstood(records) && !apps.some(({ name }) => name === app);
+
+    await this.#unlockAbandoned(apps);
+    await this.#placement.run(turn, { apps, services, tasks });
+    for (const service of services) if (isGone(service.app)) await removeService(service);
+    for (const { domain, app } of domains) if (isGone(app)) await releaseDomain(domain, app);
+    await this.#matchRecords(
+      apps.filter(({ change }) => change === undefined),
+      services,
+      tasks,
+      turn,
+    );
+    if (now() - this.#sweptAt > 10 * MINUTE) {
+      await storeSwarmSettings();
+      await removeUnusedReleases();
+      this.#sweptAt = now();
+    }
+  }
+
+  async #unlockAbandoned(apps: readonly AppRecord[]): Promise<void> {
+    const { peers } = this.#agent;
+    const alive = peers.living.flatMap((address) => peers.lastReport(address)?.changes ?? []);
+    const unclaimed = apps.flatMap(({ change }) =>
+      change === undefined || alive.includes(change.id) ? [] : change.id,
+    );
+    for (const id of this.#abandoned.longerThan(SETTLE_MS, unclaimed)) {
+      const name = apps.find(({ change }) => change?.id === id)?.name ?? '';
+      log(`The node that was changing ${name} is gone. Returning to the last release.`);
+      await updateApp(name, (app) => (app.change?.id === id ? { ...app, change: undefined } : app));
+    }
+  }
+
+  /** The ids of the nodes that can take a process now. None while a node is still copying images: Swarm might choose it. */
+  #usableNodes(): string[] {
+    const { view, peers } = this.#agent;
+    const ready = view.known.members.filter((member) => member.state === 'ready' && takesProcesses(member));
+    const areFit = ready.every(
+      ({ address }) => peers.answers(address) && peers.lastReport(address)?.missingImages === 0,
+    );
+    return areFit ? ready.map(({ id }) => id) : [];
+  }
+
+  async #matchRecords(
+    apps: readonly AppRecord[],
+    services: readonly Service[],
+    tasks: readonly Task[],
+    turn: TurnRecord | undefined,
+  ): Promise<void> {
+    const leaving = drainedMember(this.#agent.view.known.members, turn);
+    const nodes = leaving === undefined ? this.#usableNodes() : [];
+    const all = apps.flatMap((app) =>
+      serviceTargets(app).map((target) => {
+        const service = services.find(({ name }) => name === target.name);
+        const own = tasks.filter(({ serviceId }) => serviceId === service?.id);
+        const twins = countTwins(own, leaving);
+        const isMixed =
+          own.length > target.count + twins || own.some(({ generation }) => generation !== target.generation);
+        const running = own.filter(({ state }) => state === 'running').length;
+        return { app, target, service, own, twins, isMixed, running, name: target.name };
+      }),
+    );
+    const names = (test: (entry: (typeof all)[number]) => boolean) => all.filter(test).map(({ name }) => name);
+    const mixed = this.#mixed.longerThan(
+      SETTLE_MS,
+      names(({ isMixed, running, own }) => isMixed && running === own.length),
+    );
+    const uneven = this.#uneven.longerThan(
+      SETTLE_MS,
+      names(({ own, isMixed, running, target }) => !isMixed && running === target.count && isUneven(own, nodes)),
+    );
+
+    // Swarm never moves a process. But it adds one on the emptiest node, and removes one from the fullest.
+    const moved = all.find(({ name }) => name === this.#moving?.name);
+    if (moved === undefined || moved.running > moved.target.count || now() - (this.#moving?.since ?? 0) > MOVE_MS)
+      this.#moving = undefined;
+    // Chosen by chance, so that an app that can't move does not hold up the others.
+    const next = uneven[Math.floor(Math.random() * uneven.length)];
+    if (next !== undefined) this.#moving ??= { name: next, since: now() };
+
+    const { incidents } = readReported(this.#agent.peers);
+    // An app whose release can't be read does not hold up the others.
+    const failures: unknown[] = [];
+    for (const { app, target, service, twins, running, name } of all) {
+      const count = target.count + twins + (name === this.#moving?.name ? 1 : 0);
+      const isCurrent = service?.generation === target.generation;
+      const ends = recentEnds(incidents, app.name, target.type, Date.now());
+      const restartSeconds = isCurrent
+        ? nextRestartSeconds({ ...service, running }, ends, Date.now())
+        : RESTART_SECONDS;
+      const isRight = isCurrent && service.count === count && service.restartSeconds === restartSeconds;
+      // A write also takes up an update that a fault has broken off.
+      if (isRight && !mixed.includes(name)) continue;
+      await readRelease(app.releases[0])
+        .then((data) => applyService({ ...target, count, restartSeconds }, data, service))
+        .catch((error: unknown) => {
+          if (!isConflict(error)) failures.push(error);
+        });
+    }
+    for (const service of services)
+      if (apps.some(({ name }) => name === service.app) && !all.some(({ name }) => name === service.name))
+        await removeService(service);
+    if (failures.length > 0) throw failures[0];
+  }
+}

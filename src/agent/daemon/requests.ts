@@ -1,0 +1,116 @@
+import * as v from 'valibot';
+import type { Agent } from '../apps/agent';
+import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from '../apps/appCalls';
+import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appJobs';
+import { sendLogs } from '../apps/logs';
+import { runCommand } from '../apps/oneOff';
+import { setSettings, setTrustedProxies } from '../apps/settings';
+import { visitApp } from '../apps/visit';
+import {
+  changeMembers,
+  initSwarm,
+  invite,
+  joinSwarm,
+  leaveSwarm,
+  recoverQuorum,
+  removeMember,
+} from '../cluster/membership';
+import { readApp, readRelease } from '../cluster/records';
+import { AgentError } from '../errors';
+import { disableHttps, enableHttps } from '../https/httpsCalls';
+import { readTerms } from '../https/uacme';
+import { addGitKey, readGitAccess, removeGitKey } from '../git/keys';
+import type { Job } from '../job';
+import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
+import { readApps, readStatus } from './status';
+import { endTurn, takeTurn } from '../upkeep/turn';
+import { giveReservedIpToken, setDroplets, withdrawReservedIpToken } from '../reservedIp/moverCalls';
+
+type Name = CallName | JobName;
+/** A result without fields needs no value. */
+type Outcome<N extends Name> = keyof Result<N> extends never ? unknown : Result<N>;
+type Handlers = { [N in Name]: (agent: Agent, job: Job, input: Input<N>) => Promise<Outcome<N>> };
+
+const HANDLERS: Handlers = {
+  status: readStatus,
+  apps: readApps,
+  createApp: (agent, _, { app }) => createApp(agent, app),
+  destroyApp: (agent, job, { app }) => destroyApp(agent, app, job.signal),
+  config: async (_agent, _job, { app }) => ({ values: (await readRelease((await readApp(app)).releases[0])).config }),
+  visitApp: async (agent, _, { app }) => ({ status: await visitApp(agent, app) }),
+  addDomain: (agent, _, input) => addDomain(agent, input),
+  removeDomain: (agent, _, input) => removeDomain(agent, input),
+  setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
+  setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
+  readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
+  enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
+  disableHttps: ({ peers }) => disableHttps(peers),
+
+  gitAccess: readGitAccess,
+  addGitKey: (agent, _, input) => addGitKey(agent, input),
+  removeGitKey: (agent, _, input) => removeGitKey(agent, input),
+  takeTurn: (agent, _, input) => takeTurn(agent, input),
+  endTurn: (_agent, _job, input) => endTurn(input),
+  giveReservedIpToken: (agent, _, input) => giveReservedIpToken(agent, input),
+  withdrawReservedIpToken,
+  setDroplets: (agent, _, input) => setDroplets(agent, input),
+
+  init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
+  invite: ({ address }, _, { after }) => invite(address, after),
+  join: (agent, _, invitation) => changeMembers(agent.view, () => joinSwarm(agent.address, invitation)),
+  removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
+  leave: (agent) => changeMembers(agent.view, leaveSwarm),
+  recover: (agent, _, { at }) => changeMembers(agent.view, () => recoverQuorum(agent.view, agent.address, at)),
+
+  deployArchive,
+  deployImage,
+  setConfig,
+  setSettings,
+  rollBack,
+  scale,
+  restart,
+  logs: sendLogs,
+  run: (_, job, { app, command }) => runCommand(job, app, command),
+};
+
+const Envelope = v.object({ version: v.number(), oldestAgent: v.number(), name: v.string(), input: v.unknown() });
+
+/** The message never shows a value, which may be a secret. */
+export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T {
+  const parsed = v.safeParse(schema, value, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const [issue] = parsed.issues;
+  const isOurs = issue.type === 'check' || issue.type === 'raw_check';
+  const expected = issue.expected === null ? '' : `: expected ${issue.expected}`;
+  throw new AgentError(
+    'invalidInput',
+    isOurs ? issue.message : `${v.getDotPath(issue) ?? 'The input'} is not valid${expected}.`,
+  );
+}
+
+/** `offered` is `CALLS` or `JOBS`. */
+export function parseRequest(line: string, offered: typeof CALLS | typeof JOBS): { name: Name; input: unknown } {
+  const { version, oldestAgent, name, input } = parseInput(v.pipe(v.string(), v.parseJson(), Envelope), line);
+  if (name !== 'status' && version < OLDEST_CLIENT)
+    throw new AgentError('incompatible', 'The extension is too old for this cluster. Update the extension.');
+  if (name !== 'status' && VERSION < oldestAgent)
+    throw new AgentError(
+      'incompatible',
+      "This node's agent is too old for the extension. Repair the cluster to update it.",
+    );
+  if (!Object.hasOwn(offered, name))
+    throw new AgentError(
+      'incompatible',
+      `This node's agent does not offer ${JSON.stringify(name.slice(0, 40))} here. Repair the cluster to update it.`,
+    );
+  return { name: name as Name, input: parseInput<unknown>({ ...CALLS, ...JOBS }[name as Name].input, input) };
+}
+
+export async function handleRequest(
+  agent: Agent,
+  job: Job,
+  { name, input }: ReturnType<typeof parseRequest>,
+): Promise<unknown> {
+  // `parseRequest` has checked the input with the schema of this name.
+  return (await HANDLERS[name](agent, job, input as never)) ?? {};
+}

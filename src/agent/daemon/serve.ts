@@ -1,0 +1,133 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { chmod, readFile, rm } from 'node:fs/promises';
+import type { Agent } from '../apps/agent';
+import { removeAbandonedCommands } from '../apps/oneOff';
+import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
+import { Peers } from '../cluster/peers';
+import { serveGit } from './gitSocket';
+import { createPeerServer } from './peerServer';
+import { Reconciler } from './reconcile';
+import { messageOf } from '../errors';
+import { Issuer } from '../https/issuer';
+import { OwnCertificates } from '../https/ownCertificates';
+import { Builder } from '../images/builder';
+import { ImageStore } from '../images/imageStore';
+import { applyFirewall } from '../node/firewall';
+import { keepFirewall } from '../node/keepFirewall';
+import { needsNameRelay, relayNames } from '../node/nameRelay';
+import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
+import { OwnContainers } from '../routing/ownContainers';
+import { fenceRules, openFence, readDockerStart } from '../routing/portFence';
+import { Router } from '../routing/router';
+import { allHosts, planRoutes } from '../routing/routes';
+import { createSocketServer } from './socketServer';
+import { mustRun } from '../system/program';
+import { Changes, log, repeat, SECOND } from '../system/timing';
+import { rejoinAfterRecovery } from '../cluster/rejoin';
+import { SessionGuard } from '../cluster/sessionGuard';
+import { mirrorConfigs } from '../cluster/stateCopy';
+import { SwarmGuard } from '../cluster/swarmGuard';
+import { publishVersion } from '../cluster/versions';
+import { readReported } from '../cluster/reported';
+import { HealthWatch } from '../health/healthWatch';
+import { Incidents } from '../cluster/incidents';
+import { startLimits } from '../limits/startLimits';
+import { ReservedIpMover } from '../reservedIp/reservedIpMover';
+
+/** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
+async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
+  if (router.served === undefined && !peers.hasAskedAll) return;
+  peers.forgetIfCutOff();
+  const { members, state } = view.known;
+  const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
+  const nodes = addressesOf(present).map((address) => ({
+    address,
+    containers: peers.lastReport(address)?.containers ?? [],
+  }));
+  const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
+  await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
+  if (dockerStarts.join() === router.dockerStarts.join()) return;
+  router.dockerStarts = dockerStarts;
+  news.announce();
+}
+
+/** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
+export async function serve(address: string, user: string): Promise<void> {
+  const [news, routeHints, memberHints] = [new Changes(), new Changes(), new Changes()];
+  const peers = new Peers(() => routeHints.announce());
+  const view: ClusterView = new ClusterView(
+    await readKnown(),
+    (member) => peers.answers(member),
+    () => {
+      peers.follow(addressesOf(view.known.members));
+      for (const hints of [routeHints, memberHints, images.hints, certificates.hints]) hints.announce();
+    },
+  );
+  const images = new ImageStore(view, peers);
+  const certificates = new OwnCertificates(view, () => routeHints.announce());
+  const incidents = new Incidents();
+  const containers = new OwnContainers(incidents, () => news.announce());
+  const sha256 = createHash('sha256')
+    .update(await readFile(AGENT_PATH))
+    .digest('hex');
+  const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
+  const agent: Agent = { address, sha256, view, peers, containers, incidents, router, images, builder, changes, news };
+
+  if (await needsNameRelay())
+    await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
+  // Before other nodes can ask: an empty report would take this node's processes out of their routers.
+  await containers.refresh().catch(() => undefined);
+  await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');
+  peers.follow(addressesOf(view.known.members));
+  await builder.start((id) => changes.has(id));
+
+  const syncCertificates = () =>
+    certificates.sync(() => router.served && (router.served.tls?.certificates ?? []).map(({ host }) => host));
+  // Before the first routes: a router that runs already would lose its certificates.
+  await syncCertificates().catch((error: unknown) => log(`certificates: ${messageOf(error)}`));
+  const issuer = new Issuer({ address, view, peers, certificates });
+
+  let walledOff: string | undefined;
+  const reconciler = new Reconciler(agent);
+  repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
+  repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
+  repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));
+  const health = new HealthWatch(containers, incidents);
+  repeat('health checks', 2 * SECOND, () => containers.readFailures());
+  // Without quorum, Swarm would start no successor.
+  repeat('health', SECOND, async () => {
+    if (view.hasQuorum) await health.run(readReported(peers));
+  });
+  repeat('router', SECOND, () => route(agent, certificates), routeHints);
+  repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
+  repeat('issuer', 2 * SECOND, () => issuer.run());
+  repeat('images', 2 * SECOND, () => images.sync(), images.hints);
+  repeat('reconcile', 3 * SECOND, () => reconciler.run(), memberHints);
+  const mover = new ReservedIpMover(agent);
+  repeat('reserved IP', SECOND, () => mover.run());
+  repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
+  const guard = new SessionGuard(view, () => images.isFull());
+  repeat('session', 5 * SECOND, () => guard.run());
+  const swarmGuard = new SwarmGuard(view, () => images.isFull());
+  repeat('swarm', 2 * SECOND, () => swarmGuard.run());
+  repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
+  repeat('version', 5 * SECOND, () => publishVersion(agent));
+  startLimits(agent);
+  repeat('commands', 30 * SECOND, removeAbandonedCommands);
+  const wallOffMembers = async (): Promise<void> => {
+    const members = addressesOf(view.known.members);
+    await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
+    const wanted = JSON.stringify([members, await readDockerStart(), await fenceRules(members)]);
+    if (wanted !== walledOff) await applyFirewall(members);
+    walledOff = wanted;
+  };
+  repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
+  keepFirewall(view);
+  serveGit(agent, memberHints);
+
+  await rm(SOCKET_PATH, { force: true });
+  await once(createSocketServer(agent).listen(SOCKET_PATH), 'listening');
+  await chmod(SOCKET_PATH, 0o600);
+  await mustRun(['chown', user, SOCKET_PATH]);
+}

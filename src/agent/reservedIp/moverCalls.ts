@@ -1,0 +1,24 @@
+import type { Agent } from '../apps/agent';
+import { removeMover, storeMover, updateMover } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError, messageOf } from '../errors';
+import type { Input } from '../protocol';
+import { reservedIpApi } from './reservedIpApi';
+
+/** `status` shows the change at once. */
+async function change({ view }: Agent, write: () => Promise<unknown>): Promise<void> {
+  await patiently(write, AbortSignal.timeout(20_000));
+  await view.refresh();
+}
+
+export async function giveReservedIpToken(agent: Agent, settings: Input<'giveReservedIpToken'>): Promise<void> {
+  await reservedIpApi.read(settings).catch((error: unknown) => {
+    throw new AgentError('failed', `${messageOf(error)}. The token was not given to the cluster.`);
+  });
+  await change(agent, () => storeMover(settings));
+}
+
+export const withdrawReservedIpToken = (agent: Agent): Promise<void> => change(agent, removeMover);
+
+export const setDroplets = (agent: Agent, { ip, droplets }: Input<'setDroplets'>): Promise<void> =>
+  change(agent, () => updateMover((mover) => ({ ...mover, ip, droplets })));

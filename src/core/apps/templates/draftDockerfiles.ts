@@ -1,0 +1,113 @@
+import type { FolderReader } from '../../ports/tools';
+import { go } from './go';
+import { ignoreList, isNeeded } from './ignoreList';
+import { node } from './node';
+import { isPlain, misfit, type Draft, type Misfit, type Project } from './project';
+import { python } from './python';
+import { BUILT_ROOTS, site, SITE_ROOTS } from './site';
+
+/** The files that a folder lacks for a deploy. */
+export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
+  /** Absent: the folder has one. */
+  readonly dockerignore?: string;
+  /** What the folder's own .dockerignore lets into the image, but should not. */
+  readonly letIn: readonly string[];
+}
+
+const MAX_FOLDERS = 100;
+
+/** One for each kind of app that the folder may be, the likeliest first. */
+export async function draftDockerfiles(folders: FolderReader, folder: string): Promise<NewFiles[]> {
+  const project = await openProject(folders, folder);
+  const drafts = (await recognize(project)).filter((one) => 'dockerfile' in one);
+  if (drafts.length === 0) return [];
+  const git = await folders.translateGitignore(folder);
+  const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
+  const unwanted = new Set([...(await listUnwanted(project)), ...git.names]);
+  const letIn = hasList ? await folders.selectSent(folder, [...unwanted]) : [];
+  return drafts.map((draft) => ({
+    ...{ kind: draft.kind, dockerfile: draft.dockerfile, notes: draft.notes },
+    letIn: letIn.filter((name) => !isNeeded(name, draft)),
+    ...(hasList ? {} : { dockerignore: ignoreList(draft, git) }),
+  }));
+}
+
+/** For a folder that gets no draft: what it is, and what to do. Undefined: nothing in it was recognized. */
+export async function explainNoDraft(folders: FolderReader, folder: string): Promise<string | undefined> {
+  return (await recognize(await openProject(folders, folder))).find((one) => 'reason' in one)?.reason;
+}
+
+const openProject = async (folders: FolderReader, folder: string): Promise<Project> => ({
+  names: new Set(await folders.list(folder, '.')),
+  list: (name) => folders.list(folder, name).catch(() => []),
+  read: async (name) => ((await folders.readText(folder, name).catch(() => undefined)) ?? '').replace(/^\uFEFF/, ''),
+});
+
+async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
+  // Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed.
+  const isPython = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => project.names.has(name));
+  const templates = isPython ? [go, python, node] : [go, node, python];
+  const found = (await Promise.all(templates.map((template) => template(project)))).filter((one) => one !== undefined);
+  const drafts = found.filter((one) => 'dockerfile' in one);
+  const servers = drafts.filter(({ isStatic }) => isStatic !== true);
+  // The pages of an app don't work without its server.
+  if (servers.length > 0) return servers;
+  const other = findOtherApp(project, await listPaths(project));
+  if (other !== undefined) return [other];
+  const generator = drafts.length > 0 ? undefined : await findGenerator(project);
+  if (generator !== undefined) return [(await site(project, [generator.output])) ?? generator];
+  if (found.length > drafts.length) return found;
+  // Where there is a build, an index.html outside its output is only its source.
+  const files = await site(project, drafts.length > 0 ? BUILT_ROOTS : SITE_ROOTS);
+  return files === undefined ? drafts : [...drafts, files];
+}
+
+/** At the top and one folder below. */
+async function listPaths(project: Project): Promise<string[]> {
+  const inner = [...project.names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
+  const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
+  return [...project.names, ...below.flat()];
+}
+
+/** `.env` counts before it exists. */
+const listUnwanted = async (project: Project): Promise<string[]> =>
+  ['.env', ...(await listPaths(project))].filter(
+    (name) =>
+      /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
+  );
+
+/** Projects that have no template. They are recognized so that their source code is not published as a static site. */
+
+const APPS: Readonly<Record<string, RegExp>> = {
+  'a Ruby app': /^config\.ru$/,
+  'a Java or Kotlin project': /^(?:pom\.xml|build\.gradle|build\.gradle\.kts)$/,
+  'a Rust project': /^Cargo\.toml$/,
+  'a .NET project': /\.(?:[cf]sproj|slnx?)$/,
+  'an Elixir project': /^mix\.exs$/,
+  'a Deno project': /^deno\.jsonc?$/,
+  'a Dart or Flutter project': /^pubspec\.yaml$/,
+};
+
+const GENERATORS = [
+  { name: 'Jekyll', sign: /^_(?:layouts|posts|includes)$/, output: '_site' },
+  { name: 'Hugo', sign: /^(?:hugo\.(?:toml|ya?ml|json)|archetypes)$/, output: 'public' },
+  { name: 'MkDocs', sign: /^mkdocs\.ya?ml$/, output: 'site' },
+];
+
+/** `paths`: the names at the top and one folder below. */
+export function findOtherApp({ names }: Project, paths: readonly string[]): Misfit | undefined {
+  const php = paths.find((name) => /^composer\.json$|\.(?:php|phtml)$/i.test(name));
+  if (php !== undefined) return misfit(`a PHP app${isPlain(php) ? ` (see ${php})` : ''}`);
+  const [kind] = Object.entries(APPS).find(([, sign]) => [...names].some((name) => sign.test(name))) ?? [];
+  return kind === undefined ? undefined : misfit(kind);
+}
+
+/** `output` is the folder with the finished pages. */
+export async function findGenerator(project: Project): Promise<(Misfit & { readonly output: string }) | undefined> {
+  // Front matter means that Jekyll takes the page's layout from a theme.
+  const names = (await project.read('index.html')).startsWith('---') ? ['_layouts'] : project.names;
+  const found = GENERATORS.find(({ sign }) => [...names].some((name) => sign.test(name)));
+  if (found === undefined) return undefined;
+  const { name, output } = found;
+  return { ...misfit(`the source of a ${name} site`, `Build it into ${output}, then deploy again.`), output };
+}

@@ -1,0 +1,50 @@
+import * as v from 'valibot';
+import { parseJson } from '../../parse/reply';
+import type { Project } from './project';
+
+const Texts = v.fallback(v.record(v.string(), v.fallback(v.string(), '')), {});
+const Manifest = v.looseObject({
+  main: v.fallback(v.string(), ''),
+  homepage: v.fallback(v.string(), ''),
+  packageManager: v.fallback(v.string(), ''),
+  workspaces: v.optional(v.unknown()),
+  scripts: Texts,
+  engines: Texts,
+  dependencies: Texts,
+  devDependencies: Texts,
+});
+/** A package.json. */
+export type Manifest = v.InferOutput<typeof Manifest>;
+
+const MAX_SCRIPT_DEPTH = 3;
+const MAX_COMMAND = 2000;
+
+export async function readManifest(project: Project, folder = '.'): Promise<Manifest | undefined> {
+  const parsed = v.safeParse(Manifest, parseJson(await project.read(`${folder}/package.json`)));
+  return parsed.success ? parsed.output : undefined;
+}
+
+export const packagesOf = (manifest: Manifest): Record<string, string> => ({
+  ...manifest.dependencies,
+  ...manifest.devDependencies,
+});
+
+/** The command with the text of the scripts that it calls. It is for recognizing tools, not for running. */
+export function expandScripts(line: string, manifest: Manifest, depth = MAX_SCRIPT_DEPTH): string {
+  const scripts = new Map(Object.entries(manifest.scripts));
+  const expanded = line
+    .slice(0, MAX_COMMAND)
+    .replaceAll(/\b(?:npm|pnpm|yarn) (?:run |)([\w:-]+)/g, (call, name: string) => scripts.get(name) ?? call);
+  return depth === 0 ? line : expandScripts(expanded.slice(0, MAX_COMMAND), manifest, depth - 1);
+}
+
+/** The text of a file such as `vite.config.ts`, without its comments. */
+export async function readConfig(project: Project, tool: string): Promise<string> {
+  const file = [...project.names].find((name) => name.replace(/\.[cm]?[jt]s$/, '') === `${tool}.config`);
+  const text = file === undefined ? '' : await project.read(file);
+  return text.replaceAll(/("[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/.*|\/\*[^]*?(?:\*\/|$)/g, '$1');
+}
+
+/** The value of `key: 'value'` or `key = 'value'` in a configuration. */
+export const optionOf = (config: string, key: string): string | undefined =>
+  new RegExp(`\\b${key}["']?\\s*[:=]\\s*["'\`]([^"'\`]*)`).exec(config)?.[1];

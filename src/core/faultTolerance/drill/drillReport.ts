@@ -1,0 +1,73 @@
+/** The result of a drill, as plain JSON. Part of the public automation API. All times are in the cluster's time. */
+export interface DrillReport {
+  readonly cluster: string;
+  /** The nodes that were powered off. */
+  readonly nodes: readonly string[];
+  /** Absent: no app is deployed, so the health check of the routers was requested. */
+  readonly app?: string;
+  /** Whether a visitor got an answer to every request from the power-off on, without waiting for a dead address. */
+  readonly keptAnswering: boolean;
+  /** The result as a visitor, then at the living routers. */
+  readonly summary: string;
+  readonly offSeconds: number;
+  /** How long this computer was asleep or offline after the power-off. Absent: not at all. */
+  readonly notMeasuredSeconds?: number;
+  /** `web` first, which is what a visitor got. With an app also `routers`, which answer when as many do as can run. */
+  readonly parts: readonly PartReport[];
+  /** The same page as `web`, requested without DNS from the routers that stayed on. */
+  readonly livingRouters: PartReport;
+  /** Units that moved, in the order in which they ran again. */
+  readonly moved: readonly MoveReport[];
+  /** Units that did not run on another node before the nodes were powered on. */
+  readonly notMoved: readonly string[];
+  /** What ran before the drill and did not run at its end. */
+  readonly notBack: readonly string[];
+  /** The platform's data after the nodes were on again. Absent: the platform has no storage of its own. */
+  readonly data?: DataReport;
+  /** Absent: the cluster has no reserved IP, or its node stayed on. */
+  readonly reservedIp?: ReservedIpReport;
+  readonly markdown: string;
+}
+
+export interface ReservedIpReport {
+  readonly address: string;
+  /** The extension moves it before the power-off, the cluster after it. */
+  readonly by: 'extension' | 'cluster';
+  readonly from: string;
+  /** Null: it did not move. */
+  readonly to: string | null;
+  /** Until the provider showed it at the new node: from the beginning of the move, or by the cluster from the power-off. */
+  readonly seconds: number | null;
+}
+
+export interface DataReport {
+  /** How much has all its copies. Null: the storage did not answer. */
+  readonly replicatedPercent: number | null;
+  /** The time from the power-on to this reading. */
+  readonly afterSeconds: number;
+}
+
+export interface PartReport {
+  /** `web`, `livingRouters`, `routers`, or a part of the platform. */
+  readonly part: string;
+  /** From the power-off on. */
+  readonly requests: number;
+  readonly failed: number;
+  /** Answered, but not by the router that was tried first. A visitor tries another only after a refusal. */
+  readonly answeredByAnother: number;
+  /** Zero only if no request failed. */
+  readonly longestGapSeconds: number;
+  /** When it did not answer, in seconds after the power-off. A null end: not again. */
+  readonly gaps: readonly { readonly from: number; readonly to: number | null }[];
+  /** After the power-off. 0: it did not stop. Null: it did not recover until the nodes were powered on. */
+  readonly recoveredAfterSeconds: number | null;
+  /** How exactly the other two are known: the time between two requests. */
+  readonly precisionSeconds: number;
+}
+
+export interface MoveReport {
+  readonly unit: string;
+  readonly from: string;
+  readonly to: string;
+  readonly afterSeconds: number;
+}

@@ -1,0 +1,68 @@
+import { parseProcessUnit, WEB_TYPES } from '../../model/apps';
+import { ClusterError } from '../../model/errors';
+import { joinNames } from '../../model/format';
+import { isRouter } from '../../model/routers';
+import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../../model/snapshot';
+import { isRunning } from '../../model/units';
+
+/** A part of the platform or a process of an app, on its node. */
+export interface DrillUnit {
+  /** Stays the same when it moves. */
+  readonly name: string;
+  readonly node: string;
+  readonly isRunning: boolean;
+  /** Every node has one, so it does not move. */
+  readonly isGlobal: boolean;
+  /** A router that moves, and only to a node without one. */
+  readonly isRouter: boolean;
+  /** The app whose process it is. */
+  readonly app: string | undefined;
+  /** The processes of one type of an app stand in for each other. */
+  readonly kind: string;
+  readonly isWeb: boolean;
+}
+
+/** Apps are known by the names of their units, so that a drill needs no login. */
+export function toDrillUnit(
+  cluster: Pick<ClusterSnapshot, 'software' | 'nodes'>,
+  unit: UnitInstance & Partial<ObservedUnit>,
+): DrillUnit {
+  const { name, isGlobal = false } = unit;
+  const process = parseProcessUnit(name);
+  return {
+    name,
+    node: unit.node ?? cluster.nodes.find(({ machineId }) => machineId === unit.machineId)?.name ?? 'an unknown node',
+    isRunning: isRunning(unit),
+    isGlobal,
+    isRouter: !isGlobal && isRouter(cluster, name),
+    app: process?.app,
+    kind: process === undefined ? name : `${process.app} ${process.type}`,
+    isWeb: process !== undefined && WEB_TYPES.includes(process.type),
+  };
+}
+
+export interface DrillApp {
+  readonly name: string;
+  /** Processes that answer web requests. */
+  readonly processes: number;
+}
+
+/** The apps with web processes. The one with the most comes first, because it should survive best. */
+export function findApps(units: readonly DrillUnit[]): DrillApp[] {
+  const processes = new Map<string, number>();
+  for (const { app, isWeb } of units) {
+    if (app !== undefined && isWeb) processes.set(app, (processes.get(app) ?? 0) + 1);
+  }
+  return [...processes]
+    .sort(([a, many], [b, more]) => more - many || a.localeCompare(b))
+    .map(([name, count]) => ({ name, processes: count }));
+}
+
+/** The app that the caller named, or the first. Undefined if none is deployed. @throws ClusterError notFound */
+export function chooseApp(apps: readonly DrillApp[], wanted: string | undefined): DrillApp | undefined {
+  if (wanted === undefined) return apps[0];
+  const found = apps.find(({ name }) => name === wanted);
+  if (found !== undefined) return found;
+  const known = apps.length === 0 ? 'None has one' : `Apps with one: ${joinNames(apps.map(({ name }) => name))}`;
+  throw new ClusterError(`No web process of an app "${wanted}" is running. ${known}.`, { code: 'notFound' });
+}

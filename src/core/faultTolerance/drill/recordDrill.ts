@@ -1,0 +1,65 @@
+import path from 'node:path';
+import * as v from 'valibot';
+import { ClusterFiles } from '../../plan/clusterFiles';
+import { untilDestroyed } from '../../plan/untilDestroyed';
+import type { PlatformRun } from '../../ports/platform';
+import type { PreparedDrill } from './prepareDrill';
+
+const schema = v.object({
+  version: v.literal(1),
+  /** Names of the nodes that must be on afterwards. */
+  nodes: v.pipe(v.array(v.string()), v.readonly()),
+  /** When the power-off was first requested, by the provider's clock. Earlier versions read it. */
+  requestedAt: v.number(),
+  /** The drill has set the storage's flag `noout`, which must be unset afterwards. */
+  hasNoout: v.exactOptional(v.boolean()),
+});
+
+export type DrillRecord = Omit<v.InferOutput<typeof schema>, 'version'>;
+
+/**
+ * Remembers what a running drill has changed, in `drills/<cluster>.json`. The file is written before the power-off and removed when the
+ * nodes are on again. So a window that opens after a crash can power them on.
+ */
+export class DrillRecords extends ClusterFiles<DrillRecord> {
+  constructor(storageFolder: string) {
+    super(path.join(storageFolder, 'drills'), schema);
+  }
+}
+
+/** Notes what the next window must undo if this one is killed, and sets `noout`. Called right before the power-off. */
+export async function recordDrillStart(
+  run: PlatformRun,
+  records: DrillRecords,
+  { plan, dataBefore }: Pick<PreparedDrill, 'plan' | 'dataBefore'>,
+): Promise<DrillRecord> {
+  const earlier = await records.read(run.clusterId);
+  const record = {
+    nodes: plan.nodes,
+    requestedAt: run.provider.clock.now(),
+    // A flag that an earlier drill has left is not the user's.
+    hasNoout: dataBefore.needsNoout || earlier?.hasNoout === true,
+  };
+  if (record.hasNoout) {
+    const beforePowerOff = { ...record, nodes: earlier?.nodes ?? [] };
+    await records.write(run.clusterId, beforePowerOff);
+    const lasting = untilDestroyed(run);
+    try {
+      // A command that is cancelled may still take effect on its node, even after the flag was unset.
+      await run.platform.drill.storage?.setNoout(lasting);
+      run.signal.throwIfAborted();
+    } catch (error) {
+      await recordDrillEnd(lasting, records, beforePowerOff);
+      throw error;
+    }
+  }
+  await records.write(run.clusterId, record);
+  return record;
+}
+
+/** Unsets `noout`. The record stays while `nodes` are off or the storage does not answer, and a window tries again later. */
+export async function recordDrillEnd(run: PlatformRun, records: DrillRecords, record: DrillRecord): Promise<void> {
+  const hasNoout = record.hasNoout === true && (await run.platform.drill.storage?.unsetNoout(run)) === false;
+  if (hasNoout || record.nodes.length > 0) await records.write(run.clusterId, { ...record, hasNoout });
+  else await records.remove(run.clusterId);
+}

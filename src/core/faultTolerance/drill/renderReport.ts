@@ -1,0 +1,171 @@
+import type { Speed } from '../../ports/provider';
+import type { DrillMeasurement } from './measurement';
+import { ANSWER_MS, pageOf } from './webProbe';
+import type { DrillReport, PartReport } from './drillReport';
+import type { Availability } from './samples';
+import { drawTimeline } from './timeline';
+import { formatDuration } from '../../model/format';
+import { partsOf } from './parts';
+import { explainName, findAdvice } from './explainVerdict';
+import { CONNECT_MS } from './visitor';
+import { unitWords } from '../../model/units';
+import { hostOf } from './visitedName';
+import { inDrillWords } from '../../model/drillWords';
+import { canPowerOn, type ProviderName } from '../../model/cluster';
+
+interface Input {
+  readonly facts: Omit<DrillReport, 'markdown'>;
+  readonly measured: DrillMeasurement;
+  readonly availability: (part: string) => Availability;
+  readonly isBilled: boolean;
+  readonly isSimulated: boolean;
+  readonly provider: ProviderName;
+  /** Of a practice cloud. */
+  readonly speed: Speed | undefined;
+}
+
+export function renderReport(input: Input): string {
+  const { facts, measured, isSimulated, speed } = input;
+  const { one } = unitWords(measured.cluster);
+  const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
+  const advice = findAdvice(measured);
+  return [
+    `# Fault drill on ${measured.cluster.name}`,
+    isSimulated
+      ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
+      : undefined,
+    `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
+    explainName(measured),
+    advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
+    describeNodes(input),
+    `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(inDrillWords(input, drawTimeline(input)))})`,
+    '## What answered',
+    table(
+      ['Part', 'Requests', 'Failed', 'Longest gap', 'Answered again after the power-off'],
+      facts.parts
+        .toSpliced(1, 0, facts.livingRouters)
+        .map((part) => [
+          titles.get(part.part) ?? part.part,
+          String(part.requests),
+          String(part.failed),
+          part.failed === 0 ? 'none' : formatGap(part.longestGapSeconds),
+          describeRecovery(part, facts.offSeconds),
+        ]),
+    ),
+    '## What moved',
+    facts.moved.length === 0
+      ? `No ${one} moved to another node.`
+      : table(
+          [one.replace(/^./, (first) => first.toUpperCase()), 'From', 'To', 'Ran again after'],
+          facts.moved.map(({ unit, from, to, afterSeconds }) => [
+            code(unit),
+            from,
+            to,
+            formatDuration(Math.max(0, afterSeconds) * 1000),
+          ]),
+        ),
+    describeRest(input),
+    '## How it was measured',
+    describeMethod(input),
+  ]
+    .filter((part) => part !== undefined)
+    .map((part) => inDrillWords(input, part))
+    .join('\n\n')
+    .concat('\n');
+}
+
+export const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
+
+function describeNodes({ facts, measured }: Input): string {
+  const { nodes, offSeconds, notBack } = facts;
+  const isOne = nodes.length === 1;
+  const back =
+    notBack.length === 0
+      ? `Everything that ran before runs again, ${formatDuration(measured.endedAt - measured.onAt)} after the power-on.`
+      : `These ${unitWords(measured.cluster).many} ran before and do not run now: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
+  return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured)}`;
+}
+
+function describeData({ data, support }: DrillMeasurement): string {
+  const storage = support.storage?.name;
+  if (data === undefined || storage === undefined) return '';
+  const { replicatedPercent: percent, afterSeconds } = data;
+  const after = `${formatDuration(afterSeconds * 1000)} after the power-on`;
+  if (percent === 100) return " All of the platform's data is fully replicated.";
+  if (percent === null) {
+    return ` ${storage}, the platform's storage, did not answer ${after}, so its data may not be fully replicated.`;
+  }
+  return (
+    ` Only ${percent} % of the platform's data was fully replicated ${after}. ` +
+    `Wait until ${storage} has copied the rest before you power off another node.`
+  );
+}
+
+function describeRecovery(part: PartReport, offSeconds: number): string {
+  const { requests, failed, gaps, recoveredAfterSeconds: after } = part;
+  if (requests === 0) return 'not measured';
+  if (failed === 0) return 'did not stop';
+  if (after === null) return 'not before the power-on';
+  if (after === 0) return 'failed only after the power-on';
+  const failsAgain = gaps.some(({ from }) => from >= offSeconds && from > after);
+  return `${formatGap(after)}${failsAgain ? '; failed again after the power-on' : ''}`;
+}
+
+function describeRest({ facts: { notMoved }, measured }: Input): string | undefined {
+  if (notMoved.length === 0) return undefined;
+  const rule = ' A node has at most one router, so a router moves only to a node without one.';
+  return `Not moved: ${notMoved.map(code).join(', ')}.${measured.placement.before.some(({ isRouter }) => isRouter) ? rule : ''}`;
+}
+
+function describeMethod({ facts, measured, availability, isBilled, provider }: Input): string {
+  const { target, visited, offAt, endedAt } = measured;
+  const page = code(`http://${hostOf(visited)}${pageOf(visited.name, target.host).path}`);
+  const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
+  const { before, unmeasuredMs } = availability('web');
+  const { status = 200 } = target;
+  const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the power-off too`;
+  return [
+    `- Requests count for ${formatDuration(endedAt - offAt)}, from the power-off until the nodes were back. At most one a second was sent to each part, from this computer.`,
+    `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
+    `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.`,
+    `- An error page counted as a failure${exception}.`,
+    ...(facts.app === undefined
+      ? []
+      : [
+          '- The health check of each router was requested too. The routers count as answering when as many do as before, or one on each node that is on.',
+        ]),
+    `- ${measured.support.method}`,
+    `- Times count from the moment at which the provider reported the first node as off. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
+    `- Before the power-off, ${before.failed} of ${before.sent} requests to ${page} failed.`,
+    ...(unmeasuredMs === 0
+      ? []
+      : [
+          `- This computer was asleep or offline for ${formatDuration(unmeasuredMs)}. That time was not measured and is gray in the timeline.`,
+        ]),
+    ...(canPowerOn({ provider })
+      ? []
+      : [
+          '- The servers stayed on, and their services were killed. Such a server refuses a visitor at once. A dead one does not answer, which makes the visitor wait.',
+        ]),
+    ...(isBilled ? ['- Powered-off droplets are still billed.'] : []),
+  ].join('\n');
+}
+
+function describeSpeed(speed: Speed | undefined): string {
+  if (speed === undefined) return '';
+  if (speed === 'max') return ', which runs as fast as possible';
+  return speed === 1
+    ? ', which runs as fast as real time'
+    : `, which runs at up to ${speed} times the speed of real time`;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string =>
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
+}
+
+const code = (text: string): string => `\`${text.replaceAll('`', '')}\``;
+
+/** VS Code's preview shows images from data URIs. */
+const toDataUri = (svg: string): string => `data:image/svg+xml;base64,${Buffer.from(svg).toString('base64')}`;

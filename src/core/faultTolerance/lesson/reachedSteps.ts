@@ -1,0 +1,104 @@
+import { hasFinished } from '../../jobs/finishedSetup';
+import { isAppUnit } from '../../model/apps';
+import { isBilled } from '../../model/cluster';
+import { failureTolerance } from '../../model/quorum';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { isRunning } from '../../model/units';
+
+/**
+ * The steps of the guide that are done when something has happened. VS Code ticks the step `deploy` when the context key
+ * `deis.lesson.deploy` is set, and stores ticks by these ids: never change them.
+ */
+export type LessonStep =
+  | 'create'
+  | 'look'
+  | 'terminal'
+  | 'deploy'
+  | 'powerOff'
+  | 'thirdOff'
+  | 'repair'
+  | 'split'
+  | 'drill'
+  | 'destroy'
+  | 'own';
+
+/**
+ * `unsettled`: nodes are off, boot or get their quorum back, which looks like a split network for a moment. It ends when the cluster
+ * is healthy.
+ */
+type Condition = 'healthy' | 'unsettled' | 'quorumLost';
+
+export interface Progress {
+  readonly reached: ReadonlySet<LessonStep>;
+  /** By cluster, what has happened since it was last healthy. */
+  readonly conditions: ReadonlyMap<string, Condition>;
+}
+
+export const NO_PROGRESS: Progress = { reached: new Set(), conditions: new Map() };
+
+/**
+ * Adds the steps that the clusters have reached since the last call. When Start Over has replaced a cluster, the next lesson
+ * begins without steps.
+ */
+export function followClusters(
+  before: Progress,
+  clusters: readonly ClusterSnapshot[],
+  isReplaced: (clusterId: string) => boolean = () => false,
+): Progress {
+  // A cluster disappears only when its destroy has finished.
+  const destroyed = [...before.conditions.keys()].filter((id) => !clusters.some((cluster) => cluster.id === id));
+  const isNextLesson = destroyed.some(isReplaced);
+  const reached = new Set(isNextLesson ? [] : before.reached);
+  const conditions = new Map<string, Condition>();
+  for (const cluster of clusters) {
+    const last = before.conditions.get(cluster.id) ?? 'unsettled';
+    for (const step of stepsOf(cluster, last)) reached.add(step);
+    conditions.set(cluster.id, nextCondition(cluster, last));
+  }
+  if (destroyed.length > 0 && !isNextLesson && !clusters.some(isBilled)) reached.add('destroy');
+  return { reached, conditions };
+}
+
+/** The cluster that has lost quorum and was not healthy since. Undefined: none. */
+export const findBroken = ({ conditions }: Progress): string | undefined =>
+  [...conditions].find(([, condition]) => condition === 'quorumLost')?.[0];
+
+/** Continues with a cluster that has lost quorum in an earlier window. */
+export const withBroken = (progress: Progress, clusterId: string): Progress =>
+  progress.conditions.has(clusterId)
+    ? { ...progress, conditions: new Map([...progress.conditions, [clusterId, 'quorumLost']]) }
+    : progress;
+
+function stepsOf(cluster: ClusterSnapshot, last: Condition): LessonStep[] {
+  if (!isSetUp(cluster)) return [];
+  const isHeld = cluster.quorum?.isHeld === true;
+  // A split that cuts off the leader begins with an election, which may be seen as a lost quorum.
+  const hasSplit = cluster.faults?.some(({ fault }) => fault.kind === 'network-split') === true;
+  const isReached: Readonly<Partial<Record<LessonStep, boolean>>> = {
+    create: true,
+    deploy: cluster.units.some((unit) => isAppUnit(unit.name) && !unit.isStale && isRunning(unit)),
+    powerOff: isHeld && countOff(cluster) >= Math.max(1, toleranceOf(cluster)),
+    thirdOff: hasLostQuorum(cluster),
+    repair: last === 'quorumLost' && cluster.state === 'healthy',
+    split: (last === 'healthy' || hasSplit) && isHeld && cluster.nodes.some(({ lacksQuorum }) => lacksQuorum === true),
+  };
+  return (Object.keys(isReached) as LessonStep[]).filter((step) => isReached[step]);
+}
+
+function nextCondition(cluster: ClusterSnapshot, last: Condition): Condition {
+  if (cluster.state === 'healthy') return 'healthy';
+  if (last === 'quorumLost' || hasLostQuorum(cluster)) return 'quorumLost';
+  return countOff(cluster) > 0 || cluster.state === 'noQuorum' ? 'unsettled' : last;
+}
+
+const isSetUp = ({ state, steps }: ClusterSnapshot): boolean =>
+  !['creating', 'setupStopped', 'destroying'].includes(state) && hasFinished({ steps });
+
+const countOff = ({ nodes }: ClusterSnapshot): number => nodes.filter(({ state }) => state === 'off').length;
+
+/** The nodes that may be off. Five: two. */
+const toleranceOf = ({ quorum, nodes }: ClusterSnapshot): number => failureTolerance(quorum?.members ?? nodes.length);
+
+/** More nodes are off than may be, and the cluster shows it. With all nodes off, none can say so. */
+const hasLostQuorum = (cluster: ClusterSnapshot): boolean =>
+  ['noQuorum', 'unreachable'].includes(cluster.state) && countOff(cluster) > toleranceOf(cluster);

@@ -1,0 +1,154 @@
+import { MEMBER_DOWN, voteOf, type ClusterSnapshot, type NodeSnapshot } from '../../model/snapshot';
+import { isRunning } from '../../model/units';
+import { isElecting } from './sides';
+import { parseProcessUnit } from '../../model/apps';
+
+/**
+ * `up`: it votes. `cutOff`: it answers, but can't reach the majority. `silent`: it has power, but does not answer. `MEMBER_DOWN`: only
+ * its member does not answer.
+ */
+export type NodeCondition = 'up' | 'booting' | 'off' | 'silent' | 'cutOff' | typeof MEMBER_DOWN;
+
+export type Newcomer = 'replaced' | 'added';
+
+export interface NodeInScene {
+  readonly dropletId: number;
+  readonly condition: NodeCondition;
+  /** When it last stopped voting, in the provider's time. */
+  readonly lostAt?: number;
+  /** False: `lostAt` is when the loss was noticed. */
+  readonly isLossExact?: boolean;
+  /** Until a new droplet votes: whether an earlier one had its name. */
+  readonly isNew?: Newcomer;
+}
+
+export interface UnitInScene {
+  /** The unit's full name. */
+  readonly unit: string;
+  readonly node: string;
+}
+
+/** What the timeline has told so far. A new snapshot is compared with it. */
+export interface Scene {
+  readonly members: number;
+  readonly nodes: Readonly<Record<string, NodeInScene>>;
+  /** Names of the nodes that it had before. A node that is being replaced is absent for a while. */
+  readonly former?: readonly string[];
+  /** Absent without quorum. During an election, the last one. */
+  readonly leader?: string;
+  readonly isHeld: boolean;
+  /** When quorum came back: the latest answer of a node until then, in this computer's time. Older answers tell of the time before. */
+  readonly heldAt?: number;
+  /** Where each unit runs or last ran, by the name in the picture. */
+  readonly units: Readonly<Record<string, UnitInScene>>;
+}
+
+/** Reduces a snapshot to a scene. What the snapshot does not know stays as it was. Undefined: it shows nothing certain. */
+export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undefined {
+  const { quorum } = cluster;
+  if (quorum === undefined && before === undefined) return undefined;
+  if (['creating', 'destroying', 'unknown'].includes(cluster.state)) return before;
+  const seenLeader = cluster.nodes.find((node) => voteOf(node) === 'leader')?.name;
+  // Nothing is known while no member answers, and an election changes nothing.
+  const isUncertain = isElecting(cluster) || isLeaderAwaited(cluster, before, seenLeader);
+  const isHeld = (isUncertain ? undefined : quorum?.isHeld) ?? before?.isHeld ?? true;
+  const leader = seenLeader ?? (isHeld ? before?.leader : undefined);
+  const heldAt = isHeld && before?.isHeld === false ? latestAnswer(cluster) : before?.heldAt;
+  const nodes = cluster.nodes
+    // Of two droplets with one name, the first is the node.
+    .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
+    .filter((node) => node.state !== 'missing' && voteOf(node) !== 'proxy')
+    .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
+  const former = [
+    ...new Set([
+      ...(before?.former ?? []),
+      ...Object.entries(before?.nodes ?? {}).flatMap(([name, { isNew }]) => (isNew === 'added' ? [] : name)),
+    ]),
+  ].filter((name) => !nodes.some(([each]) => each === name));
+  return {
+    members: quorum?.members ?? before?.members ?? nodes.length,
+    nodes: Object.fromEntries(nodes),
+    ...(former.length === 0 ? {} : { former }),
+    ...(leader === undefined ? {} : { leader }),
+    isHeld,
+    ...(heldAt === undefined ? {} : { heldAt }),
+    units: { ...findWaiting(cluster, before), ...runningUnits(cluster) },
+  };
+}
+
+/** Quorum is back, but its leader has not answered yet. It will tell when it was elected. */
+const isLeaderAwaited = (cluster: ClusterSnapshot, before: Scene | undefined, leader: string | undefined): boolean =>
+  before?.isHeld === false &&
+  leader === undefined &&
+  cluster.nodes.some(({ state, lacksQuorum }) => state === 'booting' || lacksQuorum === true);
+
+const latestAnswer = ({ nodes }: ClusterSnapshot): number => Math.max(0, ...nodes.map(({ seenAt = 0 }) => seenAt));
+
+type SceneQuorum = Pick<Scene, 'isHeld'> & { readonly heldAt: number | undefined };
+
+function toNode(
+  node: NodeSnapshot,
+  { before, ...quorum }: SceneQuorum & { readonly before: Scene | undefined },
+): NodeInScene {
+  const known = before?.nodes[node.name];
+  // A new node of the same name replaces the old one.
+  const old = known?.dropletId === node.dropletId ? known : undefined;
+  const isNew = before === undefined ? undefined : findNewcomer(before, node);
+  const condition = conditionOf(node, quorum) ?? old?.condition ?? (isNew === undefined ? 'up' : 'booting');
+  if (isNew !== undefined) return { dropletId: node.dropletId, condition, ...(condition === 'up' ? {} : { isNew }) };
+  // After its power-off a droplet counts as unreachable until the provider lists it as off.
+  if (condition === 'silent' && old?.condition === 'off') return old;
+  return { ...old, dropletId: node.dropletId, condition };
+}
+
+/** Undefined if the scene knows the droplet as a member. */
+export function findNewcomer(
+  { nodes, former = [] }: Scene,
+  { name, dropletId }: Pick<NodeSnapshot, 'name' | 'dropletId'>,
+): Newcomer | undefined {
+  const known = nodes[name];
+  if (known?.dropletId === dropletId) return known.isNew;
+  return known?.isNew ?? (known !== undefined || former.includes(name) ? 'replaced' : 'added');
+}
+
+/** Undefined: it can't be told now, for example during an election. */
+function conditionOf(node: NodeSnapshot, { isHeld, heldAt = -1 }: SceneQuorum): NodeCondition | undefined {
+  switch (node.state) {
+    case 'off':
+    case 'gone':
+      return 'off';
+    case 'unreachable':
+      return 'silent';
+    case 'new':
+    case 'booting':
+    case 'missing':
+      return 'booting';
+    case 'ready':
+      break;
+  }
+  if (voteOf(node) === 'down') return MEMBER_DOWN;
+  // Without quorum anywhere, members that reach each other lack it too.
+  if (node.lacksQuorum === true) return isHeld && (node.seenAt ?? Infinity) > heldAt ? 'cutOff' : undefined;
+  return voteOf(node) === 'leader' || voteOf(node) === 'follower' ? 'up' : undefined;
+}
+
+/** Units that should still run. The units of a deleted app are forgotten. */
+function findWaiting(cluster: ClusterSnapshot, before: Scene | undefined): Scene['units'] {
+  const isCurrent = cluster.quorum?.isHeld === true && cluster.unitsSeenAt === undefined;
+  const wanted = new Set([...cluster.missingUnits, ...cluster.units.map(({ name }) => name)]);
+  return Object.fromEntries(
+    Object.entries(before?.units ?? {}).filter(([, { unit }]) => !isCurrent || wanted.has(unit)),
+  );
+}
+
+/** Where key units and processes of apps run, by the name in the picture: `database`, `shop web.1`. */
+export function runningUnits({ units, software }: ClusterSnapshot): Record<string, UnitInScene> {
+  const shown = units.flatMap((row): [string, UnitInScene][] => {
+    const process = parseProcessUnit(row.name);
+    const name =
+      process === undefined ? software.keyUnits?.[row.name] : `${process.app} ${process.type}.${process.number}`;
+    const isThere = name !== undefined && row.node !== undefined && !row.isStale && isRunning(row);
+    return isThere ? [[name, { unit: row.name, node: row.node }]] : [];
+  });
+  return Object.fromEntries(shown);
+}

@@ -1,0 +1,146 @@
+import type { ClusterStore } from './clusterStore';
+import { ClusterError, type Remedy, type RetryCommand } from '../model/errors';
+import { ensureSameAccount } from '../provision/account';
+import { ensureQuorum, explainFailure, outdatedRecords } from '../provision/explain';
+import type { ClusterSpec, ProviderName } from '../model/cluster';
+import type { OperationContext } from '../model/requests';
+import type { Activity } from '../plan/lock';
+import type { RunningOperations } from '../plan/runningOperations';
+import { runPlan } from '../plan/runPlan';
+import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } from '../ports/step';
+import type { Log, SecretStore } from '../ports/host';
+import type { Provider } from '../ports/provider';
+import type { Platform, PlatformRun } from '../ports/platform';
+
+export interface JobDeps {
+  openProvider(name: ProviderName): Promise<Provider>;
+  platformOf(spec: Pick<ClusterSpec, 'platform'>): Platform;
+  /** Read again for each operation. */
+  settings(): StepSettings;
+  readonly secrets: SecretStore;
+  readonly log: Log;
+}
+
+export interface Job {
+  readonly clusterId: string;
+  readonly activity: Activity;
+  readonly context: OperationContext;
+  /** Called with the lock held and the current journal. Throws if the state of the cluster does not allow the job. */
+  readonly steps: (journal: OpenJournal, platform: Platform) => readonly Step[];
+  /** The command that error messages name instead of Resume Setup. */
+  readonly command?: RetryCommand;
+  /** Once the cluster has formed, refuses to start without quorum, and reports a lost quorum as the cause of a failure. */
+  readonly needsQuorum?: boolean;
+  /** With `needsQuorum`: the job changes nodes. Refuses if another computer has changed them since the journal was written. */
+  readonly changesNodes?: boolean;
+  /** Called before the first step, with the lock held. */
+  readonly before?: (run: PlatformRun) => Promise<void>;
+  /** Called if the cluster has a member that the journal lacks. True: it has changed the journal. */
+  readonly correctRecords?: (run: PlatformRun) => Promise<boolean>;
+  /** Called after a failure or a cancel, with the lock held. The error is still thrown. */
+  readonly onFailure?: (run: Run, error: unknown) => Promise<void>;
+}
+
+/** For errors of commands on one node, unit or app. Resume Setup would run the whole setup, but not the command. */
+const SAME_COMMAND: RetryCommand = { title: 'the same command', remedy: 'refresh' };
+
+/** Runs plans, one at a time for each cluster. */
+export class Jobs {
+  constructor(
+    private readonly deps: JobDeps,
+    private readonly clusterStore: ClusterStore,
+    private readonly operations: RunningOperations,
+  ) {}
+
+  /** @throws ClusterError locked while anything else works on the cluster, in any window */
+  async run({
+    clusterId,
+    activity,
+    context,
+    steps,
+    command,
+    needsQuorum = false,
+    changesNodes = false,
+    before,
+    correctRecords,
+    onFailure,
+  }: Job): Promise<void> {
+    await this.operations.run(clusterId, { activity, signal: context.signal }, async (signal) => {
+      const opened = await this.open(clusterId, signal);
+      const run: PlatformRun = {
+        ...opened,
+        ...(command === undefined ? {} : { command }),
+        report: (detail) => this.clusterStore.note(clusterId, detail),
+      };
+      const plan = steps(run.journal, opened.platform);
+      await before?.(run);
+      if (needsQuorum && run.journal.data.isFormed === true) {
+        context.report(`Checking the ${run.platform.consensus} quorum`, 0);
+        const isOutdated = async (): Promise<boolean> =>
+          (await ensureQuorum(run, { mayBeJoining: changesNodes })).isJournalOutdated === true && changesNodes;
+        if (await isOutdated()) {
+          if ((await correctRecords?.(run)) !== true || (await isOutdated())) throw outdatedRecords();
+        }
+      }
+      try {
+        await runPlan(stepsFor(run.provider, plan), run, {
+          ownsSteps: activity !== 'working',
+          onProgress: (message, done) => context.report(message, done),
+          explain: needsQuorum ? explainFailure : ensureSameAccount,
+        });
+      } catch (error) {
+        await onFailure?.(run, error);
+        throw command === undefined ? error : withRemedy(error, command.remedy);
+      }
+    });
+  }
+
+  /**
+   * Runs steps during another job, such as a power-on that a setup is waiting for. Writes nothing to the journal. `needsQuorum`
+   * only explains failures: looking at all members before each call would be slow while a node is down.
+   */
+  async runBeside(
+    clusterId: string,
+    steps: readonly Step[] | ((platform: Platform) => readonly Step[]),
+    context: OperationContext,
+    { needsQuorum = false, before }: Pick<Job, 'needsQuorum' | 'before'> = {},
+  ): Promise<void> {
+    await this.operations.beside(clusterId, context.signal, async (signal) => {
+      const run: PlatformRun = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
+      try {
+        await before?.(run);
+        await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
+          ownsSteps: false,
+          onProgress: (message, done) => context.report(message, done),
+          explain: needsQuorum ? explainFailure : ensureSameAccount,
+        });
+      } catch (error) {
+        throw withRemedy(error, SAME_COMMAND.remedy);
+      }
+    });
+  }
+
+  /** Reads the journal from disk and opens its provider. */
+  async open(clusterId: string, signal: AbortSignal): Promise<PlatformRun> {
+    const journal = await this.clusterStore.open(clusterId);
+    const provider = await this.deps.openProvider(journal.data.spec.provider);
+    return {
+      clusterId,
+      provider,
+      platform: this.deps.platformOf(journal.data.spec),
+      journal,
+      secrets: this.deps.secrets,
+      log: this.deps.log,
+      signal,
+      destroyed: this.operations.untilDestroyed(clusterId),
+      settings: this.deps.settings(),
+      report: () => undefined,
+    };
+  }
+}
+
+/** Makes the button of an error run the command that its text names. Resume Setup is the default of most steps. */
+const withRemedy = (error: unknown, remedy: Remedy): unknown =>
+  ClusterError.is(error) && error.remedy === 'resumeSetup' && !error.message.includes('Resume Setup')
+    ? new ClusterError(error.message, { code: error.code, remedy, cause: error.cause })
+    : error;

@@ -1,0 +1,197 @@
+import * as v from 'valibot';
+import type { OperatorParts } from '../../jobs/operatorParts';
+import { readMemberStatus } from '../../provision/memberStatus';
+import { compareOwner, wrongOwner } from '../../provision/owner';
+import { isOnServers, isPublic, isSimulated } from '../../model/cluster';
+import { ClusterError, ignoring, invalidInput } from '../../model/errors';
+import { journalSchema, type Journal } from '../../model/journal';
+import {
+  adminSecret,
+  clusterSecrets,
+  keyPassphrasesSecret,
+  privateKeySecret,
+  pushKeySecret,
+  registryLoginsSecret,
+  tokenSecret,
+} from '../../model/secretKeys';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { parseJson } from '../../parse/reply';
+import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
+import { billedFor } from './billed';
+import { mergeRecords } from './mergeRecords';
+import { isClaimed } from '../../provision/ownServers/checkServers';
+
+/** Moves access to another computer: the cluster's journal and keys, encrypted. The token is not included. */
+export interface AccessOperations {
+  /** Rejects for a cluster that exists only on this computer, and if the private key is missing. */
+  ensureExportable(clusterId: string): Promise<void>;
+  /** Resolves with the text of the file. Rejects like `ensureExportable`. */
+  export(clusterId: string, passphrase: string, signal?: AbortSignal): Promise<string>;
+  /** Reads the cluster id from a file. @throws ClusterError invalidInput if the file is damaged or not an access file */
+  clusterOf(text: string): string;
+  /**
+   * Imports a cluster, or updates its records if it is already on this computer. Rejects with wrongPassphrase, invalidInput
+   * (also if the records here are newer), wrongAccount, or locked while another operation runs. Stores nothing if it rejects.
+   */
+  import(text: string, passphrase: string, signal?: AbortSignal): Promise<ClusterSnapshot>;
+}
+
+const contentSchema = v.object({ journal: journalSchema, secrets: v.record(v.string(), v.string()) });
+
+/** The id is used as a file name. */
+const CLUSTER_ID = /^[a-z0-9-]{1,100}$/;
+
+export function createAccess(
+  parts: Pick<OperatorParts, 'deps' | 'clusterStore' | 'operations' | 'jobs' | 'snapshotOf'>,
+  onImport: (clusterId: string) => void,
+): AccessOperations {
+  const { deps, clusterStore, operations } = parts;
+
+  /** Runs `work` with the cluster locked, so that no unfinished change is exported or imported. */
+  const locked = <T>(clusterId: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> =>
+    operations.run(clusterId, { activity: 'working', signal: signal ?? new AbortController().signal }, work);
+
+  const collect = async (clusterId: string): Promise<v.InferOutput<typeof contentSchema>> => {
+    const journal = await clusterStore.folder.read(clusterId);
+    if (!isPublic(journal.spec)) {
+      throw invalidInput(
+        `${clusterId} is a ${isSimulated(journal.spec) ? 'practice' : 'local'} cluster. It exists only on this computer, so other computers can't use it.`,
+      );
+    }
+    const secrets: Record<string, string> = {};
+    const personal = [registryLoginsSecret(clusterId), keyPassphrasesSecret(clusterId)];
+    for (const key of clusterSecrets(clusterId)) {
+      const secret = await deps.secrets.get(key);
+      if (secret !== undefined && !personal.includes(key)) secrets[key] = secret;
+    }
+    if (secrets[privateKeySecret(clusterId)] === undefined) {
+      throw new ClusterError(
+        `The private key of ${clusterId} is not on this computer. Run Export Access on the computer that created the cluster.`,
+        { code: 'secretMissing' },
+      );
+    }
+    return { journal, secrets };
+  };
+
+  return {
+    async ensureExportable(clusterId) {
+      await collect(clusterId);
+    },
+
+    export: (clusterId, passphrase, signal) =>
+      locked(clusterId, signal, async () =>
+        encryptAccess(clusterId, JSON.stringify(await collect(clusterId)), passphrase),
+      ),
+
+    clusterOf: (text) => readAccessFile(text).cluster,
+
+    async import(text, passphrase, signal) {
+      const file = readAccessFile(text);
+      const { journal, secrets } = readContent(await decryptAccess(file, passphrase));
+      await locked(journal.id, signal, async () => {
+        await refuseOtherTeam(journal, signal);
+        // The import replaces a damaged journal.
+        const here = await clusterStore.folder.read(journal.id).catch(ignoring('notFound', 'journalDamaged'));
+        const records =
+          here === undefined
+            ? journal
+            : await mergeRecords(here, journal, {
+                exists: (id) =>
+                  isOnServers(here.spec) ? hasServer([here, journal], id, signal) : hasDroplet(id, signal),
+                isHereComplete: () => hasAllMembers(journal.id, signal),
+              });
+        signal?.throwIfAborted();
+        // The keys are stored first: without them the nodes of the journal could not be reached.
+        for (const [key, secret] of Object.entries(secrets)) {
+          if (!(await isNewerHere(key, journal.id))) await deps.secrets.store(key, secret);
+        }
+        await clusterStore.create(records);
+      });
+      await replaceRejectedLogin(journal.id, secrets[adminSecret(journal.id)], signal);
+      onImport(journal.id);
+      await deps.observer.refresh(journal.id);
+      return parts.snapshotOf(journal.id);
+    },
+  };
+
+  /** The administrator's login and push key can change after the file was saved. The other secrets never change. */
+  async function isNewerHere(key: string, clusterId: string): Promise<boolean> {
+    const mayChange = key === adminSecret(clusterId) || key === pushKeySecret(clusterId);
+    return mayChange && (await deps.secrets.get(key)) !== undefined;
+  }
+
+  /** If the platform rejects the login that is stored here, that of the file is newer. */
+  async function replaceRejectedLogin(
+    clusterId: string,
+    other: string | undefined,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const key = adminSecret(clusterId);
+    if (other === undefined || other === (await deps.secrets.get(key))) return;
+    try {
+      const run = await parts.jobs.open(clusterId, signal ?? new AbortController().signal);
+      await run.platform.apps.list(run);
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (ClusterError.is(error, 'loginRejected')) await deps.secrets.store(key, other);
+    }
+  }
+
+  async function hasDroplet(id: number, signal?: AbortSignal): Promise<boolean> {
+    const { cloud } = await deps.openProvider('digitalocean');
+    return (await cloud.getDroplet(id, signal)) !== undefined;
+  }
+
+  async function hasServer(
+    [here, file]: readonly [Journal, Journal],
+    id: number,
+    signal = new AbortController().signal,
+  ): Promise<boolean> {
+    const login = [...here.nodes, ...file.nodes].find(({ dropletId }) => dropletId === id)?.login;
+    return await isClaimed(await parts.jobs.open(here.id, signal), login);
+  }
+
+  /** Whether the cluster has a quorum, and the records here name all its members. */
+  async function hasAllMembers(clusterId: string, signal = new AbortController().signal): Promise<boolean> {
+    const { inQuorum, isJournalOutdated } = await readMemberStatus(await parts.jobs.open(clusterId, signal));
+    return inQuorum.length > 0 && isJournalOutdated !== true;
+  }
+
+  /** Accepts the cluster if there is no token or the account can't be read: each change checks the team again. */
+  async function refuseOtherTeam(journal: Journal, signal?: AbortSignal): Promise<void> {
+    if (isOnServers(journal.spec) || (await deps.secrets.get(tokenSecret('digitalocean'))) === undefined) return;
+    const { cloud } = await deps.openProvider('digitalocean');
+    const account = await cloud.getAccount?.(signal).catch((error: unknown) => {
+      signal?.throwIfAborted();
+      deps.log.warn(`Can't check the team of ${journal.id}: ${String(error)}`);
+      return undefined;
+    });
+    if (account === undefined) return;
+    const owner = compareOwner(journal, account);
+    // If the journal names no team, a visible droplet proves that the account is the right one.
+    const isOther =
+      owner === 'another' ||
+      (owner === 'unknown' && (await billedFor(cloud, { id: journal.id, journal }, signal)).droplets === 0);
+    if (isOther) {
+      throw wrongOwner(journal.id, account, { consequence: 'Nothing was imported.' });
+    }
+  }
+}
+
+/** Checks the decrypted content too: its author could have written anything. */
+function readContent(text: string): v.InferOutput<typeof contentSchema> {
+  const content = v.safeParse(contentSchema, parseJson(text));
+  if (!content.success) {
+    throw damaged();
+  }
+  const { journal, secrets } = content.output;
+  const known = clusterSecrets(journal.id);
+  if (
+    !CLUSTER_ID.test(journal.id) ||
+    !isPublic(journal.spec) ||
+    Object.keys(secrets).some((key) => !known.includes(key))
+  ) {
+    throw damaged();
+  }
+  return content.output;
+}

@@ -1,0 +1,218 @@
+import { leaveReservedIpStep } from '../reservedIp/reservedIpSteps';
+import { followNodesStep, leaveDnsStep } from '../provision/dnsRecords/dnsSteps';
+import { ClusterError } from '../model/errors';
+import { ensureSameAccount } from '../provision/account';
+import { findDroplets, findNamesakes, mayStillAppear } from '../provision/droplets';
+import { forgetFailedResume } from '../jobs/finishedSetup';
+import { refuseOpenDroplet } from '../provision/firewall';
+import { nodeNamed } from '../ssh/nodes';
+import { checkAccount, evaluateLimit } from '../preflight/accountRules';
+import { checkRegion, checkSize } from '../preflight/placeRules';
+import { isOnServers, machineWord, type ClusterSpec } from '../model/cluster';
+import type { Journal, JournalNode, LeavingNode } from '../model/journal';
+import { inScope, unverified, type Run, type Step } from '../ports/step';
+import { describeUnfinished } from '../model/describeChange';
+import { activeStep } from '../provision/activeStep';
+import { dropletsStep } from '../provision/dropletsStep';
+import { firewallStep } from '../provision/firewallStep';
+import { hostKeyStep } from '../provision/hostKeyStep';
+import { sshKeyStep } from '../provision/sshKeyStep';
+import { tagStep } from '../provision/tagStep';
+import type { WantedChange } from '../ports/maintenance';
+import type { Platform } from '../ports/platform';
+import { ensureVotes } from './forecastVotes';
+import { deleteDropletStep } from './oldMachine';
+import { offers } from '../ports/cloud';
+import { nodeImageStep } from '../provision/nodeImageStep';
+import {
+  arriveSteps,
+  firewallsFollow,
+  isOtherServer,
+  releaseStep,
+  type ServerChange,
+} from '../provision/ownServers/changeSteps';
+import { admitServer } from '../provision/ownServers/checkServers';
+
+const POLL_MS = 2_000;
+
+/** The steps of a node change. An interrupted run continues where it stopped. */
+export function changePlan(
+  wanted: WantedChange,
+  spec: ClusterSpec,
+  platform: Platform,
+  given: ServerChange = {},
+): Step[] {
+  const { verb, node } = wanted;
+  const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
+  const makeMachine = isOnServers(spec)
+    ? arriveSteps(node)
+    : [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
+  const endMachine = isOnServers(spec)
+    ? [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])]
+    : [deleteDropletStep(node, spec)];
+  return [
+    // It may fail, so it comes before anything is deleted.
+    ...(verb === 'remove' ? [] : [nodeImageStep]),
+    beginStep(wanted, platform, given),
+    ...(verb !== 'add' && spec.reservedIp === true ? [leaveReservedIpStep(node)] : []),
+    ...(verb === 'add' ? [] : [leaveDnsStep(node), ...leave, ...endMachine]),
+    ...between,
+    ...(verb === 'remove' ? [] : [sshKeyStep, tagStep, firewallStep, ...makeMachine, ...join]),
+    followNodesStep,
+    ...settle,
+    finishStep(wanted),
+  ];
+}
+
+/** Checks everything before the first change, then records the change in the journal. */
+const beginStep = (wanted: WantedChange, platform: Platform, { server }: ServerChange): Step => ({
+  id: `${wanted.node}.begin`,
+  title: 'Check that the change is safe',
+
+  observe: async (run) => !isOtherServer(run, server) && (await isUnderWay(run, wanted)),
+
+  async apply(run) {
+    const earlier = run.journal.data.nodeChange?.arriving?.login;
+    await endEarlierChange(run, wanted);
+    const node = run.journal.data.nodes.find(({ name }) => name === wanted.node) ?? { name: wanted.node, hostKeys: [] };
+    ensureVotes(run, wanted.verb, await platform.members.countVotes(run, node));
+    const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
+    const needsServer = wanted.verb !== 'remove' && (isOnServers(run.journal.data.spec) || server !== undefined);
+    const arriving = needsServer ? await admitServer(run, wanted.node, server ?? earlier) : undefined;
+    if (wanted.verb !== 'remove' && !needsServer) {
+      await platform.setup.userData(run);
+      await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
+      await refuseOpenDroplet(run);
+    }
+    const { memberId, maxRouters } = (await platform.members.check?.(run, wanted, node)) ?? {};
+    await run.journal.change((journal) => {
+      journal.maxRouters = maxRouters;
+      journal.nodeChange = {
+        ...wanted,
+        ...(leaving && { leaving: { ...leaving, memberId } }),
+        ...(arriving && { arriving }),
+      };
+      if (!journal.nodes.some(({ name }) => name === wanted.node))
+        journal.nodes.push({ name: wanted.node, hostKeys: [] });
+      journal.spec = { ...journal.spec, instances: journal.nodes.length };
+    });
+  },
+
+  verify: unverified, // An Add Node counts as under way only when it has requested its droplet.
+});
+
+/** An Add Node without a droplet is undone: the account may never allow one, and other changes must not wait for it. */
+async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise<void> {
+  const earlier = run.journal.data.nodeChange;
+  await adoptNewDroplet(run, earlier?.node ?? node);
+  if (earlier === undefined || (earlier.node === node && verb !== 'add')) {
+    return;
+  }
+  if (nodeNamed(run, earlier.node).dropletId !== undefined) {
+    throw new ClusterError(describeUnfinished(earlier), { code: 'invalidInput', remedy: 'resumeSetup' });
+  }
+  await run.journal.change(undoEmptyAdd);
+}
+
+/** Removes an Add Node that has created no droplet. */
+export function undoEmptyAdd(journal: Journal): void {
+  const { nodeChange, nodes } = journal;
+  if (nodeChange?.verb === 'add' && nodes.find(({ name }) => name === nodeChange.node)?.dropletId === undefined) {
+    delete journal.nodeChange;
+    delete journal.dropletsRequestedAt;
+    forgetNode(journal, nodeChange.node);
+  }
+}
+
+/** An interrupted change may have created a droplet whose id was not saved. It must not stay behind. */
+async function adoptNewDroplet(run: Run, name: string): Promise<void> {
+  if (run.journal.data.dropletsRequestedAt === undefined) {
+    return;
+  }
+  while ((await findDroplets(run)).get(name) === undefined && mayStillAppear(run)) {
+    run.report(`Checking whether an earlier request created a ${machineWord(run.journal.data.spec)}`);
+    await run.provider.clock.sleep(POLL_MS, run.signal);
+  }
+}
+
+/** A new droplet that was deleted again is replaced like any other. An Add Node that has not requested one begins again. */
+async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boolean> {
+  const { nodeChange, dropletsRequestedAt } = run.journal.data;
+  if (nodeChange?.verb !== verb || nodeChange.node !== node) {
+    return false;
+  }
+  const { dropletId } = nodeNamed(run, node);
+  if (verb === 'add') {
+    return dropletId !== undefined || dropletsRequestedAt !== undefined;
+  }
+  const isNew = dropletId !== undefined && dropletId !== nodeChange.leaving?.dropletId;
+  return !isNew || (await exists(run, dropletId));
+}
+
+/** Whether an interrupted Add Node has lost its droplet. That may have a vote already, which only a replace takes away. */
+export async function hasLostNewDroplet(run: Run): Promise<boolean> {
+  const { nodeChange } = run.journal.data;
+  const dropletId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).dropletId : undefined;
+  if (dropletId === undefined || (await exists(run, dropletId))) return false;
+  await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  return true;
+}
+
+const exists = async (run: Run, dropletId: number): Promise<boolean> =>
+  mayStillAppear(run) || (await run.provider.cloud.getDroplet(dropletId, run.signal)) !== undefined;
+
+async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
+  const { dropletId, publicAddress, privateAddress } = node;
+  const namesakeIds = await findNamesakes(run, node);
+  return { dropletId, publicAddress, privateAddress, ...(namesakeIds.length === 0 ? {} : { namesakeIds }) };
+}
+
+/** Checked before the old droplet of `node` is deleted: a new one must be possible. */
+async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
+  const { cloud } = run.provider;
+  const { spec } = run.journal.data;
+  if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) return;
+  const [account, count, old, sizes, regions, image] = await Promise.all([
+    cloud.getAccount(run.signal),
+    cloud.countDroplets(run.signal),
+    dropletId === undefined ? undefined : cloud.getDroplet(dropletId, run.signal),
+    cloud.listSizes(run.signal),
+    cloud.listRegions(run.signal),
+    cloud.getImage(spec.image, run.signal),
+  ]);
+  const size = sizes.find(({ slug }) => slug === spec.sizeSlug);
+  const dropletCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
+  const problems = [
+    ...checkAccount(account),
+    ...evaluateLimit({ account: { value: account }, dropletCount }, { instances: 1 }).obstacles,
+    ...checkSize(sizes, spec, run.platform.planning),
+    ...checkRegion(regions, spec, size),
+  ]
+    .filter(({ isWarning }) => !isWarning)
+    .map(({ message }) => message);
+  if (image === undefined) problems.push(`The image ${spec.image} of this cluster no longer exists.`);
+  if (problems.length > 0) {
+    throw new ClusterError(`Can't create a new droplet for this cluster. Nothing was changed. ${problems.join(' ')}`, {
+      code: 'preflightFailed',
+      remedy: 'showLog',
+    });
+  }
+}
+
+const finishStep = ({ verb, node }: WantedChange): Step => ({
+  id: `${node}.finish`,
+  title: 'Update the records',
+  observe: (run) => Promise.resolve(run.journal.data.nodeChange === undefined),
+  apply: (run) =>
+    run.journal.change((journal) => {
+      delete journal.nodeChange;
+      forgetFailedResume(journal);
+      if (verb === 'remove') forgetNode(journal, node);
+    }),
+});
+
+function forgetNode(journal: Journal, name: string): void {
+  journal.nodes = journal.nodes.filter((node) => node.name !== name);
+  journal.spec = { ...journal.spec, instances: journal.nodes.length };
+  if (journal.job?.node === name) delete journal.job;
+}

@@ -1,0 +1,41 @@
+import { effect, ensureSameAccount } from '../provision/account';
+import { isBilled, machineWord, type ClusterSpec } from '../model/cluster';
+import type { LeavingNode } from '../model/journal';
+import { nodeNamed } from '../ssh/nodes';
+import { waitFor } from '../plan/poll';
+import type { Run, Step } from '../ports/step';
+
+const DELETE_MS = 5 * 60_000;
+
+export const leavingOf = (run: Run): LeavingNode | undefined => run.journal.data.nodeChange?.leaving;
+
+/** True if the new droplet exists: the old one has been removed then. */
+export const hasLeft = (run: Run, name: string): boolean =>
+  leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
+
+export const deleteDropletStep = (name: string, spec: ClusterSpec): Step => ({
+  id: `${name}.deleteDroplet`,
+  title: `Delete the old ${machineWord(spec)} of ${name}`,
+  observe: async (run) => (await findLeft(run)).length === 0,
+  async apply(run) {
+    let left = await findLeft(run);
+    for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteDroplet(id, signal));
+    await waitFor(run, async () => (left = await findLeft(run)).length === 0, {
+      timeoutMs: DELETE_MS,
+      message: () =>
+        `The old ${machineWord(spec)} of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
+    });
+    run.provider.nodes.forget(run.clusterId, name);
+  },
+});
+
+/** The ids of the node's old droplets that still exist. */
+async function findLeft(run: Run): Promise<number[]> {
+  const { dropletId, namesakeIds = [] } = leavingOf(run) ?? {};
+  const ids = [dropletId, ...namesakeIds].filter((id) => id !== undefined);
+  const droplets = await Promise.all(ids.map((id) => run.provider.cloud.getDroplet(id, run.signal)));
+  const left = ids.filter((_, i) => droplets[i] !== undefined);
+  // With another team's token every droplet looks deleted.
+  if (left.length === 0) await ensureSameAccount(run);
+  return left;
+}

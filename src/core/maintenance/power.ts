@@ -1,0 +1,100 @@
+import pLimit, { type LimitFunction } from 'p-limit';
+import { moveAway } from '../reservedIp/moveReservedIp';
+import { readMemberStatus } from '../provision/memberStatus';
+import { nodeNamed } from '../ssh/nodes';
+import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
+import { powerPlan } from '../provision/powerSteps';
+import type { Jobs } from '../jobs/jobs';
+import type { DropletAction } from '../model/cloud';
+import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
+import type { Run } from '../ports/step';
+import { canPowerOn } from '../model/cluster';
+import { invalidInput } from '../model/errors';
+
+const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];
+const JUST_NOW_MS = 60_000;
+
+interface PowerState {
+  /** Nodes that are being powered off. They may still answer. */
+  readonly nodes: Set<string>;
+  /** One check at a time: otherwise three power-offs at once would each count the other nodes as up. */
+  readonly decide: LimitFunction;
+}
+
+/** Powers nodes on and off and reboots them. Refuses to break the quorum unless the caller allows it. */
+export class Power {
+  readonly #states = new Map<string, PowerState>();
+
+  constructor(private readonly jobs: Pick<Jobs, 'open' | 'runBeside'>) {}
+
+  async forecast(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast> {
+    const run = await this.jobs.open(clusterId, signal ?? new AbortController().signal);
+    nodeNamed(run, nodeName);
+    const status = await readMemberStatus(run);
+    return forecastPowerOff(status, nodeName, [...this.#stateOf(clusterId).nodes, ...(await findLeaving(run))]);
+  }
+
+  async change(
+    clusterId: string,
+    nodeName: string,
+    verb: PowerVerb,
+    context: OperationContext,
+    decision: PowerDecision = { breakQuorum: false },
+  ): Promise<void> {
+    const { nodes, decide } = this.#stateOf(clusterId);
+    const guard = async (run: Run): Promise<void> => {
+      await decide(async () => {
+        if (!decision.breakQuorum) await ensureQuorumHolds(run, nodeName, [...nodes]);
+        nodes.add(nodeName);
+      });
+      await moveAway(run, nodeName, [...nodes]);
+    };
+    try {
+      const before = (run: Run): Promise<void> => refuseWithoutPower(run, nodeName, verb);
+      await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context, { before });
+    } finally {
+      nodes.delete(nodeName);
+    }
+  }
+
+  #stateOf(clusterId: string): PowerState {
+    const known = this.#states.get(clusterId) ?? { nodes: new Set(), decide: pLimit(1) };
+    this.#states.set(clusterId, known);
+    return known;
+  }
+}
+
+/** A node that can't be powered on is not powered off either. */
+function refuseWithoutPower({ journal }: Run, nodeName: string, verb: PowerVerb): Promise<void> {
+  if (verb === 'reboot' || canPowerOn(journal.data.spec)) return Promise.resolve();
+  const advice =
+    verb === 'power_on'
+      ? 'Start it at its vendor.'
+      : 'So it is not powered off either. Run Fault Drill to test its loss.';
+  return Promise.reject(
+    invalidInput(`${nodeName} is a server of your own, and can't be powered on from here. ${advice}`),
+  );
+}
+
+async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readonly string[]): Promise<void> {
+  const status = await readMemberStatus(run);
+  const elsewhere = await findLeaving(run);
+  const forecast = forecastPowerOff(status, nodeName, [...poweringOff, ...elsewhere]);
+  if (forecast.breaksQuorum) {
+    throw refuseToBreakQuorum(status, nodeName, forecast);
+  }
+}
+
+/** Nodes that another window is powering off or has just powered off: they may have answered before. */
+async function findLeaving(run: Run): Promise<string[]> {
+  const now = run.provider.clock.now();
+  const isLeaving = ({ type, status, completedAt = 0 }: DropletAction): boolean =>
+    status === 'in-progress' ? LEAVING.includes(type) : type === 'power_off' && now - completedAt < JUST_NOW_MS;
+  const actions = ((await run.provider.cloud.listActions?.(run.signal)) ?? []).sort((a, b) => b.id - a.id);
+  return run.journal.data.nodes
+    .filter(({ dropletId }) => {
+      const latest = actions.find((action) => action.dropletId !== undefined && action.dropletId === dropletId);
+      return latest !== undefined && isLeaving(latest);
+    })
+    .map(({ name }) => name);
+}

@@ -1,0 +1,15 @@
+export const MAX_NAMES = 10;
+
+/** For every list of names that can be long: `a, b, c and 10 more`. `max` is for places with less room than a message. */
+export function joinNames(names: readonly string[], max = MAX_NAMES): string {
+  const more = names.length - max;
+  return more > 0 ? `${names.slice(0, max).join(', ')} and ${more} more` : names.join(', ');
+}
+
+/** `42 s`, `2 min 10 s`. */
+export function formatDuration(ms: number): string {
+  const total = Math.round(ms / 1000);
+  if (total < 90) return `${total} s`;
+  const rest = total % 60;
+  return `${Math.floor(total / 60)} min${rest === 0 ? '' : ` ${rest} s`}`;
+}

@@ -1,0 +1,200 @@
+import type { AppRules } from '../model/appRules';
+import type { App, AppDetails, ConfigChanges } from '../model/apps';
+import type { ErrorCode } from '../model/errors';
+import type { ClusterSnapshot } from '../model/snapshot';
+import type { NodeConnection, ShellChannel } from './nodeConnection';
+import type { Run } from './step';
+import type { AppSettings } from '../model/appSettings';
+import type { ValueUse } from '../model/buildValues';
+import type { OperationContext } from '../model/requests';
+import type { DeployTools } from './tools';
+import type { PublicKey } from '../model/publicKey';
+
+/** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
+export interface PlatformApps {
+  /** What users may type. */
+  readonly rules: AppRules;
+  /** The codes with which the platform itself turns a change down. */
+  readonly refusals: readonly ErrorCode[];
+
+  list(run: Run): Promise<App[]>;
+  readDetails(run: Run, app: string): Promise<AppDetails>;
+  /** The process types that can be scaled. None: the app was never deployed. */
+  readProcessTypes(run: Run, app: string): Promise<readonly string[]>;
+  /** The values may be secrets. */
+  readConfig(run: Run, app: string): Promise<Readonly<Record<string, string>>>;
+  readLogs(run: Run, app: string, lines: number): Promise<string>;
+  /** Begins with the last `lines`. */
+  followLogs(app: string, lines: number): LogFollower;
+  /** Repeats a read while the platform starts. Absent: it is ready whenever its nodes are. */
+  whenReady?<T>(run: Run, read: () => Promise<T>): Promise<T>;
+
+  /** Without a name, the platform chooses one. */
+  create(name: string | undefined): AppChange<App>;
+  destroy(app: string): AppChange;
+  /** Other process types keep their number. */
+  scale(app: string, processes: App['structure']): AppChange;
+  /** Makes a new release, or keeps the earlier configuration. Resolves with what is still wrong with the new one. */
+  setConfig(app: string, values: ConfigChanges): AppChange<string | undefined>;
+  addDomain(app: string, domain: string): AppChange;
+  removeDomain(app: string, domain: string): AppChange;
+  /** Makes a new release with the image and the configuration of an earlier one. */
+  rollBack(app: string, version: number): AppChange;
+
+  /** Runs a command in a new container of the app. */
+  run(run: Run, command: AppCommand): Promise<CommandOutput>;
+}
+
+/** Called again after a transient error: it must not repeat what it has done. `signal` is the user's own cancel. */
+export type AppChange<T = void> = (
+  run: Run,
+  request: { readonly title: string; readonly signal: AbortSignal },
+) => Promise<T>;
+
+/** Writes the lines that it has not written yet, perhaps none, for as long as it can. Then it is called again. */
+export type LogFollower = (run: Run, write: (lines: readonly string[]) => void) => Promise<void>;
+
+export interface AppCommand {
+  readonly app: string;
+  readonly command: string;
+  /** With it, the output goes only there, and the command can ask questions. */
+  readonly terminal: CommandTerminal | undefined;
+  /** What ran where when the cluster was last seen. */
+  readonly units: ClusterSnapshot['units'];
+}
+
+export interface CommandOutput {
+  readonly exitCode: number;
+  /** stdout and stderr. */
+  readonly output: string;
+}
+
+/** Shows a command while it runs, and sends it what the user types. */
+export interface CommandTerminal {
+  readonly size: { readonly columns: number; readonly rows: number };
+  attach(shell: ShellChannel): void;
+}
+
+/** How the platform runs apps and routes requests to them. `AppDetails` has the current settings of an app. */
+export interface AppSettingsSupport {
+  /** Settings that are not named keep their value. @throws ClusterError invalidInput */
+  set(app: string, changes: Partial<AppSettings>): AppChange;
+  networkProblem(network: string): string | undefined;
+  /** The networks whose X-Forwarded-* headers the routers pass on. */
+  readTrustedProxies(run: Run): Promise<readonly string[]>;
+  setTrustedProxies(networks: readonly string[]): AppChange;
+}
+
+/** For the registry of a private image. */
+export interface RegistryLogin {
+  readonly username: string;
+  readonly password: string;
+}
+
+export interface DeployContext extends OperationContext {
+  /** Receives the output of docker and git. */
+  readonly write: (text: string) => void;
+  /** Asks the user when a registry refuses an image. Undefined: cancelled. */
+  readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
+  /** Lets the user add to the app's build values, `listed`, when the Dockerfile takes others from the configuration. */
+  readonly offerBuildValues?: (uses: readonly ValueUse[], listed: readonly string[]) => Promise<void>;
+}
+
+/**
+ * `docker`: built on a node from its Dockerfile. `git`: pushed to the platform, which builds it. `image`: from a registry. `port` takes the place of
+ * each EXPOSE, and `dockerfile` names another file of the folder. `context` is a folder above it that is sent in its place.
+ */
+export type DeploySource =
+  | {
+      readonly kind: 'docker';
+      readonly folder: string;
+      readonly port?: number;
+      readonly dockerfile?: string;
+      readonly context?: string;
+    }
+  | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
+  | { readonly kind: 'image'; readonly image: string; readonly port?: number; readonly login?: RegistryLogin };
+
+export interface Deploy extends DeployTools {
+  readonly app: string;
+  readonly source: DeploySource;
+  readonly context: DeployContext;
+  readonly readOpenSsh: ((key: string) => string) | undefined;
+}
+
+/** Routers send each request to the next process. */
+export interface Rotation {
+  readonly processes: number;
+  /** A library of the app that needs sticky sessions. */
+  readonly library?: string;
+}
+
+export interface Released {
+  /** Absent if the platform could not be asked afterwards. */
+  readonly release?: number;
+  /** No process is to serve requests. Absent: false. */
+  readonly isScaledToZero?: boolean;
+  /** Processes run, but the app has no type that serves requests. Absent: false. */
+  readonly hasOnlyWorkers?: boolean;
+  /** What the user should know of the release. Absent: nothing. */
+  readonly warnings?: readonly string[];
+  /** Present after the first deploy of an app whose requests rotate. */
+  readonly rotation?: Rotation;
+}
+
+/** Makes a release of a folder or an image. */
+export interface Deployer {
+  /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */
+  deploy(run: Run, deploy: Deploy): Promise<Released>;
+  /** Requests the app's first page as a visitor. No `status`: no answer. Absent or undefined: the platform can't do that. */
+  visit?(run: Run, app: string): Promise<{ readonly status?: number | undefined } | undefined>;
+  /** Whether a source of the kind `git` can be built now. Absent: never. */
+  canPush?(run: Run): Promise<boolean>;
+}
+
+export interface GitKey extends PublicKey {
+  /** Milliseconds since the epoch. */
+  readonly addedAt: number;
+}
+
+export interface GitAccess {
+  /** The public line that all nodes show. */
+  readonly hostKey: string;
+  readonly keys: readonly GitKey[];
+}
+
+/** Takes `git push` from the users' own git, on every node. Each call can be repeated, and resolves with the state after it. */
+export interface GitServer {
+  readonly user: string;
+  readonly port: number;
+  /** Whether another program listens on the port. */
+  isPortTaken(node: NodeConnection, signal: AbortSignal): Promise<boolean>;
+  read(run: Run): Promise<GitAccess>;
+  addKey(run: Run, key: PublicKey): Promise<GitAccess>;
+  removeKey(run: Run, fingerprint: string): Promise<GitAccess>;
+}
+
+export interface Authority {
+  /** The URL of its ACME directory. */
+  readonly directory: string;
+  /** For its notices. */
+  readonly email?: string | undefined;
+  /** The user agrees that its certificates replace valid ones of another authority. */
+  readonly replaceCertificates?: boolean;
+}
+
+/** Certificates that the cluster orders and renews by itself. `AppDetails` has their state. */
+export interface Https {
+  /** What is wrong with the values. */
+  findProblem(authority: Authority): string | undefined;
+  /** Whether this authority reaches only what is on the Internet. */
+  isOnInternet(directory: string): boolean;
+  /** The URL of the authority's terms. Undefined: it has none. */
+  readTerms(run: Run, directory: string): Promise<string | undefined>;
+  /**
+   * Accepts the terms. Repeating it gives names whose orders have failed an earlier try.
+   * @throws ClusterError replacesCertificates, before anything is changed
+   */
+  enable(run: Run, authority: Authority): Promise<void>;
+  disable(run: Run): Promise<void>;
+}

@@ -1,0 +1,116 @@
+import type { Readable } from 'node:stream';
+import type { PublicKey } from '../model/publicKey';
+
+/** A folder that is ready to be sent. */
+export interface PackedFolder {
+  readonly files: number;
+  readonly bytes: number;
+  /** The files and folders in the archive, with slashes. */
+  readonly names: readonly string[];
+  /** `Dockerfile` and `.dockerignore`, if they are sent although `.dockerignore` names them. */
+  readonly ignored: readonly string[];
+  /** The names of the SQLite files in the archive. */
+  findDatabases(): Promise<string[]>;
+  /** A tar archive that begins with the Dockerfile, or with this text in its place. The files are read while it is sent. */
+  open(dockerfile?: string): Readable;
+}
+
+/** What the .gitignore files in and above a folder exclude. */
+export interface GitIgnored {
+  /** For a .dockerignore. */
+  readonly lines: readonly string[];
+  /** The excluded paths that exist, without those inside an excluded folder. */
+  readonly names: readonly string[];
+}
+
+export interface FolderReader {
+  /** Undefined if the folder has no such file. @throws ClusterError invalidInput if a link leads out of the folder */
+  readText(folder: string, name: string): Promise<string | undefined>;
+  /** The path of the file that `readText` reads. */
+  locate(folder: string, name: string): Promise<string | undefined>;
+  /**
+   * Lists what belongs into the archive: everything except `.git` and what `.dockerignore` excludes.
+   * @throws ClusterError invalidInput if the folder is too large or has a link that leaves it
+   */
+  pack(folder: string, signal: AbortSignal): Promise<PackedFolder>;
+  /** The names in a folder below `folder`, in order. Empty if there is no such folder. */
+  list(folder: string, name: string): Promise<string[]>;
+  /** Changes a file's line ends from CRLF to LF. */
+  convertLineEnds(folder: string, name: string): Promise<void>;
+  translateGitignore(folder: string): Promise<GitIgnored>;
+  /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
+  selectSent(folder: string, names: readonly string[]): Promise<string[]>;
+  /** A reader that takes this file, such as `Dockerfile.prod` or `apps/web/Dockerfile`, for the Dockerfile. */
+  withDockerfile(name: string | undefined): FolderReader;
+}
+
+/** What `git push` would send from a folder. */
+export interface GitState {
+  /** False: the folder is in no repository, or has not been committed. All files are pushed then. */
+  readonly hasCommits: boolean;
+  /** Paths with changes that are not committed. */
+  readonly changes: readonly string[];
+}
+
+export interface GitPush {
+  readonly folder: string;
+  /** Push the files as they are, not the last commit. Neither changes the user's repository. */
+  readonly withChanges: boolean;
+  /** The name of the repository on the server: `app.git`. */
+  readonly repository: string;
+  readonly host: string;
+  readonly port: number;
+  /** The only accepted host keys, as OpenSSH public key lines. */
+  readonly hostKeys: readonly string[];
+  /** PEM. It is in a file only while git runs. */
+  readonly privateKey: string;
+}
+
+/** The user's own git. Rejects with invalidInput if git is missing, too old, or can't read the folder. */
+export interface GitClient {
+  read(folder: string, signal: AbortSignal): Promise<GitState>;
+  /** Resolves with the exit code of `git push`. `write` receives its output. */
+  push(push: GitPush, signal: AbortSignal, write: (text: string) => void): Promise<number>;
+}
+
+export interface DeployTools {
+  readonly folders: FolderReader;
+  readonly git: GitClient;
+}
+
+export interface OwnKey extends PublicKey {
+  /** Absent: only the ssh-agent has it. */
+  readonly file?: string;
+  /** ssh tries it without being told: it has a usual name, or is in the ssh-agent. */
+  readonly isOffered: boolean;
+}
+
+/** The user's own ~/.ssh and ssh-agent. No private key is read. */
+export interface UserSsh {
+  /** Those that ssh tries by itself come first. */
+  listKeys(signal: AbortSignal): Promise<OwnKey[]>;
+  /** @throws ClusterError invalidInput */
+  readKeyFile(file: string): Promise<PublicKey>;
+  /** Makes ~/.ssh/id_ed25519. @throws ClusterError invalidInput if that exists */
+  createKey(): Promise<OwnKey>;
+  /** Appends the lines that known_hosts lacks, and changes no other. */
+  addKnownHosts(lines: readonly string[]): Promise<void>;
+}
+
+export interface Repository {
+  /** Absent while HEAD is detached. */
+  readonly branch?: string;
+  /** The addresses of each remote, by its name. */
+  readonly remotes: ReadonlyMap<string, readonly string[]>;
+}
+
+export interface UserRepositories {
+  /** @throws ClusterError invalidInput unless the folder is the top of a repository */
+  read(folder: string, signal: AbortSignal): Promise<Repository>;
+  setRemote(folder: string, name: string, url: string, signal: AbortSignal): Promise<void>;
+}
+
+export interface UserTools {
+  readonly ssh: UserSsh;
+  readonly repositories: UserRepositories;
+}

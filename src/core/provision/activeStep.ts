@@ -1,0 +1,52 @@
+import type { Droplet } from '../model/cloud';
+import { billedNote } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import { nodesInScope } from '../ssh/nodes';
+import { waitForNone, WHILE_BOOTING } from '../plan/poll';
+import type { Run, Step } from '../ports/step';
+import { findDroplets } from './droplets';
+import { noticeLostQuorum } from './noticeLostQuorum';
+
+const TIMEOUT_MS = 10 * 60_000;
+
+/** Waits until every droplet is active and has a public and a private address, which a new droplet lacks. */
+export const activeStep: Step = {
+  id: 'active',
+  title: 'Wait for the droplets',
+
+  observe: async (run) => (await findInactive(run)).length === 0,
+
+  apply: (run) =>
+    waitForNone(
+      run,
+      noticeLostQuorum(run, () => findInactive(run)),
+      {
+        ...WHILE_BOOTING,
+        timeoutMs: TIMEOUT_MS,
+        async onTimeout() {
+          const names = await findInactive(run);
+          const advice = `Run Resume Setup to keep waiting, or Destroy Cluster${billedNote(run.journal.data.spec)}.`;
+          return names.length === 0
+            ? undefined
+            : { message: `${names.join(', ')} did not become active for 10 minutes. ${advice}` };
+        },
+      },
+    ),
+};
+
+async function findInactive(run: Run): Promise<string[]> {
+  const found = await findDroplets(run);
+  const names = nodesInScope(run).map(({ name }) => name);
+  const isReady = (droplet: Droplet | undefined): boolean =>
+    droplet?.status === 'active' && droplet.publicAddress !== undefined && droplet.privateAddress !== undefined;
+  const waiting = names.filter((name) => !isReady(found.get(name)));
+  const off = waiting.filter((name) => ['off', 'archive'].includes(found.get(name)?.status ?? ''));
+  if (off.length > 0) {
+    throw new ClusterError(
+      `${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} powered off. Power on, then run Resume Setup.`,
+      { code: 'timedOut', remedy: 'powerOnNode' },
+    );
+  }
+  run.report(`${names.length - waiting.length} of ${names.length} are active`);
+  return waiting;
+}

@@ -1,0 +1,191 @@
+import type { Droplet } from '../model/cloud';
+import { clusterTag, isBilled, machineWord } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import { joinNames } from '../model/format';
+import { clusterSecrets } from '../model/secretKeys';
+import { waitFor } from '../plan/poll';
+import { partOf } from '../ports/cloud';
+import { unverified, type Run, type Step } from '../ports/step';
+import { ensureSameAccount } from './account';
+import type { Deletions } from './deletions';
+import { mayStillAppear } from './droplets';
+import { findFirewall } from './firewall';
+import { deleteDnsSteps } from './ownRecords';
+import { dropletIds, readByTagAndIds } from './readDroplets';
+
+const TIMEOUT_MS = 5 * 60_000;
+/** The API shows a delete or an earlier create after a moment. */
+const RECHECK_MS = 3_000;
+
+/** Existing droplets with the cluster's tag or with an id from the journal. */
+async function findRemaining(run: Run): Promise<Droplet[]> {
+  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, dropletIds(run.journal.data), run.signal);
+  // Checked last, because the token may have changed: in another account every droplet looks deleted.
+  await ensureSameAccount(run);
+  return [...found.tagged, ...found.others];
+}
+
+/** Whether the resource is deleted, after checking that the token still belongs to the cluster's account. */
+async function isGone(run: Run, found: unknown): Promise<boolean> {
+  if (found !== undefined && found !== false) {
+    return false;
+  }
+  await ensureSameAccount(run);
+  return true;
+}
+
+/** Deletes the droplets by id. Done when the account shows none of them twice in a row. */
+const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => ({
+  id: 'deleteDroplets',
+  title: 'Delete the droplets',
+
+  observe: () => Promise.resolve(false),
+
+  async apply(run) {
+    let failures: unknown[] = [];
+    const areGone = async (): Promise<boolean> => {
+      const droplets = await findRemaining(run);
+      if (droplets.length === 0) {
+        return !mayStillAppear(run);
+      }
+      run.report(`${droplets.length} left`);
+      for (const { publicAddress } of droplets) {
+        if (publicAddress !== undefined) addresses.add(publicAddress);
+      }
+      failures = await deleteAll(run, deletions, droplets);
+      return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'));
+    };
+    await waitFor(run, areGone, {
+      timeoutMs: TIMEOUT_MS,
+      firstWaitMs: 500,
+      message: (error) =>
+        `The ${machineWord(run.journal.data.spec)}s could not be deleted${reasonOf(error)}${isBilled(run.journal.data.spec) ? ' and may still be billed' : ''}. Run Destroy Cluster again.`,
+      remedy: 'destroyCluster',
+    }).catch(async (error: unknown) => {
+      run.signal.throwIfAborted();
+      // When the API does not answer, the remaining droplets are unknown.
+      const isAnswered = ClusterError.is(error, 'timedOut') && error.cause === undefined;
+      throw isAnswered ? await stillBilled(run, failures[0] ?? error) : error;
+    });
+    if (failures.length > 0 && (await findRemaining(run)).length > 0) {
+      throw await stillBilled(run, failures[0]);
+    }
+  },
+
+  async verify(run) {
+    await run.provider.clock.sleep(RECHECK_MS, run.signal);
+    if ((await findRemaining(run)).length > 0) {
+      throw await stillBilled(run);
+    }
+  },
+});
+
+async function deleteAll(run: Run, deletions: Deletions, droplets: readonly Droplet[]): Promise<unknown[]> {
+  await ensureSameAccount(run);
+  const results = await Promise.allSettled(
+    droplets.map(({ id }) => deletions.make(run, (signal) => run.provider.cloud.deleteDroplet(id, signal))),
+  );
+  run.signal.throwIfAborted();
+  return results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+}
+
+const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${cause.message})` : '');
+
+/** The error that lists the remaining droplets and their price, as the account shows them. */
+async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
+  const droplets = await findRemaining(run);
+  const hourly = droplets.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
+  const names = joinNames(droplets.map(({ name }) => name));
+  const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;
+  if (!isBilled(run.journal.data.spec)) {
+    return new ClusterError(`${names} could not be deleted${reasonOf(cause)}. Run Destroy Cluster again.`, details);
+  }
+  return new ClusterError(
+    `${names} could not be deleted${reasonOf(cause)} and ${droplets.length === 1 ? 'is' : 'are'} still billed` +
+      `${hourly > 0 ? ` at $${hourly.toFixed(4)} an hour` : ''}. Run Destroy Cluster again, or delete them in DigitalOcean's control panel.`,
+    details,
+  );
+}
+
+const deleteFirewall = (deletions: Deletions): Step => ({
+  id: 'deleteFirewall',
+  title: 'Delete the cloud firewall',
+  needs: 'firewalls',
+  observe: async (run) => await isGone(run, await findFirewall(run)),
+  async apply(run) {
+    const firewall = await findFirewall(run);
+    if (firewall !== undefined) {
+      await deletions.effect(run, (signal) => partOf(run.provider, 'firewalls').deleteFirewall(firewall.id, signal));
+    }
+  },
+});
+
+const deleteTag = (deletions: Deletions): Step => ({
+  id: 'deleteTag',
+  title: 'Delete the tag',
+  needs: 'tags',
+  observe: async (run) =>
+    await isGone(run, await partOf(run.provider, 'tags').hasTag(clusterTag(run.clusterId), run.signal)),
+  apply: (run) =>
+    deletions.effect(run, (signal) => partOf(run.provider, 'tags').deleteTag(clusterTag(run.clusterId), signal)),
+});
+
+const deleteSshKey = (deletions: Deletions): Step => ({
+  id: 'deleteSshKey',
+  title: 'Delete the SSH key from the account',
+  needs: 'sshKeys',
+  async observe(run) {
+    const { sshKey } = run.journal.data;
+    // A key that was in the account before is kept.
+    return (
+      sshKey?.isOurs !== true ||
+      (await isGone(run, await partOf(run.provider, 'sshKeys').getSshKey(sshKey.fingerprint, run.signal)))
+    );
+  },
+  async apply(run) {
+    const { sshKey } = run.journal.data;
+    const key =
+      sshKey === undefined
+        ? undefined
+        : await partOf(run.provider, 'sshKeys').getSshKey(sshKey.fingerprint, run.signal);
+    if (key !== undefined) {
+      await deletions.effect(run, (signal) => partOf(run.provider, 'sshKeys').deleteSshKey(key.id, signal));
+    }
+  },
+});
+
+const deleteNetwork = (deletions: Deletions): Step => ({
+  id: 'deleteNetwork',
+  title: 'Delete the network and the volumes',
+  needs: 'computer',
+  observe: async ({ provider, clusterId, signal }) =>
+    (await provider.computer?.has(clusterTag(clusterId), signal)) !== true,
+  apply: (run) =>
+    deletions.make(run, async (signal) => await run.provider.computer?.removeAll(clusterTag(run.clusterId), signal)),
+});
+
+export const deleteSecrets: Step = {
+  id: 'forgetSecrets',
+  title: 'Delete the stored secrets',
+  observe: () => Promise.resolve(false),
+  async apply(run) {
+    for (const key of clusterSecrets(run.clusterId)) {
+      await run.secrets.delete(key);
+    }
+  },
+  verify: unverified, // SecretStorage rejects if it can't delete.
+};
+
+/**
+ * Works without the SSH key and while no node answers. The caller deletes the journal afterwards. `addresses` gets the public addresses
+ * of the droplets.
+ */
+export const destroyPlan = (deletions: Deletions, addresses: Set<string>): Step[] => [
+  deleteDroplets(deletions, addresses),
+  deleteNetwork(deletions),
+  deleteFirewall(deletions),
+  deleteTag(deletions),
+  ...deleteDnsSteps(deletions),
+  deleteSshKey(deletions),
+  deleteSecrets,
+];

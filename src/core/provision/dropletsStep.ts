@@ -1,0 +1,124 @@
+import type { Droplet } from '../model/cloud';
+import { clusterTag, isOnComputer, isPublic, machineWord } from '../model/cluster';
+import { ClusterError } from '../model/errors';
+import { nodesInScope } from '../ssh/nodes';
+import { offers } from '../ports/cloud';
+import type { PlatformSetup } from '../ports/platform';
+import { record, type Run, type Step } from '../ports/step';
+import { effect } from './account';
+import { REFUSED } from './deletions';
+import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
+
+const POLL_MS = 2_000;
+
+/** Creates all missing droplets in one call. Existing ones are adopted. */
+export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
+  id: 'droplets',
+  title: 'Create the droplets',
+
+  observe: async (run) => missing(run, await findDroplets(run)).length === 0,
+
+  async apply(run) {
+    let names = missing(run, await findDroplets(run));
+    // After a create call without a reply, its droplets may still appear.
+    while (names.length > 0 && mayStillAppear(run)) {
+      run.report(`Checking whether an earlier request created the ${machineWord(run.journal.data.spec)}s`);
+      await run.provider.clock.sleep(POLL_MS, run.signal);
+      names = missing(run, await findDroplets(run));
+    }
+    if (names.length > 0) {
+      refuseInFormedCluster(run, names);
+      await create(run, names, await setup.userData(run));
+    }
+  },
+
+  async verify(run) {
+    const names = missing(run, await findDroplets(run));
+    if (names.length > 0) {
+      const { spec } = run.journal.data;
+      throw new ClusterError(
+        `${isOnComputer(spec) ? 'Docker' : 'DigitalOcean'} accepted the ${machineWord(spec)}s, but ${names.join(', ')} did not appear.`,
+        {
+          code: 'cloudUnavailable',
+          remedy: 'resumeSetup',
+        },
+      );
+    }
+    // Only once all droplets are visible: until then, a missing one must not be created again.
+    await forgetRequest(run);
+    await deleteDuplicates(run);
+  },
+});
+
+const missing = (run: Run, found: ReadonlyMap<string, Droplet>): string[] =>
+  nodesInScope(run)
+    .map(({ name }) => name)
+    .filter((name) => !found.has(name));
+
+async function create(run: Run, names: readonly string[], userData: string): Promise<void> {
+  const { spec, sshKey } = run.journal.data;
+  if (sshKey?.id === undefined && offers(run.provider.cloud, 'sshKeys')) {
+    throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
+  }
+  const vpcUuid = await findNetwork(run);
+  const request = {
+    names,
+    regionSlug: spec.regionSlug,
+    sizeSlug: spec.sizeSlug,
+    image: spec.image,
+    sshKeyIds: sshKey?.id === undefined ? [] : [sshKey.id],
+    tags: [clusterTag(run.clusterId)],
+    userData,
+    ...(vpcUuid === undefined ? {} : { vpcUuid }),
+  };
+  await noteRequest(run);
+  let created: Droplet[];
+  try {
+    created = await effect(run, (signal) => run.provider.cloud.createDroplets(request, signal));
+  } catch (error) {
+    // The API refused the call, so no droplets will appear. After a cancel or a lost reply they may.
+    if (ClusterError.is(error, ...REFUSED)) {
+      await forgetRequest(run);
+    } else {
+      // The call that had no reply may have left minutes after the first note: the rate limit can delay it.
+      await noteRequest(run);
+    }
+    throw error;
+  }
+  // By name, because the reply may have another order than the request.
+  await adoptDroplets(run, new Map(created.map((droplet) => [droplet.name, droplet])));
+}
+
+/** The private network of the other droplets. The region's default may have changed since they were created. */
+async function findNetwork(run: Run): Promise<string | undefined> {
+  const ids = run.journal.data.nodes.map(({ dropletId }) => dropletId);
+  // The owner may have given the tag to another droplet.
+  const droplets = (await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal)).filter(
+    ({ id }) => ids.includes(id),
+  );
+  return droplets.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
+}
+
+const noteRequest = (run: Run): Promise<void> => record(run, { dropletsRequestedAt: run.provider.clock.now() });
+
+const forgetRequest = (run: Run): Promise<void> =>
+  run.journal.change((journal) => {
+    delete journal.dropletsRequestedAt;
+  });
+
+/** In a formed cluster, the dead member must leave before a new droplet can join. Replace Node does both. */
+function refuseInFormedCluster(run: Run, names: readonly string[]): void {
+  const { isFormed, nodeChange, spec } = run.journal.data;
+  if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {
+    const [verb, them, each] =
+      names.length === 1 ? ['no longer exists', 'it', 'it'] : ['no longer exist', 'them', 'each of them'];
+    // Other clusters exist on one computer only.
+    const advice = isPublic(spec)
+      ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`
+      : 'Run';
+    throw new ClusterError(`${names.join(', ')} ${verb}. ${advice} Replace Node on ${each}.`, {
+      code: 'notFound',
+      remedy: 'replaceNode',
+    });
+  }
+}

@@ -1,0 +1,94 @@
+import { unverified, type Run, type Step } from '../ports/step';
+import { Stopwatch } from '../plan/stopwatch';
+import { SSH_PORT } from '../model/network';
+import { probePorts, waitUntilClosed } from '../ssh/portProbe';
+import { findFirewall, opensPorts } from './firewall';
+import type { PlatformSetup } from '../ports/platform';
+import { offers } from '../ports/cloud';
+
+const PROPAGATION_MS = 60_000;
+/** Docker's API without TLS. No user data of ours opens it. */
+const DOCKER_PORT = 2375;
+
+export interface PortCheck {
+  /**
+   * Begins to check the private ports in the background, since a filtered port takes seconds to check. Call it when
+   * the nodes vote: the port between them is among these.
+   */
+  readonly start: (run: Run) => void;
+  readonly step: Step;
+}
+
+/**
+ * Checks from the Internet that private ports are closed and public ones answer. A failed check does not fail the
+ * setup: it is logged and shown as the cluster's problem.
+ */
+export function createPortCheck(setup: PlatformSetup): PortCheck {
+  let exposed: Promise<string[]> | undefined;
+  return {
+    start(run) {
+      if (!offers(run.provider.cloud, 'firewalls')) return;
+      exposed ??= findExposed(run);
+      exposed.catch(() => undefined); // The step awaits it and reports the error.
+    },
+    step: {
+      id: 'outside',
+      title: 'Check the open ports',
+      needs: 'firewalls',
+
+      observe: () => Promise.resolve(false),
+
+      async apply(run) {
+        const problems = [...(await (exposed ?? findExposed(run))), ...(await waitForAnswers(run, setup))];
+        exposed = undefined;
+        await run.journal.change((journal) => {
+          delete journal.problem;
+          if (problems.length > 0) {
+            journal.problem = `${problems.join(' ')} Check the cloud firewall of the cluster.`;
+          }
+        });
+        for (const problem of problems) {
+          run.log.warn(`${run.clusterId}: ${problem}`);
+        }
+      },
+
+      verify: unverified, // A failed check is the cluster's problem, not the setup's.
+    },
+  };
+}
+
+/** Checks again for a while, because a new firewall or rule takes effect with a delay. */
+async function findLasting(run: Run, find: () => Promise<string[]>, report?: Run['report']): Promise<string[]> {
+  const stopwatch = new Stopwatch(run.provider.clock);
+  for (;;) {
+    const problems = await find();
+    if (problems[0] === undefined || stopwatch.elapsedMs > PROPAGATION_MS) return problems;
+    report?.(problems[0]);
+    await run.provider.clock.sleep(2_000, run.signal);
+  }
+}
+
+const findExposed = (run: Run): Promise<string[]> =>
+  findLasting(run, async () => {
+    const privatePorts = [DOCKER_PORT, ...run.platform.ports.private.flatMap(({ ports }) => ports)];
+    return (await probePorts(run, privatePorts, waitUntilClosed))
+      .filter(({ ports }) => ports.length > 0)
+      .map(({ name, ports }) => `${name} answers from the Internet on port ${ports.join(', ')}, which must be closed.`);
+  });
+
+const waitForAnswers = (run: Run, setup: PlatformSetup): Promise<string[]> =>
+  findLasting(
+    run,
+    () => findSilent(run, setup),
+    (problem) => run.report(problem),
+  );
+
+async function findSilent(run: Run, setup: PlatformSetup): Promise<string[]> {
+  const firewall = await findFirewall(run);
+  const areOpen = firewall !== undefined && opensPorts(firewall, run.platform.ports.public);
+  const wanted = [SSH_PORT, ...(areOpen ? await setup.answeringPorts(run) : [])];
+  return (await probePorts(run, wanted)).flatMap(({ name, ports }) => {
+    const silent = wanted.filter((port) => !ports.includes(port));
+    return silent.length === 0 ? [] : [`${name} does not answer from the Internet on port ${silent.join(', ')}.`];
+  });
+}

@@ -1,0 +1,152 @@
+import { ensureSameAccount } from '../provision/account';
+import type { Deletions } from '../provision/deletions';
+import { withOwnAddress } from '../provision/ownAddress';
+import { dropletIds, readByTagAndIds, readDroplets } from '../provision/readDroplets';
+import { isBilled, type ProviderName } from '../model/cluster';
+import { ClusterError, isCancelled, messageOf } from '../model/errors';
+import { withRetry } from '../plan/retry';
+import { waitFor, waitUntil } from '../plan/poll';
+import type { Clock } from '../ports/host';
+import { offers, partOf, type Cloud } from '../ports/cloud';
+import { unverified, type Run, type Step } from '../ports/step';
+import {
+  findAtDroplets,
+  tellGivenIp,
+  tellOtherIps,
+  tellUnread,
+  tellWithoutScopes,
+  type Teller,
+} from './leftReservedIps';
+import { findRequested } from './obtainReservedIp';
+import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
+
+const GONE_MS = 60_000;
+const ATTEMPTS = 3;
+
+async function findDropletIds({ provider, clusterId, journal, signal }: Run): Promise<number[]> {
+  const { tagged, others } = await readByTagAndIds(provider.cloud, clusterId, dropletIds(journal.data), signal);
+  return [...tagged, ...others].map(({ id }) => id);
+}
+
+/**
+ * The first step of a destroy: the address is free while it has a droplet. So if it can't be deleted, the droplets stay.
+ * Only a token that can't see reserved IPs at all goes on, and the address is named. `addresses` gets the address.
+ */
+export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string>, teller: Teller): Step => ({
+  id: 'deleteReservedIp',
+  title: 'Delete the reserved IP',
+  observe: () => Promise.resolve(false),
+  async apply(run) {
+    const context = { ...run, clock: run.provider.clock, what: 'Delete the reserved IP' };
+    try {
+      const kept = await withRetry(() => deleteOwn(run, deletions), context);
+      const { reservedIp } = run.journal.data;
+      if (kept !== undefined) tellGivenIp(teller, kept);
+      else if (reservedIp !== undefined) addresses.add(reservedIp.address);
+    } catch (error) {
+      run.signal.throwIfAborted();
+      if (isCancelled(error) || ClusterError.is(error, 'wrongAccount', 'tokenMissing', 'tokenRejected')) throw error;
+      const { reservedIp, spec } = run.journal.data;
+      if (!(await lacksAllScopes(run.provider.cloud, error, run.signal)))
+        throw notDeleted(reservedIp?.address, isBilled(spec), error);
+      if (reservedIp === undefined) tellUnread(teller);
+      else tellWithoutScopes(teller, reservedIp.address);
+    }
+  },
+  verify: unverified, // `apply` has waited until the account no longer shows it.
+});
+
+/** Such a token would not even see that the user has deleted the address, so the droplets would stay and be billed for good. */
+async function lacksAllScopes(cloud: Cloud, failure: unknown, signal: AbortSignal): Promise<boolean> {
+  const isForbidden = (error: unknown): boolean => ClusterError.is(error, 'tokenForbidden');
+  return isForbidden(failure) && (await cloud.listReservedIps?.(signal).then(() => false, isForbidden)) === true;
+}
+
+function notDeleted(address: string | undefined, areBilled: boolean, cause: unknown): ClusterError {
+  const lacksScope = ClusterError.is(cause, 'tokenForbidden');
+  const advice = lacksScope
+    ? 'Set a token with the reserved_ip scopes, or delete the reserved IP in the control panel. Then run Destroy Cluster again.'
+    : 'Run Destroy Cluster again, or first delete the reserved IP in the control panel.';
+  return new ClusterError(
+    `The reserved IP ${address ?? 'of the cluster'} could not be deleted (${messageOf(cause)}). It would be billed without its droplet, so the ` +
+      `droplets were kept${areBilled ? ' and are still billed' : ''}. ${advice}`,
+    { code: 'stillBilled', remedy: lacksScope ? 'setToken' : 'destroyCluster', cause },
+  );
+}
+
+/** Resolves with the address if the user has given it to another droplet. */
+async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undefined> {
+  await findRequested(run);
+  for (let attempt = 1; ; attempt++) {
+    const ip = await readSettled(run);
+    if (ip === undefined) break;
+    if (ip.dropletId !== undefined && !(await findDropletIds(run)).includes(ip.dropletId)) return ip.address;
+    try {
+      await deletions.effect(run, (signal) => partOf(run.provider, 'reservedIps').deleteReservedIp(ip.address, signal));
+    } catch (error) {
+      // The cluster may have begun a move.
+      if (attempt < ATTEMPTS && (await readReservedIp(run))?.isLocked === true) continue;
+      throw error;
+    }
+    const message = 'the account still lists it';
+    await waitFor(run, async () => (await readReservedIp(run)) === undefined, { timeoutMs: GONE_MS, message });
+    break;
+  }
+  await ensureSameAccount(run); // With another team's token it looks deleted.
+  return undefined;
+}
+
+/** A droplet lists its reserved IP as a second public address, also for a token that can't read reserved IPs. */
+async function findSecondAddresses(run: Run): Promise<string[]> {
+  // If the droplets can't be read either, the step that deletes them says so.
+  const droplets = await readDroplets(run).catch(() => []);
+  return droplets
+    .map((droplet) => withOwnAddress(droplet, run.journal.data.nodes))
+    .flatMap(({ publicAddress, publicAddresses = [] }) => publicAddresses.filter((each) => each !== publicAddress));
+}
+
+/** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
+export async function rememberOtherIps(run: Run): Promise<void> {
+  const found =
+    (await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run)) ?? (await findSecondAddresses(run));
+  if (found.length === 0) return;
+  await run.journal.change((journal) => {
+    const others = found.filter((address) => address !== journal.reservedIp?.address);
+    journal.otherReservedIps = [...new Set([...(journal.otherReservedIps ?? []), ...others])];
+  });
+}
+
+/**
+ * Before the droplets `ids` of a cluster with a damaged journal, or without one. Only an address that the journal still names is deleted:
+ * nothing else tells ours from one of the user.
+ */
+export async function deleteWithoutJournal(
+  { cloud, clock, provider }: { readonly cloud: Cloud; readonly clock: Clock; readonly provider: ProviderName },
+  lost: { readonly id: string; readonly ids: readonly number[]; readonly reservedIp: string | undefined },
+  context: Omit<Teller, 'clusterId'> & Pick<Run, 'signal'>,
+): Promise<void> {
+  const { id: clusterId, ids, reservedIp: address } = lost;
+  const { signal } = context;
+  const teller = { ...context, clusterId };
+  if (address !== undefined && offers(cloud, 'reservedIps')) {
+    const isSettled = async (): Promise<true | undefined> => {
+      const ip = await cloud.getReservedIp(address, signal);
+      if (ip === undefined) return true;
+      if (ip.dropletId !== undefined && !ids.includes(ip.dropletId)) {
+        tellGivenIp(teller, address);
+        return true;
+      }
+      if (!ip.isLocked) await cloud.deleteReservedIp(address, signal);
+      return undefined;
+    };
+    const onTimeout = () => ({ message: 'the account still lists it' });
+    await waitUntil(isSettled, { clock, signal, timeoutMs: PENDING_MS, onTimeout }).catch(async (error: unknown) => {
+      signal.throwIfAborted();
+      if (!(await lacksAllScopes(cloud, error, signal))) throw notDeleted(address, isBilled({ provider }), error);
+      tellWithoutScopes(teller, address);
+    });
+  }
+  const others = await findAtDroplets(cloud, () => ids, teller);
+  if (others !== undefined) tellOtherIps(teller, others);
+  else if (address === undefined) tellUnread(teller);
+}

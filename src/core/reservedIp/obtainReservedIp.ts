@@ -1,0 +1,136 @@
+import { effect, ensureSameAccount } from '../provision/account';
+import { REFUSED } from '../provision/deletions';
+import { ClusterError, ignoring } from '../model/errors';
+import type { Journal } from '../model/journal';
+import { describeOtherIps } from '../model/reservedIp';
+import { readExactTime } from '../plan/readExactTime';
+import { Stopwatch } from '../plan/stopwatch';
+import { tryAgain } from '../plan/tryAgain';
+import { partOf } from '../ports/cloud';
+import { record, type Run } from '../ports/step';
+import { chooseHolder } from './chooseHolder';
+import { PENDING_MS, readReservedIp } from './readReservedIp';
+
+/** For this long after a create call, the list may lack the address. */
+const INVISIBLE_MS = 60_000;
+/** A create call takes effect within this time, or never. */
+const EFFECT_MS = 2 * 60_000;
+/** A new droplet may refuse an address for this long, because of a "pending event". A full quota is refused with the same status. */
+const BUSY_MS = 2 * 60_000;
+const PAUSE_MS = 5_000;
+
+/**
+ * Gives the cluster a reserved IP, unless it has one. The address may still be locked afterwards.
+ * @throws ClusterError tokenForbidden, cloudRefused if the token or the account allows none
+ */
+export async function obtainReservedIp(run: Run): Promise<void> {
+  await findRequested(run);
+  if ((await readReservedIp(run)) !== undefined) return;
+  const stopwatch = new Stopwatch(run.provider.clock);
+  for (;;) {
+    const dropletId = await chooseDroplet(run);
+    try {
+      await create(run, dropletId);
+      return;
+    } catch (error) {
+      if (!ClusterError.is(error, 'cloudRefused') || stopwatch.elapsedMs >= BUSY_MS) throw error;
+      await ensureQuota(run, error);
+      run.report('Waiting until a droplet can take the reserved IP');
+      await run.provider.clock.sleep(PAUSE_MS, run.signal);
+    }
+  }
+}
+
+async function ensureQuota({ provider, signal }: Run, cause: unknown): Promise<void> {
+  const cloud = partOf(provider, 'reservedIps');
+  const [ips, limit] = await Promise.all([cloud.listReservedIps(signal), cloud.getReservedIpLimit(signal)]);
+  if (limit === undefined || ips.length < limit) return;
+  const message = `DigitalOcean's limit of reserved IPs is reached (${ips.length} of ${limit}). Delete one, or ask for a higher limit.`;
+  throw new ClusterError(message, { code: 'cloudRefused', cause });
+}
+
+async function chooseDroplet(run: Run): Promise<number> {
+  const target = await chooseHolder(run);
+  if (target === undefined) {
+    const message = `No node can get a reserved IP: each is off or has one already. ${tryAgain(run)}`;
+    throw new ClusterError(message, { code: 'cloudRefused', remedy: 'powerOnNode' });
+  }
+  return target.dropletId;
+}
+
+async function create(run: Run, dropletId: number): Promise<void> {
+  const cloud = partOf(run.provider, 'reservedIps');
+  await effect(run, async (signal) => {
+    const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
+    // An address that is new may have been missing a moment ago.
+    if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
+    await record(run, {
+      reservedIpRequest: { dropletId, others, at: await readExactTime(run.provider.clock, signal) },
+    });
+    const { address } = await cloud.createReservedIp(dropletId, signal).catch(async (error: unknown) => {
+      if (ClusterError.is(error, ...REFUSED)) await run.journal.change((data) => delete data.reservedIpRequest);
+      throw error;
+    });
+    await run.journal.change((journal) => adopt(journal, address));
+  });
+}
+
+function adopt(journal: Journal, address: string): void {
+  const { reservedIp: earlier } = journal;
+  const replaces = earlier === undefined ? [] : [...(earlier.replaces ?? []), earlier.address];
+  journal.reservedIp = { address, ...(replaces.length > 0 && { replaces }) };
+  journal.spec = { ...journal.spec, reservedIp: true };
+  delete journal.reservedIpRequest;
+  if (journal.otherReservedIps === undefined) delete journal.reservedIpProblem;
+}
+
+/** Whether the address is as old as the create call. If the call had no effect, the user may have made one by hand since. */
+async function datesFrom({ provider, signal }: Run, address: string, requestedAt: number): Promise<boolean> {
+  const isClose = (time: number | undefined): boolean => time !== undefined && Math.abs(time - requestedAt) < EFFECT_MS;
+  // The first comparison also holds if this computer's clock is wrong.
+  return (
+    isClose(await readExactTime(provider.clock, signal)) ||
+    isClose(await partOf(provider, 'reservedIps').getReservationTime(address, signal).catch(ignoring('notFound')))
+  );
+}
+
+/**
+ * Ends a create call whose reply was lost. Its address is the one that was made for its droplet at its time. Any other new one may be
+ * the user's, so it is only named once it has no droplet.
+ */
+export async function findRequested(run: Run): Promise<void> {
+  const { reservedIpRequest: request, spec } = run.journal.data;
+  if (request === undefined) return;
+  const { clock } = run.provider;
+  const stopwatch = new Stopwatch(clock);
+  for (;;) {
+    const fresh = (await partOf(run.provider, 'reservedIps').listReservedIps(run.signal)).filter(
+      ({ address, regionSlug }) => regionSlug === spec.regionSlug && !request.others.includes(address),
+    );
+    const found = fresh.find(({ dropletId }) => dropletId === request.dropletId);
+    if (found !== undefined && (await datesFrom(run, found.address, request.at))) {
+      await run.journal.change((journal) => adopt(journal, found.address));
+      return;
+    }
+    const unassigned = fresh.filter(({ dropletId }) => dropletId === undefined);
+    const mayAppear = Math.abs(clock.now() - request.at) < INVISIBLE_MS || unassigned.some(({ isLocked }) => isLocked);
+    if (!mayAppear || stopwatch.elapsedMs >= PENDING_MS) {
+      await ensureSameAccount(run); // Another team's token shows none of ours.
+      await giveUpRequest(
+        run,
+        unassigned.map(({ address }) => address),
+      );
+      return;
+    }
+    run.report('Checking whether an earlier request created a reserved IP');
+    await clock.sleep(2_000, run.signal);
+  }
+}
+
+const giveUpRequest = (run: Run, unclear: readonly string[]): Promise<void> =>
+  run.journal.change((journal) => {
+    delete journal.reservedIpRequest;
+    if (unclear.length === 0) return;
+    journal.otherReservedIps = [...(journal.otherReservedIps ?? []), ...unclear];
+    journal.reservedIpProblem = `The reply to creating a reserved IP was lost. ${describeOtherIps(unclear)}`;
+  });

@@ -1,0 +1,145 @@
+/** The second token, with which a cluster moves its reserved IP. Only the nodes keep it: this computer has no use for it. */
+import { readSettled } from './readReservedIp';
+import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
+import { ClusterError, ignoring, invalidInput } from '../model/errors';
+import type { OperationContext } from '../model/requests';
+import { tokenSecret } from '../model/secretKeys';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { RESERVED_IP_TOKEN_CHOICES } from '../model/scopes';
+import type { ReservedIpMover, MoverState } from '../ports/maintenance';
+import type { CloudApi } from '../ports/cloud';
+import type { Platform, PlatformRun } from '../ports/platform';
+import { unverified, type Run, type Step } from '../ports/step';
+import type { OperatorParts } from '../jobs/operatorParts';
+
+export interface ReservedIpTokenOperations {
+  /** @throws ClusterError invalidInput unless the token can move the reserved IP, and little else */
+  give(clusterId: string, token: string, context: OperationContext): Promise<ClusterSnapshot>;
+  withdraw(clusterId: string, context: OperationContext): Promise<ClusterSnapshot>;
+}
+
+/** How late a node learns that a token was given or withdrawn through another. */
+const LAG_MS = 3_000;
+
+const ADVICE = `Create one in the cluster's team with ${RESERVED_IP_TOKEN_CHOICES}.`;
+const refuse = (cause: string): ClusterError => invalidInput(`${cause} ${ADVICE}`);
+
+/** No call lists the scopes of a token, so they are tried. */
+async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<void> {
+  const { signal } = run;
+  if (token === (await run.secrets.get(tokenSecret('digitalocean'))))
+    throw refuse('This is your main token, and every node could read it.');
+  const ip = await readSettled(run);
+  if (ip?.dropletId === undefined) {
+    const message = 'The reserved IP is deleted or unassigned. Run Repair Cluster first.';
+    throw new ClusterError(message, { code: 'invalidInput', remedy: 'repairCluster' });
+  }
+  const forbidden = {
+    firewalls: () => cloud.listFirewalls(signal),
+    'SSH keys': () => cloud.listSshKeys(signal),
+    domains: () => cloud.listDomains(signal),
+  };
+  try {
+    for (const [what, read] of Object.entries(forbidden))
+      if ((await read().catch(ignoring('tokenForbidden'))) !== undefined)
+        throw refuse(`The token can read ${what}, and every node could read the token.`);
+    if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
+      throw refuse(`The token is for another team: it does not show ${ip.address}.`);
+    // To the droplet that has it, which changes nothing. The scope is checked before the request is.
+    await cloud.assignReservedIp(ip.address, ip.dropletId, signal).catch(ignoring('cloudRefused'));
+  } catch (error) {
+    if (ClusterError.is(error, 'tokenRejected')) throw refuse('DigitalOcean rejects the token.');
+    throw ClusterError.is(error, 'tokenForbidden') ? refuse("The token can't move reserved IPs.") : error;
+  }
+}
+
+const isRecorded = ({ journal }: Run, { hasToken, problem }: MoverState): boolean =>
+  (journal.data.reservedIp?.movesByItself === true) === (hasToken && problem === undefined) &&
+  journal.data.reservedIp?.tokenProblem === problem;
+
+/** DNS records lead to the address only while it moves by itself. */
+const recordSteps = (state: MoverState): Step[] => [
+  {
+    id: 'movesByItself',
+    title: 'Update the records',
+    observe: (run) => Promise.resolve(isRecorded(run, state)),
+    apply: (run) =>
+      run.journal.change(({ reservedIp }) => {
+        if (reservedIp === undefined) return;
+        reservedIp.movesByItself = state.hasToken && state.problem === undefined;
+        reservedIp.tokenProblem = state.problem;
+      }),
+  },
+  dnsRecordsStep,
+];
+
+const COMMAND = { title: 'the same command', remedy: 'refresh' } as const;
+
+function moverOf({ title, reservedIpMover }: Platform): ReservedIpMover {
+  if (reservedIpMover === undefined)
+    throw invalidInput(`${title} can't move its reserved IP. The extension does that.`);
+  return reservedIpMover;
+}
+
+export function createReservedIpTokenOperations(parts: OperatorParts): ReservedIpTokenOperations {
+  const { jobs, deps } = parts;
+  const change = async (
+    clusterId: string,
+    context: OperationContext,
+    hasToken: boolean,
+    apply: (run: Run, mover: ReservedIpMover) => Promise<void>,
+  ): Promise<ClusterSnapshot> => {
+    await jobs.run({
+      ...{ clusterId, context, activity: 'working', command: COMMAND, needsQuorum: true, changesNodes: hasToken },
+      steps({ data }, platform) {
+        const mover = moverOf(platform);
+        if (data.reservedIp === undefined) {
+          const message = `Cluster ${clusterId} has no reserved IP. Run Configure Platform to get one.`;
+          throw new ClusterError(message, { code: 'invalidInput', remedy: 'configurePlatform' });
+        }
+        const tell: Step = {
+          id: 'addressToken',
+          title: hasToken ? 'Check the token and give it to the nodes' : 'Remove the token from the nodes',
+          observe: () => Promise.resolve(false),
+          apply: (run) => apply(run, mover),
+          verify: unverified, // The nodes have acknowledged it.
+        };
+        return [tell, ...recordSteps({ hasToken })];
+      },
+    });
+    await deps.observer.refresh(clusterId);
+    return parts.snapshotOf(clusterId);
+  };
+  return {
+    give: (clusterId, token, context) =>
+      change(clusterId, context, true, async (run, mover) => {
+        const access = await deps.withToken?.(token);
+        if (access === undefined) throw invalidInput('This provider has no tokens.');
+        await checkToken(run, token, access.cloud);
+        await mover.give(run, { token, apiUrl: access.apiUrl });
+      }),
+    withdraw: (clusterId, context) => change(clusterId, context, false, (run, mover) => mover.withdraw(run)),
+  };
+}
+
+/**
+ * Whether the cluster moves its address now. Brings the journal up to date: the token may have been revoked, or given or withdrawn on
+ * another computer.
+ */
+export async function followMover({ jobs }: OperatorParts, run: PlatformRun): Promise<boolean> {
+  const read = async (): Promise<MoverState | undefined> =>
+    await run.platform.reservedIpMover?.read(run).catch(() => undefined);
+  let state = await read();
+  if (state !== undefined && !isRecorded(run, state)) {
+    await run.provider.clock.sleep(LAG_MS, run.signal);
+    state = await read();
+  }
+  if (state === undefined) return false;
+  if (!isRecorded(run, state)) {
+    const [context, steps] = [{ signal: run.signal, report: () => undefined }, recordSteps(state)];
+    await jobs
+      .run({ clusterId: run.clusterId, context, activity: 'working', command: COMMAND, steps: () => steps })
+      .catch((error: unknown) => run.log.debug(`${run.clusterId}: the token's state is not stored: ${String(error)}`));
+  }
+  return state.hasToken && state.problem === undefined;
+}

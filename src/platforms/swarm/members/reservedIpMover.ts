@@ -1,0 +1,70 @@
+import { readMemberStatus } from '../../../core/provision/memberStatus';
+import { OUTDATED_RECORDS, quorumSize } from '../../../core/model/quorum';
+import { onAnyNode } from '../../../core/ssh/nodes';
+import type { ReservedIpMover, Part } from '../../../core/ports/maintenance';
+import type { Run, Step } from '../../../core/ports/step';
+import { AgentFailure, callCluster, readStatus } from '../client';
+import { readClusterStatus } from './rejoin';
+
+/** The agents ask no metadata service which droplets they are. */
+const dropletsOf = ({ journal: { data } }: Run) => ({
+  ip: data.reservedIp?.address ?? '',
+  droplets: Object.fromEntries(
+    data.nodes.flatMap(({ privateAddress, dropletId }) =>
+      privateAddress === undefined || dropletId === undefined ? [] : [[privateAddress, dropletId] as const],
+    ),
+  ),
+});
+
+export const swarmReservedIpMover: ReservedIpMover = {
+  async give(run, access) {
+    await callCluster(run, 'giveReservedIpToken', { ...dropletsOf(run), ...access });
+  },
+  async withdraw(run) {
+    await callCluster(run, 'withdrawReservedIpToken', {});
+  },
+  read: (run) =>
+    onAnyNode(run, async (node, name) => {
+      const { members, mover } = await readStatus(node, run.signal);
+      // An election is no reason to take over: the new leader moves the address.
+      if (members.filter(({ answers }) => answers).length < quorumSize(members.length))
+        throw new AgentFailure('noQuorum', `${name} reaches too few other nodes.`);
+      if (mover === undefined) return { hasToken: false };
+      const isOurs = mover.ip === dropletsOf(run).ip;
+      return { hasToken: true, problem: isOurs ? mover.problem : `The token was given for ${mover.ip}` };
+    }),
+};
+
+async function knowsDroplets(run: Run): Promise<boolean> {
+  if (run.journal.data.reservedIp === undefined) return true;
+  const [{ mover }, { ip, droplets }] = [await readClusterStatus(run), dropletsOf(run)];
+  return (
+    mover === undefined ||
+    (mover.ip === ip && Object.entries(droplets).every(([address, id]) => mover.droplets[address] === id))
+  );
+}
+
+async function tellDroplets(run: Run): Promise<void> {
+  await callCluster(run, 'setDroplets', dropletsOf(run));
+}
+
+export const tellDropletsStep: Step = {
+  id: 'tellDroplets',
+  title: 'Tell the nodes where the reserved IP may go',
+  needs: 'reservedIps',
+  observe: knowsDroplets,
+  apply: tellDroplets,
+};
+
+export const dropletsPart: Part = {
+  id: 'droplets',
+  title: tellDropletsStep.title,
+  needsQuorum: true,
+  async find(run) {
+    if (await knowsDroplets(run)) return { missing: [], left: [] };
+    // The nodes' list is then the newer one.
+    if ((await readMemberStatus(run)).isJournalOutdated === true) return { missing: [], left: [OUTDATED_RECORDS] };
+    return { missing: ["the nodes' list of where the reserved IP may go"], left: [] };
+  },
+  restore: tellDroplets,
+};

@@ -1,0 +1,70 @@
+import path from 'node:path';
+import * as vscode from 'vscode';
+import { MAX_PORT } from '../../core/apps/portRules';
+import { invalidInput } from '../../core/model/errors';
+import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
+import type { Arguments } from '../arguments';
+import type { Services } from '../calls/services';
+
+const SOURCES = ['folder', 'image', 'sample'] as const;
+
+export interface DeployArguments {
+  readonly app: string;
+  /** Looks at the folder. */
+  source(): Promise<DeploySource>;
+}
+
+export const samplePath = ({ context }: Services): string => context.asAbsolutePath(path.join('media', 'sample'));
+
+/** @throws ClusterError invalidInput */
+export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context');
+  const app = args.string('app');
+  const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
+  if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
+  const [kind] = given;
+  const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
+  if (args.has('context') && kind !== 'folder') throw invalidInput('"context" is for a "folder".');
+  if (kind === 'image') {
+    const image = args.string('image');
+    const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
+    return { app, source: () => Promise.resolve({ kind: 'image', image, ...port, ...login }) };
+  }
+  if (args.has('login')) throw invalidInput('"login" is for an "image".');
+  if (kind === 'sample') {
+    args.boolean('sample', false);
+    return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
+  }
+  const folder = args.absolutePath('folder');
+  const way = args.has('way') ? args.oneOf('way', ['docker', 'git'], 'docker') : undefined;
+  const context = args.has('context') ? { context: args.absolutePath('context') } : {};
+  const withChanges = args.boolean('changes', true);
+  return {
+    app,
+    async source() {
+      const { deploys } = await services.operator.get();
+      const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';
+      if (isDocker) return { kind: 'docker', folder, ...context, ...port };
+      const [extra] = Object.keys({ ...port, ...context });
+      if (extra !== undefined)
+        throw invalidInput(`"${extra}" is for a Dockerfile that is built on a node, not for git push.`);
+      requireTrust();
+      return { kind: 'git', folder, withChanges };
+    },
+  };
+}
+
+function readLogin(value: unknown): RegistryLogin {
+  const { username, password }: Partial<Record<string, unknown>> = typeof value === 'object' ? { ...value } : {};
+  if (typeof username === 'string' && typeof password === 'string') return { username, password };
+  throw invalidInput('"login" must be an object with the texts "username" and "password".');
+}
+
+/** A repository may name programs that git runs. @throws ClusterError invalidInput */
+export function requireTrust(): void {
+  if (!vscode.workspace.isTrusted) {
+    throw invalidInput(
+      'git push needs a trusted folder, because its repository may name programs that git runs. Run Workspaces: Manage Workspace Trust, or deploy with a Dockerfile.',
+    );
+  }
+}

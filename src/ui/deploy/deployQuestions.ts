@@ -1,0 +1,133 @@
+import path from 'node:path';
+import type { AppRules } from '../../core/model/appRules';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
+import type { Services } from '../calls/services';
+import { choose, showInputBox } from '../dialogs';
+import { withProgress } from '../progress';
+import { count, list } from '../words';
+import { askForAppName } from '../apps/askForAppName';
+import { requireTrust, samplePath } from './deployArguments';
+import { settleContext } from './deployContext';
+import { settlePort } from './deployPort';
+import type { Way } from './ways';
+
+const MAX_NAMED = 5;
+
+/** Asks what the way leaves open. `again` names the remembered answers that do not count. Undefined: cancelled. */
+export async function askForSource(
+  services: Services,
+  rules: AppRules,
+  way: Way,
+  again: { readonly port?: boolean; readonly context?: boolean } = {},
+): Promise<DeploySource | undefined> {
+  switch (way.kind) {
+    case 'bare':
+    case 'docker': {
+      const { folder, dockerfile } = way;
+      if (folder === samplePath(services)) return { kind: 'docker', folder };
+      const context = await settleContext(services, folder, dockerfile, again.context === true);
+      const port =
+        context && (await settlePort(services, rules, folder, { dockerfile, asksAgain: again.port === true }));
+      return port && { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...context, ...port };
+    }
+    case 'git':
+      return await askForChanges(await services.operator.get(), way.folder);
+    case 'image': {
+      const image = await showInputBox({
+        title: 'Deploy an Image',
+        prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'name its port by EXPOSE or PORT' : 'expose one port'}.`,
+        placeHolder: 'nginx:1.17',
+        ignoreFocusOut: true,
+        validateInput: (value) => (value === '' ? undefined : rules.imageProblem(value)),
+      });
+      return image === undefined || image.trim() === '' ? undefined : { kind: 'image', image };
+    }
+  }
+}
+
+/** git pushes commits, and the user may expect the files. */
+async function askForChanges(core: Operator, folder: string): Promise<DeploySource | undefined> {
+  requireTrust();
+  const { hasCommits, changes } = await withProgress('Reading the repository', ({ signal }) =>
+    core.deploys.readGit(folder, signal),
+  );
+  if (!hasCommits || changes.length === 0) return { kind: 'git', folder, withChanges: !hasCommits };
+  const named = changes.slice(0, MAX_NAMED);
+  const rest = changes.length - named.length;
+  const names = list([...named, ...(rest > 0 ? [count(rest, 'other')] : [])]);
+  const items = [
+    { label: 'Deploy the files as they are', detail: 'Your repository stays as it is', withChanges: true },
+    { label: 'Deploy the last commit', detail: 'Without these changes', withChanges: false },
+  ];
+  const chosen = await choose(items, {
+    title: `${count(changes.length, 'file')} not committed`,
+    placeHolder: `Changed: ${names}`,
+  });
+  return chosen === undefined ? undefined : { kind: 'git', folder, withChanges: chosen.withChanges };
+}
+
+interface AppQuestion {
+  readonly rules: AppRules;
+  readonly cluster: ClusterSnapshot;
+  readonly apps: readonly string[];
+  readonly suggested: string;
+  /** The app of the folder's last deploy, if it has been destroyed since. */
+  readonly gone: string | undefined;
+}
+
+export async function askForApp({ rules, cluster, apps, suggested, gone }: AppQuestion): Promise<string | undefined> {
+  const note = gone === undefined ? undefined : `${gone} no longer exists on ${cluster.name}`;
+  const isNew = 'new';
+  if (apps.length > 0) {
+    const items = [
+      // The app of an earlier deploy is first.
+      ...[...apps]
+        .sort((a, b) => Number(b === suggested) - Number(a === suggested) || (a < b ? -1 : 1))
+        .map((name) => ({ label: name, description: 'new release' })),
+      { label: '$(add) New app…', kindOf: isNew },
+    ];
+    if (!apps.includes(suggested)) items.unshift(...items.splice(-1));
+    const chosen = await choose(items, { title: 'As which app?', placeHolder: note ?? `App on ${cluster.name}` });
+    if (chosen === undefined) return undefined;
+    if (!('kindOf' in chosen)) return chosen.label;
+  }
+  return await askForAppName({
+    rules,
+    title: note === undefined ? `New App on ${cluster.name}` : `New App: ${note}`,
+    value: freeName(suggested, apps),
+    taken: apps,
+  });
+}
+
+function freeName(name: string, apps: readonly string[]): string {
+  for (let number = 2, free = name; ; number++) {
+    if (!apps.includes(free)) return free;
+    free = `${name}-${number}`;
+  }
+}
+
+/** `team/web:2` suggests `web`. */
+export const nameOf = (source: DeploySource): string =>
+  source.kind === 'image'
+    ? path.posix.basename(source.image.trim()).replace(/[:@].*$/, '')
+    : path.basename(source.folder);
+
+/** Undefined: the user cancelled. */
+export async function askForLogin(registry: string, image: string): Promise<RegistryLogin | undefined> {
+  const box = { title: `Log In to ${registry}`, ignoreFocusOut: true };
+  const username = await showInputBox({
+    ...box,
+    prompt: `${registry} refused ${image}. If the image is private or the download limit is reached, enter your user name there.`,
+    validateInput: (text) => (text.trim() === '' ? 'Enter a user name.' : undefined),
+  });
+  if (username === undefined) return undefined;
+  const password = await showInputBox({
+    ...box,
+    prompt: "Password or access token. It stays in VS Code's secret storage until the cluster is destroyed.",
+    password: true,
+    validateInput: (text) => (text === '' ? 'Enter a password or a token.' : undefined),
+  });
+  return password === undefined ? undefined : { username: username.trim(), password };
+}

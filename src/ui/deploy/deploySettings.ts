@@ -1,0 +1,58 @@
+/** The app settings that a deploy offers. */
+import * as vscode from 'vscode';
+import { namesOf } from '../../core/apps/buildValues';
+import type { AppSettings } from '../../core/model/appSettings';
+import type { DeployContext } from '../../core/ports/apps';
+import type { Services } from '../calls/services';
+import { showInfo, showWarning } from '../dialogs';
+import { withProgress } from '../progress';
+
+interface Where {
+  readonly clusterId: string;
+  readonly app: string;
+}
+
+async function change(
+  { operator }: Services,
+  { clusterId, app }: Where,
+  settings: Partial<AppSettings>,
+): Promise<void> {
+  const { apps } = await operator.get();
+  await withProgress(`Changing the settings of ${app}`, (context) =>
+    apps.setSettings(clusterId, app, settings, context),
+  );
+}
+
+/** A name that the user has left out is not offered again. Escape cancels the deploy. */
+export const offeringBuildValues =
+  (services: Services, where: Where): NonNullable<DeployContext['offerBuildValues']> =>
+  async (uses, listed) => {
+    const { workspaceState } = services.context;
+    const key = `deploy.declinedValues:${where.clusterId}/${where.app}`;
+    const declined = workspaceState.get<string[]>(key) ?? [];
+    const names = namesOf(uses).filter((name) => !declined.includes(name));
+    if (names.length === 0) return;
+    const items = names.map((label) =>
+      uses.some(({ name, by }) => name === label && by === 'arg')
+        ? { label, detail: '$(warning) An ARG stays in the image, where anyone who has the image can read it' }
+        : { label, detail: 'A mounted secret does not stay in the image', picked: true },
+    );
+    const chosen = await vscode.window.showQuickPick(items, {
+      title: `Which values of ${where.app} may the build read?`,
+      placeHolder: 'You can change the answer in App Settings',
+      canPickMany: true,
+      ignoreFocusOut: true,
+    });
+    if (chosen === undefined) throw new vscode.CancellationError();
+    const added = chosen.map(({ label }) => label);
+    if (added.length > 0) await change(services, where, { buildValues: [...listed, ...added] });
+    await workspaceState.update(key, [...declined, ...names.filter((name) => !added.includes(name))]);
+  };
+
+export async function offerStickySessions(services: Services, where: Where, library: string): Promise<void> {
+  const turnOn = 'Turn On Sticky Sessions';
+  const message = `${where.app} uses ${library}, whose connections fail when requests rotate between processes. Sticky sessions keep each visitor at one process.`;
+  if ((await showWarning(message, turnOn)) !== turnOn) return;
+  await change(services, where, { stickySessions: true });
+  void showInfo(`Sticky sessions are on for ${where.app}.`);
+}

@@ -163,13 +163,10 @@ const common = {
 };
 
 /**
- * The bundles a user gets. Sizes are in the metafiles returned, by name. `clean` first removes chunks of earlier builds; without it
- * a practice cloud that is running keeps the chunks that it has not loaded yet.
+ * Builds the bundles that a user gets, and returns their metafiles by name. Chunks of earlier builds must stay: a running practice
+ * cloud loads each shell command, such as `cp`, from its chunk when a node first uses it.
  */
-export async function buildExtension({ minify = true, sourcemap = true, clean = false } = {}) {
-  if (clean)
-    for (const part of ['practice', 'extension.js', 'commands.js', 'engine.js', 'agent.cjs', 'pages'])
-      rmSync(path.join(ROOT, 'dist', part), { recursive: true, force: true });
+export async function buildExtension({ minify = true, sourcemap = true, outdir = 'dist' } = {}) {
   await correctSample();
   const shared = { ...common, minify, sourcemap, sourcesContent: false };
   const [extension, practice, agent, pages] = await Promise.all([
@@ -178,18 +175,18 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
     bundle({
       ...shared,
       entryPoints: { extension: 'src/extension.ts', commands: 'src/commands.ts', engine: 'src/engine.ts' },
-      outdir: 'dist',
+      outdir,
       format: 'cjs',
       external: ['vscode', './engine.js', './commands.js'],
       plugins: [...common.plugins, noFileTypes, oneVscode],
     }),
-    buildPractice({ minify, sourcemap }),
-    buildAgent(),
+    buildPractice({ minify, sourcemap, outdir: path.join(outdir, 'practice') }),
+    buildAgent(outdir),
     // The pages of webviews, each with its style sheet.
     bundle({
       ...shared,
       entryPoints: { dashboard: 'src/pages/dashboard/main.ts', quorum: 'src/pages/quorum/main.ts' },
-      outdir: 'dist/pages',
+      outdir: path.join(outdir, 'pages'),
       format: 'iife',
       platform: 'browser',
       target: 'chrome120',
@@ -199,12 +196,12 @@ export async function buildExtension({ minify = true, sourcemap = true, clean = 
 }
 
 /** The program on every Swarm node. The same source gives the same file in every kind of build: nodes are updated by its hash. */
-export function buildAgent() {
+export function buildAgent(outdir = 'dist') {
   return bundle({
     ...common,
     minify: true,
     entryPoints: ['src/agent/daemon/main.ts'],
-    outfile: 'dist/agent.cjs',
+    outfile: path.join(outdir, 'agent.cjs'),
     format: 'cjs',
   });
 }

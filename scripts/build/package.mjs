@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /** `npm run package`: builds afresh and writes deis-cheap-cluster.vsix. `makeVsix` also tells what is in it. */
 import '../shared/dependencies.mjs';
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../shared/root.mjs';
@@ -20,20 +21,28 @@ export function listArchive(file) {
   return { files, total: zip.length };
 }
 
-export async function makeVsix(packagePath) {
+/** Builds in an empty folder, because a running `npm start` uses the dist/ of the checkout. */
+async function packIn(folder, packagePath) {
   const { buildExtension } = await import('./build.mjs');
   const { createVSIX } = await import('@vscode/vsce');
   const { writeTexts } = await import('./texts.mjs');
-  await buildExtension({ sourcemap: false, clean: true });
-  writeTexts(ROOT, path.join(ROOT, 'dist', 'texts'));
+  await buildExtension({ sourcemap: false, outdir: path.join(folder, 'dist') });
+  writeTexts(ROOT, path.join(folder, 'dist', 'texts'));
+  for (const name of ['package.json', '.vscodeignore', 'LICENSE', 'media'])
+    cpSync(path.join(ROOT, name), path.join(folder, name), { recursive: true });
   await createVSIX({
-    cwd: ROOT,
+    cwd: folder,
     packagePath,
     dependencies: false,
     readmePath: 'dist/texts/README.md',
     changelogPath: 'dist/texts/CHANGELOG.md',
     rewriteRelativeLinks: false, // They would lead to a website that does not exist.
   });
+}
+
+export async function makeVsix(packagePath) {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-package-'));
+  await packIn(folder, packagePath).finally(() => rmSync(folder, { recursive: true, force: true }));
   const { files, total } = listArchive(packagePath);
   const sum = (wanted) => [...files].filter(([name]) => wanted(name)).reduce((bytes, [, size]) => bytes + size, 0);
   const isPractice = (name) => name.startsWith('extension/dist/practice/');
@@ -50,5 +59,7 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   const file = path.resolve('deis-cheap-cluster.vsix');
   const { total, practice, rest } = await makeVsix(file);
   const kib = (bytes) => `${(bytes / 1024).toFixed(0)} KiB`;
-  console.log(`${file}: ${kib(total)}, of which practice cloud ${kib(practice)}, pictures apart the rest ${kib(rest)}`);
+  console.log(
+    `${file}: ${kib(total)}, of which the practice cloud is ${kib(practice)} and the extension without its pictures ${kib(rest)}`,
+  );
 }

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { buildExtension } from '../../scripts/build/build.mjs';
 import { makeVsix } from '../../scripts/build/package.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
 
@@ -10,6 +11,7 @@ const kib = (bytes) => bytes / 1024;
 export async function measure() {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-vsix-'));
   try {
+    await buildExtension();
     const { total, practice, rest } = await makeVsix(path.join(folder, 'size.vsix'));
     return [
       {

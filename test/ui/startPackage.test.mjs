@@ -5,12 +5,14 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { listArchive } from '../../scripts/build/package.mjs';
 import { OPEN_GUIDE } from '../../scripts/serve/vscode.mjs';
 import { launch } from '../../scripts/serve/window.mjs';
 import { copyCheckout } from './checkout.mjs';
 import * as ui from './recipes.mjs';
 
 const STAGES = ['create', 'look', 'terminal', 'deploy', 'powerOff', 'thirdOff', 'repair', 'split', 'drill', 'destroy'];
+const IN_USE = ['dist/engine.js', 'dist/practice/cp-EARLIER.mjs'];
 
 describe('The packaged extension', { timeout: 900_000 }, () => {
   let folder;
@@ -18,7 +20,10 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
   let page;
   before(async () => {
     folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-package-'));
-    execFileSync(process.execPath, ['scripts/build/package.mjs'], { cwd: copyCheckout(folder) });
+    copyCheckout(folder);
+    fs.mkdirSync(path.join(folder, 'dist/practice'), { recursive: true });
+    for (const file of IN_USE) fs.writeFileSync(path.join(folder, file), 'in use');
+    execFileSync(process.execPath, ['scripts/build/package.mjs'], { cwd: folder });
     const vsix = path.join(folder, 'deis-cheap-cluster.vsix');
     window = await launch({ vsix, viewport: { width: 1600, height: 900 }, settings: { [OPEN_GUIDE]: true } });
     ({ page } = window);
@@ -26,6 +31,13 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
   after(async () => {
     await window?.close();
     fs.rmSync(folder, { recursive: true, force: true });
+  });
+
+  it('Packaging neither changes nor ships the files that a running npm start uses', () => {
+    for (const file of IN_USE) assert.equal(fs.readFileSync(path.join(folder, file), 'utf8'), 'in use');
+    const shipped = [...listArchive(path.join(folder, 'deis-cheap-cluster.vsix')).files.keys()].join();
+    assert.match(shipped, /dist\/practice\/cp-/);
+    assert.doesNotMatch(shipped, /EARLIER/);
   });
 
   it('The packaged extension shows the Clusters view with its Create button, and the guide beside it', async () => {

@@ -9,10 +9,14 @@ import { ROOT } from '../shared/root.mjs';
 /** Argument: the layers of the minimal Debian. */
 const UNPACK = `mkdir layer memory root; mount -t tmpfs tmpfs memory; mkdir memory/{upper,work}
 mount -t overlay overlay -o "lowerdir=$1,upperdir=memory/upper,workdir=memory/work" root; mount --bind layer root/mnt
-chroot root sh -euc 'cd /tmp; apt-get update; apt-get download nginx nginx-common python3-whitenoise
-  for deb in *.deb; do dpkg --extract "$deb" /mnt; done'`;
+chroot root sh -euc 'cd /tmp; apt-get update; apt-get download nginx nginx-common python3-whitenoise python3-psycopg2 python3-dj-database-url
+  apt-get clean; apt-get install -y --download-only --no-install-recommends libpq5
+  for deb in *.deb /var/cache/apt/archives/*.deb; do dpkg --extract "$deb" /mnt; done
+  # Most apps ask pip for it under this name.
+  cd /mnt/usr/lib/python3/dist-packages; mkdir psycopg2_binary-2.9.dist-info
+  printf "Metadata-Version: 2.1\\nName: psycopg2-binary\\nVersion: 2.9\\n" > psycopg2_binary-2.9.dist-info/METADATA'`;
 
-/** Gives a layer with Debian's nginx and WhiteNoise. What they depend on is in the layer of the languages. */
+/** Gives a layer with Debian's nginx, WhiteNoise and PostgreSQL client for Django. Python itself is in the layer of the languages. */
 export const prepareWebServers = (minimal) =>
   path.join(
     cached('webservers', [...minimal, UNPACK], (folder) => runContained(folder, UNPACK, minimal.join(':'))),
@@ -21,7 +25,7 @@ export const prepareWebServers = (minimal) =>
 
 /** Gives a folder with npm's cache in `cache`, and the installed packages of each app in a folder of its name. */
 export function prepareNpmPackages() {
-  const apps = ['vite', 'chat'];
+  const apps = ['vite', 'chat', 'sql'];
   const files = apps.flatMap((app) => [`${app}/package.json`, `${app}/package-lock.json`]);
   const fixture = (file) => path.join(ROOT, 'test/fixtures/frameworks', file);
   const inputs = files.map((file) => fs.readFileSync(fixture(file)));

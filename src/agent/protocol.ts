@@ -12,6 +12,7 @@
  */
 import * as v from 'valibot';
 import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
+import { DatabaseStatus } from './databaseProtocol';
 import { Certificate, HTTPS_CALLS } from './httpsProtocol';
 import {
   appNameProblem,
@@ -249,6 +250,8 @@ export const NodeStatus = v.object({
   /** The names of the Swarm configs that this agent can't read. While there is one, its clean-up removes nothing. */
   unreadableRecords: v.optional(v.array(v.string())),
   trustedProxies: v.optional(v.array(v.string())),
+  /** Present once the setup of the database server has begun. */
+  database: v.optional(DatabaseStatus),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 

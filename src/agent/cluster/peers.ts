@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../protocol';
 import { open, readJson, type Ask } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
+import { CopyReport } from './databaseServerRecord';
 
 /** A request for a report is held this long, unless the report changes. */
 export const HOLD_MS = 1.5 * SECOND;
@@ -24,6 +25,7 @@ const Report = v.object({
   recoveredAt: v.optional(v.number()),
   agentVersion: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
+  database: v.optional(CopyReport),
 });
 export type Report = v.InferOutput<typeof Report>;
 

@@ -8,6 +8,7 @@ import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings
 import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
 import { AppName, CALLS, Domain, Networks, Settings } from '../protocol';
+import { DatabaseServerRecord } from './databaseServerRecord';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
 import { MoverSettings, Purpose } from '../upkeepProtocol';
 
@@ -113,6 +114,7 @@ export const State = v.object({
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
   domains: v.array(DomainRecord),
+  databaseServer: v.optional(DatabaseServerRecord),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
   /** The names of the records that are damaged, or that only a newer agent understands. */
@@ -123,6 +125,7 @@ type AnyRecord =
   | GitRecord
   | TurnRecord
   | MoverRecord
+  | DatabaseServerRecord
   | HttpsRecord
   | CertificateRecord
   | AppRecord
@@ -236,6 +239,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     git: records.find((record) => v.is(GitRecord, record)),
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
+    databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),
   };
@@ -254,7 +258,8 @@ export function withLastReadable(state: State, last: State): State {
   const certified = new Set(certificates.map(({ domain }) => domain));
   return {
     ...state,
-    // These three are never removed.
+    // These are never removed.
+    databaseServer: state.databaseServer ?? last.databaseServer,
     cluster: state.cluster ?? last.cluster,
     git: state.git ?? last.git,
     https: state.https ?? last.https,

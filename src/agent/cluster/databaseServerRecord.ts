@@ -1,0 +1,59 @@
+/** The record of the PostgreSQL server, and what each node tells the others about its copy. */
+import * as v from 'valibot';
+import { Address } from '../protocol';
+
+/** Safe in configuration files and paths. */
+const Word = v.pipe(v.string(), v.regex(/^\w{1,63}$/));
+
+/** `name` belongs to the node's data: a new machine at the same address has another. `seat` is new each time that it joins etcd. */
+const DatabaseMember = v.looseObject({ address: Address, name: Word, seat: Word });
+export type DatabaseMember = v.InferOutput<typeof DatabaseMember>;
+
+export const DatabaseServerRecord = v.looseObject({
+  kind: v.literal('databaseServer'),
+  /** The time of the setup or of the last recovery. Each generation has an etcd of its own. */
+  generation: v.number(),
+  /** The seat that has started that etcd. */
+  firstSeat: Word,
+  /** The names of the members whose data of the previous generation is still valid. */
+  heirs: v.array(Word),
+  members: v.array(DatabaseMember),
+  /** The size of the cluster, which stays the same while a node is replaced. */
+  nodes: v.number(),
+  /** The memory that the settings are made for. */
+  nodeMb: v.number(),
+  isSetUp: v.boolean(),
+  /** Only tests set it, by editing the record: commits then wait for no standby. */
+  isAsynchronous: v.optional(v.boolean()),
+  passwords: v.looseObject({ etcd: Word, patroni: Word, replication: Word, rewind: Word }),
+  /** The key and the certificate that sign those of the nodes, as PEM. */
+  authority: v.string(),
+});
+export type DatabaseServerRecord = v.InferOutput<typeof DatabaseServerRecord>;
+
+export const CopyReport = v.object({
+  /** Absent until the node has the packages. */
+  name: v.optional(Word),
+  generation: v.optional(v.number()),
+  freeBytes: v.optional(v.number()),
+  /** Its etcd has a vote and a leader. */
+  votes: v.optional(v.boolean()),
+  /** The seat whose etcd keeps failing. */
+  brokenSeat: v.optional(Word),
+  problem: v.optional(v.string()),
+  /** Present on the primary. */
+  primary: v.optional(
+    v.object({
+      timeline: v.number(),
+      /** The names of the standbys that are current. */
+      standbys: v.array(v.string()),
+      /** How many of them a commit waits for. */
+      awaited: v.number(),
+      /** The name of the oldest log file that a standby can still get, without its timeline. */
+      oldestLog: v.string(),
+      sizes: v.record(v.string(), v.number()),
+      isReadOnly: v.boolean(),
+    }),
+  ),
+});
+export type CopyReport = v.InferOutput<typeof CopyReport>;

@@ -1,0 +1,16 @@
+import { DATABASE_PORTS } from '../databaseProtocol';
+import { AgentError } from '../errors';
+import { answersOk } from '../system/http';
+
+/** Asks the node's own Patroni. Its list of the cluster would be out of date after a split. */
+export const isPrimary = (address: string): Promise<boolean> =>
+  answersOk({ host: address, port: DATABASE_PORTS.patroni }, '/primary', { reusesConnection: false, idleMs: 5_000 });
+
+/** The code of the error makes the extension ask the next node. */
+export async function requirePrimary(address: string): Promise<void> {
+  if (!(await isPrimary(address)))
+    throw new AgentError(
+      'noQuorum',
+      "The database's primary can't be reached. Check the nodes, or try again in a minute.",
+    );
+}

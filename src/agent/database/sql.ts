@@ -1,0 +1,60 @@
+/** Runs SQL on this node's PostgreSQL as the superuser, which root may do through the socket. */
+import * as v from 'valibot';
+import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../databaseProtocol';
+import { AgentError } from '../errors';
+import { runProgram } from '../system/program';
+import { SECOND, within } from '../system/timing';
+
+/** For PostgreSQL's programs. Such a session can write even while the disk guard stops the apps. */
+export const SOCKET_ENV = {
+  PGHOST: POSTGRES_SOCKETS,
+  PGPORT: `${DATABASE_PORTS.postgres}`,
+  PGOPTIONS: '-c default_transaction_read_only=off',
+} as const;
+
+/** The options overrule what the owner of a database may have set for it, and keep passwords out of the server's log. */
+export const SUPERUSER_ENV = {
+  ...SOCKET_ENV,
+  PGUSER: 'postgres',
+  PGCLIENTENCODING: 'UTF8',
+  PGOPTIONS: [
+    SOCKET_ENV.PGOPTIONS,
+    '-c search_path=pg_catalog -c role=none -c synchronous_commit=on -c statement_timeout=0',
+    '-c client_min_messages=error -c log_min_error_statement=panic',
+  ].join(' '),
+} as const;
+
+export const quoteName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+export const quoteText = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+
+export interface SqlOptions {
+  readonly database?: string;
+  readonly signal?: AbortSignal;
+  readonly timeoutMs?: number;
+}
+
+const PSQL = [`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
+
+/** Runs a psql script up to its first error, and returns the lines of its output. After a timeout, the script may have taken effect. */
+export async function runSql(script: string, options: SqlOptions = {}): Promise<string[]> {
+  const { database = 'postgres', timeoutMs = 25 * SECOND, signal = new AbortController().signal } = options;
+  const late = new AgentError('failed', 'PostgreSQL did not answer in time. Check the nodes, then try again.');
+  const lines: string[] = [];
+  const env = { ...SUPERUSER_ENV, PGDATABASE: database };
+  const code = await within({ ms: timeoutMs, late, signal }, (limited) =>
+    runProgram(PSQL, { stdin: [script], env, signal: limited, onLine: (line) => void lines.push(line) }),
+  );
+  if (code === 0) return lines;
+  const reason = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? `exit code ${code}`;
+  throw new AgentError('failed', `PostgreSQL failed: ${reason.replace(/^.*?(?:error|fatal):\s*/i, '')}`);
+}
+
+/** The rows of one SELECT without a semicolon. */
+export async function readRows<T>(
+  row: v.GenericSchema<unknown, T>,
+  select: string,
+  options?: SqlOptions,
+): Promise<T[]> {
+  const lines = await runSql(`SELECT coalesce(jsonb_agg(found), '[]') FROM (${select}) found`, options);
+  return v.parse(v.array(row), JSON.parse(lines.join('')));
+}

@@ -1,0 +1,78 @@
+/** The part of `protocol.ts` for the PostgreSQL server that all nodes run together. Nodes are named by their private address. */
+import * as v from 'valibot';
+
+/** The first agent that knows databases. */
+export const DATABASE_VERSION = 2;
+
+/** Every node has this address on its loopback, where a proxy leads to the primary. */
+export const DATABASE_PROXY = { host: '192.0.2.54', port: 5432 } as const;
+/** They differ from the usual ports, which a server's own programs may have. `etcd` is on the loopback. */
+export const DATABASE_PORTS = { etcd: 5010, etcdPeers: 5011, patroni: 5012, postgres: 5013 } as const;
+
+export const DATABASE_UNITS = {
+  etcd: 'deis-etcd.service',
+  patroni: 'deis-patroni.service',
+  proxy: 'deis-database-proxy.service',
+} as const;
+
+/** Holds a node's copy of the data, and the copies that it has moved aside. */
+export const DATABASE_FOLDER = '/var/lib/deis-database';
+export const POSTGRES_PROGRAMS = '/usr/lib/postgresql/17/bin';
+export const POSTGRES_SOCKETS = '/run/deis-database';
+/** Its members log in with a password: through the proxy to the database of their own name, and through the socket to any that admits them. */
+export const APPS_ROLE = 'apps';
+
+/** The smallest node, and the connections that the server allows for each such amount of memory. */
+export const DATABASE_MEMORY = { nodeMb: 1024, connections: 60 } as const;
+
+const Address = v.pipe(v.string(), v.ipv4());
+const Nothing = v.object({});
+
+export const DatabaseStatus = v.object({
+  /** The setup has ended. It stays true during faults. */
+  isSetUp: v.boolean(),
+  /** Absent: this node reaches no primary. */
+  primary: v.optional(Address),
+  /** The nodes that should have a copy. */
+  members: v.array(Address),
+  /** The primary, and the standbys that stream from it and could take its place. */
+  copies: v.array(Address),
+  /** How many more nodes may fail at once, without losing a commit or ending writes. */
+  mayFail: v.number(),
+  /** For all apps together. */
+  connections: v.number(),
+  /** The smallest size of a node that holds those connections. */
+  nodeMb: v.number(),
+  /** In bytes, by PostgreSQL's name of the database. Empty without a primary. */
+  sizes: v.record(v.string(), v.number()),
+  /** The disks are nearly full, so apps can't write. */
+  isReadOnly: v.boolean(),
+  /** Sentences for the user, about the disks and about nodes that can't run their copy. */
+  warnings: v.array(v.string()),
+});
+export type DatabaseStatus = v.InferOutput<typeof DatabaseStatus>;
+
+/** The end of a copy's write-ahead log. */
+export const LogPosition = v.object({ timeline: v.number(), offset: v.number() });
+export type LogPosition = v.InferOutput<typeof LogPosition>;
+
+export const DATABASE_SERVER_CALLS = {
+  /** Fails if this node can't run the server. Changes nothing. */
+  checkDatabaseNode: { input: Nothing, result: v.object({ isInstalled: v.boolean(), nodeMb: v.number() }) },
+  /** Installs the packages on this node, and starts nothing. It may take many minutes. */
+  installDatabase: { input: Nothing, result: Nothing },
+  /** Makes this node the first member. Every other node with the packages then joins by itself. */
+  startDatabase: { input: v.object({ nodeMb: v.pipe(v.number(), v.minValue(1)) }), result: Nothing },
+  /** For a node that has left the swarm. `nodes` is the size of the cluster after the whole change. */
+  dropDatabaseMember: {
+    input: v.object({ address: Address, nodes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(99)) }),
+    result: Nothing,
+  },
+  /** Needs no quorum. Without `position`, this node has no usable copy. */
+  inspectDatabaseCopy: { input: Nothing, result: v.object({ position: v.optional(LogPosition) }) },
+  /** Starts the server anew from this node's copy. The `followers` have a part of the same log; all others move their data aside. */
+  recoverDatabase: {
+    input: v.object({ at: v.number(), followers: v.pipe(v.array(Address), v.maxLength(99)) }),
+    result: Nothing,
+  },
+} as const;

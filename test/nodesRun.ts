@@ -82,7 +82,7 @@ export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surro
   }));
   const cloud: Partial<CloudApi> = {
     getAccount: () => Promise.resolve(ACCOUNT),
-    getDroplet: () => Promise.resolve(undefined),
+    getMachine: () => Promise.resolve(undefined),
   };
   const provider: Partial<Provider> = {
     clock,

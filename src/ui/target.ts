@@ -87,8 +87,8 @@ export interface TargetOptions {
   readonly cluster?: (cluster: ClusterSnapshot) => boolean;
   /** Selects the nodes to choose from. Absent: the command applies to a cluster, not to a node. */
   readonly node?: (node: NodeSnapshot) => boolean;
-  /** The command reads only what the tree shows, so it also applies to a droplet that is missing in this computer's records. */
-  readonly anyDroplet?: boolean;
+  /** The command reads only what the tree shows, so it also applies to a machine that is missing in this computer's records. */
+  readonly anyMachine?: boolean;
   /** The command depends on more of the state than the choice, such as where the units run. */
   readonly needsState?: boolean;
   /** The command calls the Deis controller: it is refused if the platform is stopped or not installed. Absent: false. */
@@ -160,7 +160,7 @@ async function findTarget(
   const node =
     nodeName === undefined ? await pickNode(cluster, options, options.node) : findNode(cluster, nodeName, dropletId);
   call.target = node === undefined ? new Target(cluster.id) : nodeTarget(cluster, node);
-  if (node !== undefined && options.anyDroplet !== true) ensureRecorded(cluster, node);
+  if (node !== undefined && options.anyMachine !== true) ensureRecorded(cluster, node);
   return node && { cluster, node };
 }
 
@@ -205,8 +205,8 @@ function findCluster(operator: LazyOperator, id: string): ClusterSnapshot {
   return cluster;
 }
 
-function findNode(cluster: ClusterSnapshot, name: string, dropletId?: number): NodeSnapshot {
-  const node = findNamed(cluster, name, dropletId);
+function findNode(cluster: ClusterSnapshot, name: string, machineId?: number): NodeSnapshot {
+  const node = findNamed(cluster, name, machineId);
   if (node === undefined) {
     const names = cluster.nodes.map((each) => each.name).join(', ') || 'none';
     throw new ClusterError(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${names}.`, {
@@ -218,9 +218,9 @@ function findNode(cluster: ClusterSnapshot, name: string, dropletId?: number): N
 }
 
 /** Two nodes have one name after another computer has replaced a node. The first is the one in this computer's records. */
-export function findNamed({ nodes }: ClusterSnapshot, name: string, dropletId?: number): NodeSnapshot | undefined {
+export function findNamed({ nodes }: ClusterSnapshot, name: string, machineId?: number): NodeSnapshot | undefined {
   const named = nodes.filter((node) => node.name === name);
-  return named.find((node) => node.dropletId === dropletId) ?? named[0];
+  return named.find((node) => node.dropletId === machineId) ?? named[0];
 }
 
 /** Operations find a node by its name, so they would change the other one. */

@@ -93,7 +93,7 @@ export function lastKnownState({ state, quorum }: Pick<ClusterSnapshot, 'state' 
   return quorum.mayFail === 0 ? 'atRisk' : 'degraded';
 }
 
-/** Why a member is down although a droplet has its name. */
+/** Why a member is down although a machine has its name. */
 export function describeNoMember({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string | undefined {
   const node = nodes.find(({ isNoMember }) => isNoMember === true);
   return node && `${node.name} is ${NO_MEMBER}`;
@@ -114,10 +114,10 @@ function describeTrouble({ trouble, nodes }: Pick<ClusterSnapshot, 'trouble' | '
   return text === undefined || text.length <= MAX_TROUBLE ? text : `${text.slice(0, MAX_TROUBLE - 1)}…`;
 }
 
-/** `$0.037/h`. Three decimals, because the smallest droplet costs less than a cent an hour. */
+/** `$0.037/h`. Three decimals, because the smallest machine costs less than a cent an hour. */
 export const shortHourly = (dollars: number): string => `$${dollars.toFixed(3)}/h`;
 
-/** The current cost of a cluster. For a practice cluster, also the price of real droplets. */
+/** The current cost of a cluster. For a practice cluster, also the price of real machines. */
 export function describeCost({ cost, provider }: Pick<ClusterSnapshot, 'cost' | 'provider'>): string {
   const price = cost.hourly === 0 ? undefined : formatPrice(cost);
   if (isBilled({ provider })) {

@@ -96,7 +96,7 @@ const API_CALLS: Readonly<Record<string, (cloud: CloudApi) => Promise<unknown>>>
   '/v2/regions': (cloud) => cloud.listRegions(),
   '/v2/sizes': (cloud) => cloud.listSizes(),
   '/v2/account/keys': (cloud) => cloud.listSshKeys(),
-  '/v2/droplets': (cloud) => cloud.listDropletsByTag('deis-cluster:a'),
+  '/v2/droplets': (cloud) => cloud.listMachinesByTag('deis-cluster:a'),
   '/v2/firewalls': (cloud) => cloud.listFirewalls(),
   '/v2/tags': (cloud) => cloud.listTags(),
 };

@@ -6,7 +6,7 @@ import type { Operator } from '../../src/core/operator';
 import type { OperationContext } from '../../src/core/model/requests';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
-import { copyDropletId } from '../../src/ui/commands/copy';
+import { copyMachineId } from '../../src/ui/commands/copy';
 import { powerCommand } from '../../src/ui/commands/power';
 import { refresh } from '../../src/ui/commands/refresh';
 import { resumeSetup } from '../../src/ui/commands/resumeSetup';
@@ -263,7 +263,7 @@ describe('The cluster that a command acts on', () => {
     } as const;
     window.clusters = [{ ...cluster, nodes: [...cluster.nodes, stray] }];
     const call = (): Call => ({ by: 'user', target: nodeTarget(cluster, stray) });
-    await copyDropletId(window.services, call());
+    await copyMachineId(window.services, call());
 
     assert.equal(await vscode.env.clipboard.readText(), '77');
     await assert.rejects(

@@ -279,7 +279,7 @@ describe('Confirmation dialogs', () => {
   });
 
   it('Destroy Cluster lists the clusters that other computers have now, with their price', async () => {
-    const found = { droplets: 5, hourly: 0.0372, monthly: 25, foundIn: 'x', isWithinReach: true };
+    const found = { machines: 5, hourly: 0.0372, monthly: 25, foundIn: 'x', isWithinReach: true };
     core.unknown = [{ clusterId: 'deis-yyyyy', ...found }];
     core.unknownNow = [{ clusterId: 'deis-zzzzz', ...found }];
     answer('deis-zzzzz');
@@ -307,7 +307,7 @@ describe('Confirmation dialogs', () => {
   });
 
   describe('Remove DigitalOcean Token', () => {
-    const billedCluster = { clusterId: 'deis-aaaaa', droplets: 5, hourly: 0.0372, monthly: 25 };
+    const billedCluster = { clusterId: 'deis-aaaaa', machines: 5, hourly: 0.0372, monthly: 25 };
 
     it('Remove DigitalOcean Token shows no dialog when nothing is billed', async () => {
       answer();

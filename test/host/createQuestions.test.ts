@@ -17,7 +17,7 @@ const size = (slug: string, diskGb: number, priceMonthly: number, regionSlugs = 
 });
 const choices = (...sizes: Size[]): Choices => ({
   account: { uuid: 'a', email: 'a@example.com', status: 'active', statusMessage: '', isEmailVerified: true },
-  dropletNames: [],
+  machineNames: [],
   regions: ['sfo1', 'nyc3'].map((slug) => ({
     slug,
     name: slug === 'nyc3' ? 'New York 3' : 'San Francisco 1',

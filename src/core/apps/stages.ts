@@ -24,7 +24,7 @@ export interface NeededImage {
   readonly line?: number;
 }
 
-/** What a build defines on a droplet. */
+/** What a build defines on a machine. */
 const PLATFORM = ['BUILD', 'TARGET'].flatMap((side): [string, string][] => [
   [`${side}PLATFORM`, 'linux/amd64'],
   [`${side}OS`, 'linux'],

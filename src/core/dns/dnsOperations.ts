@@ -48,7 +48,7 @@ export interface DnsOperations extends Disposable {
   lastCheck(clusterId: string): DnsReport | undefined;
   /** Records that the latest change of the cluster left alone, because the owner has changed them: `apps.example.com A 192.0.2.1`. */
   changedRecords(clusterId: string): readonly string[];
-  /** Names that still point to droplets of this destroyed cluster, of which this computer had no records. */
+  /** Names that still point to machines of this destroyed cluster, of which this computer had no records. */
   danglingRecords(clusterId: string): readonly string[];
   /** The records to create at a DNS provider, as a block for a zone file. */
   records(clusterId: string, signal?: AbortSignal): Promise<string>;

@@ -231,7 +231,7 @@ export class ClusterStore {
 const runningStep = (journal: Journal | undefined): string | undefined =>
   journal?.steps.find(({ state }) => state === 'running')?.id;
 
-/** A cluster whose journal is damaged stays in the list: its droplets may still be billed. */
+/** A cluster whose journal is damaged stays in the list: its machines may still be billed. */
 function damagedCluster(id: string, error: unknown, platform: Platform): TrackedCluster {
   const problem = messageOf(error);
   return {

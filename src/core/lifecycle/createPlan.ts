@@ -1,7 +1,7 @@
 import { optionalReservedIpStep, placeReservedIpStep } from '../reservedIp/reservedIpSteps';
 import { dnsSteps } from '../provision/dnsRecords/dnsSteps';
 import { activeStep } from '../provision/activeStep';
-import { dropletsStep } from '../provision/dropletsStep';
+import { machinesStep } from '../provision/machinesStep';
 import { firewallStep, openPortsStep } from '../provision/firewallStep';
 import { hostKeyStep } from '../provision/hostKeyStep';
 import { createPortCheck } from '../provision/portCheck';
@@ -14,7 +14,7 @@ import { nodeImageStep } from '../provision/nodeImageStep';
 import { hostFirewallStep } from '../provision/ownServers/hostFirewall';
 import { setupSteps } from '../provision/ownServers/setupSteps';
 
-/** The steps of a setup. The firewall comes before the droplets, the public ports come last. */
+/** The steps of a setup. The firewall comes before the machines, the public ports come last. */
 export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platform): Step[] {
   const portCheck = createPortCheck(setup);
   return [
@@ -24,7 +24,7 @@ export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platfo
     tagStep,
     firewallStep,
     ...(setup.beforeMachines?.(spec) ?? []),
-    ...(isOnServers(spec) ? [...setupSteps, hostFirewallStep] : [dropletsStep(setup), activeStep, hostKeyStep]),
+    ...(isOnServers(spec) ? [...setupSteps, hostFirewallStep] : [machinesStep(setup), activeStep, hostKeyStep]),
     ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
     ...setup.form(spec),
     ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),

@@ -39,7 +39,7 @@ export async function destroyCluster(
   const teller = { ...context, clusterId, log: deps.log };
   const deletions = new Deletions();
   const addresses = new Set(journal.nodes.flatMap(({ publicAddress }) => publicAddress ?? []));
-  let droplets: readonly number[] = [];
+  let machines: readonly number[] = [];
   await jobs.run({
     clusterId,
     activity: 'destroying',
@@ -55,9 +55,9 @@ export async function destroyCluster(
       // Checked before the journal records the destroy: it must not begin with the token of another team.
       await ensureSameAccount(run);
       await rememberOtherIps(run);
-      droplets = await beginDestroy(run, deletions);
+      machines = await beginDestroy(run, deletions);
     },
-    onFailure: (run, error) => endFailedDestroy(run, deletions, { droplets, error }),
+    onFailure: (run, error) => endFailedDestroy(run, deletions, { machines, error }),
   });
   const others = await findUnassigned(cloud, clusterStore.get(clusterId)?.otherReservedIps ?? [], context.signal);
   tellOtherIps(teller, others);

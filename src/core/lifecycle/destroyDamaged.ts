@@ -4,7 +4,7 @@ import { noteDangling } from '../provision/danglingRecords';
 import { ClusterError } from '../model/errors';
 import { ownerName } from '../provision/owner';
 import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/names';
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { clusterTag, isBilled, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
 import { offers, type Cloud } from '../ports/cloud';
@@ -12,7 +12,7 @@ import type { Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import { waitUntil } from '../plan/poll';
 import { clusterSecrets } from '../model/secretKeys';
-import { readByTagAndIds } from '../provision/readDroplets';
+import { readByTagAndIds } from '../provision/readMachines';
 import { joinNames } from '../model/format';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { UNDO_COMMAND } from '../model/servers';
@@ -21,8 +21,8 @@ type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 
 interface Lost {
   readonly id: string;
-  /** The droplets that a damaged journal still names. They are found although their tag was deleted. */
-  readonly dropletIds: readonly number[];
+  /** The machines that a damaged journal still names. They are found although their tag was deleted. */
+  readonly machineIds: readonly number[];
   /** The reserved IP that a damaged journal still names. */
   readonly reservedIp: string | undefined;
   /** The damaged journal. Absent if there is none. */
@@ -30,7 +30,7 @@ interface Lost {
 }
 
 /**
- * A damaged or missing journal names neither provider nor account, so each account is searched for the cluster's droplets.
+ * A damaged or missing journal names neither provider nor account, so each account is searched for the cluster's machines.
  * If none are found, the cluster may be in an account that can't be read, and the journal is kept.
  */
 export async function destroyDamaged(
@@ -47,15 +47,15 @@ export async function destroyDamaged(
       { code: 'journalDamaged', cause: damage },
     );
   }
-  const dropletIds = [...text.matchAll(/"dropletId"\s*:\s*(\d{1,15})\b/g)].map(([, digits]) => Number(digits));
+  const machineIds = [...text.matchAll(/"dropletId"\s*:\s*(\d{1,15})\b/g)].map(([, digits]) => Number(digits));
   const lost: Lost = {
     id,
-    dropletIds: [...new Set(dropletIds)],
+    machineIds: [...new Set(machineIds)],
     reservedIp: /"reservedIp"\s*:\s*\{\s*"address"\s*:\s*"([\d.]{7,15})"/.exec(text)?.[1],
     ...(damage.code === 'journalDamaged' ? { file } : {}),
   };
   const searched: string[] = [];
-  /** Why an account that may have billed droplets could not be read. */
+  /** Why an account that may have billed machines could not be read. */
   let unread: Error | undefined;
   for (const name of PROVIDER_NAMES.filter((each) => deps.mayHaveClusters?.(each) !== false)) {
     const found = await open(deps, name, context.signal);
@@ -130,18 +130,18 @@ async function destroyFound(
 ): Promise<boolean> {
   const { signal } = context;
   const tag = clusterTag(lost.id);
-  const droplets = await findDroplets(cloud, lost, signal);
+  const machines = await findMachines(cloud, lost, signal);
   const firewall = (await cloud.listFirewalls?.(signal))?.find(({ name }) => name === firewallName(lost.id));
   // The tag is deleted last, so it may be all that an interrupted destroy has left.
   const hasTag = (await (cloud.hasTag?.(tag, signal) ?? computer?.has(tag, signal))) === true;
-  if (droplets.length === 0 && firewall === undefined && !hasTag) {
+  if (machines.length === 0 && firewall === undefined && !hasTag) {
     return false;
   }
   const billedNote = isBilled({ provider: name }) ? ' and are still billed' : '';
-  const ids = droplets.map(({ id }) => id);
+  const ids = machines.map(({ id }) => id);
   await deleteWithoutJournal({ cloud, clock, provider: name }, { ...lost, ids }, context);
-  context.report(`Deleting ${droplets.length} droplets`);
-  await waitUntil(() => deleteDroplets(cloud, lost, signal), {
+  context.report(`Deleting ${machines.length} droplets`);
+  await waitUntil(() => deleteMachines(cloud, lost, signal), {
     clock,
     signal,
     timeoutMs: 5 * 60_000,
@@ -150,7 +150,7 @@ async function destroyFound(
       remedy: 'destroyCluster',
     }),
   });
-  const possible = hasTag ? [] : await findPossibleDroplets(cloud, lost, signal);
+  const possible = hasTag ? [] : await findPossibleMachines(cloud, lost, signal);
   if (possible.length > 0) {
     throw new ClusterError(
       `${joinNames(possible)} may belong to the cluster ${lost.id}${billedNote}. Its tag ${tag} was deleted, so this is not ` +
@@ -164,28 +164,28 @@ async function destroyFound(
   }
   await cloud.deleteTag?.(tag, signal);
   await computer?.removeAll(tag, signal);
-  const addresses = [...droplets.map(({ publicAddress }) => publicAddress), lost.reservedIp];
+  const addresses = [...machines.map(({ publicAddress }) => publicAddress), lost.reservedIp];
   await noteDangling(lost.id, addresses, { cloud, log: context.log, signal });
   return true;
 }
 
-/** By tag, and by the ids that the journal names. A damaged id may be that of a droplet of the user. */
-async function findDroplets(cloud: Cloud, { id, dropletIds }: Lost, signal: AbortSignal): Promise<Droplet[]> {
-  const { tagged, others } = await readByTagAndIds(cloud, id, dropletIds, signal);
-  return [...tagged, ...others.filter((droplet) => mayBelongTo(id, droplet))];
+/** By tag, and by the ids that the journal names. A damaged id may be that of a machine of the user. */
+async function findMachines(cloud: Cloud, { id, machineIds }: Lost, signal: AbortSignal): Promise<Machine[]> {
+  const { tagged, others } = await readByTagAndIds(cloud, id, machineIds, signal);
+  return [...tagged, ...others.filter((machine) => mayBelongTo(id, machine))];
 }
 
-/** The names of droplets that may belong to the cluster, although neither a tag nor the journal says so. */
-async function findPossibleDroplets(cloud: Cloud, { id, dropletIds }: Lost, signal: AbortSignal): Promise<string[]> {
+/** The names of machines that may belong to the cluster, although neither a tag nor the journal says so. */
+async function findPossibleMachines(cloud: Cloud, { id, machineIds }: Lost, signal: AbortSignal): Promise<string[]> {
   if (!offers(cloud, 'account')) return [];
-  const names = new Set((await cloud.listDropletNames(signal)).filter((name) => isNodeName(id, name)));
-  const droplets = await Promise.all([...names].map((name) => cloud.listDropletsByName(name, signal)));
+  const names = new Set((await cloud.listMachineNames(signal)).filter((name) => isNodeName(id, name)));
+  const machines = await Promise.all([...names].map((name) => cloud.listMachinesByName(name, signal)));
   // The account may still list those that were just deleted.
-  const others = droplets.flat().filter((droplet) => !dropletIds.includes(droplet.id) && mayBelongTo(id, droplet));
+  const others = machines.flat().filter((machine) => !machineIds.includes(machine.id) && mayBelongTo(id, machine));
   return others.map(({ name }) => name);
 }
 
-const mayBelongTo = (id: string, { name, tags }: Droplet): boolean =>
+const mayBelongTo = (id: string, { name, tags }: Machine): boolean =>
   isNodeName(id, name) && tags.every((tag) => [undefined, id].includes(clusterIdOfTag(tag)));
 
 /** Finds the key by its name, which only this cluster uses. A key costs nothing, so a failure is only reported. */
@@ -203,8 +203,8 @@ async function deleteOwnKeys(cloud: Cloud, id: string, context: OperationContext
   }
 }
 
-async function deleteDroplets(cloud: Cloud, lost: Lost, signal: AbortSignal): Promise<true | undefined> {
-  const left = await findDroplets(cloud, lost, signal);
-  await Promise.all(left.map((droplet) => cloud.deleteDroplet(droplet.id, signal)));
+async function deleteMachines(cloud: Cloud, lost: Lost, signal: AbortSignal): Promise<true | undefined> {
+  const left = await findMachines(cloud, lost, signal);
+  await Promise.all(left.map((machine) => cloud.deleteMachine(machine.id, signal)));
   return left.length === 0 ? true : undefined;
 }

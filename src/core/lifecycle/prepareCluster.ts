@@ -55,7 +55,7 @@ export async function prepareCluster(
   return id;
 }
 
-/** The account that will own the droplets, if the provider has accounts. Throws if the preflight found a problem or the account can't be read. */
+/** The account that will own the machines, if the provider has accounts. Throws if the preflight found a problem or the account can't be read. */
 function ownerFor({ survey, obstacles }: Preflight, spec: ClusterSpec): ReturnType<typeof ownerOf> | undefined {
   const account = survey?.account;
   if (account !== undefined && 'failure' in account && lacksToken(account)) {

@@ -15,18 +15,18 @@ export async function readChoices(cloud: Cloud, planning: Planning, signal?: Abo
   const { images, minDiskGb } = planning;
   const image = images.at(-1) ?? '';
   if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) {
-    return { dropletNames: [], regions: [], sizes: [], image, minDiskGb };
+    return { machineNames: [], regions: [], sizes: [], image, minDiskGb };
   }
-  const [account, dropletNames = [], regions, sizes, better] = await Promise.all([
+  const [account, machineNames = [], regions, sizes, better] = await Promise.all([
     cloud.getAccount(signal),
-    cloud.listDropletNames(signal).catch(ignoring('tokenForbidden')), // The preflight warns about missing permissions.
+    cloud.listMachineNames(signal).catch(ignoring('tokenForbidden')), // The preflight warns about missing permissions.
     cloud.listRegions(signal),
     cloud.listSizes(signal),
     findOffered({ cloud }, images.slice(0, -1), signal),
   ]);
   return {
     account,
-    dropletNames,
+    machineNames,
     regions: regions.filter((region) => region.isAvailable && hasUserData(region)),
     sizes: sizes.filter(({ isAvailable }) => isAvailable).sort((a, b) => a.priceMonthly - b.priceMonthly),
     image: better[0] ?? image,

@@ -2,9 +2,9 @@ import { leaveReservedIpStep } from '../reservedIp/reservedIpSteps';
 import { followNodesStep, leaveDnsStep } from '../provision/dnsRecords/dnsSteps';
 import { ClusterError } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
-import { findDroplets, findNamesakes, mayStillAppear } from '../provision/droplets';
+import { findMachines, findNamesakes, mayStillAppear } from '../provision/machines';
 import { forgetFailedResume } from '../jobs/finishedSetup';
-import { refuseOpenDroplet } from '../provision/firewall';
+import { refuseOpenMachine } from '../provision/firewall';
 import { nodeNamed } from '../ssh/nodes';
 import { checkAccount, evaluateLimit } from '../preflight/accountRules';
 import { checkRegion, checkSize } from '../preflight/placeRules';
@@ -13,7 +13,7 @@ import type { Journal, JournalNode, LeavingNode } from '../model/journal';
 import { inScope, unverified, type Run, type Step } from '../ports/step';
 import { describeUnfinished } from '../model/describeChange';
 import { activeStep } from '../provision/activeStep';
-import { dropletsStep } from '../provision/dropletsStep';
+import { machinesStep } from '../provision/machinesStep';
 import { firewallStep } from '../provision/firewallStep';
 import { hostKeyStep } from '../provision/hostKeyStep';
 import { sshKeyStep } from '../provision/sshKeyStep';
@@ -21,7 +21,7 @@ import { tagStep } from '../provision/tagStep';
 import type { WantedChange } from '../ports/maintenance';
 import type { Platform } from '../ports/platform';
 import { ensureVotes } from './forecastVotes';
-import { deleteDropletStep } from './oldMachine';
+import { deleteMachineStep } from './oldMachine';
 import { offers } from '../ports/cloud';
 import { nodeImageStep } from '../provision/nodeImageStep';
 import {
@@ -46,10 +46,10 @@ export function changePlan(
   const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
   const makeMachine = isOnServers(spec)
     ? arriveSteps(node)
-    : [dropletsStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
+    : [machinesStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
   const endMachine = isOnServers(spec)
     ? [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])]
-    : [deleteDropletStep(node, spec)];
+    : [deleteMachineStep(node, spec)];
   return [
     // It may fail, so it comes before anything is deleted.
     ...(verb === 'remove' ? [] : [nodeImageStep]),
@@ -81,8 +81,8 @@ const beginStep = (wanted: WantedChange, platform: Platform, { server }: ServerC
     const arriving = needsServer ? await admitServer(run, wanted.node, server ?? earlier) : undefined;
     if (wanted.verb !== 'remove' && !needsServer) {
       await platform.setup.userData(run);
-      await ensureDropletsAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
-      await refuseOpenDroplet(run);
+      await ensureMachinesAvailable(run, node, leaving?.namesakeIds?.length ?? 0);
+      await refuseOpenMachine(run);
     }
     const { memberId, maxRouters } = (await platform.members.check?.(run, wanted, node)) ?? {};
     await run.journal.change((journal) => {
@@ -98,13 +98,13 @@ const beginStep = (wanted: WantedChange, platform: Platform, { server }: ServerC
     });
   },
 
-  verify: unverified, // An Add Node counts as under way only when it has requested its droplet.
+  verify: unverified, // An Add Node counts as under way only when it has requested its machine.
 });
 
-/** An Add Node without a droplet is undone: the account may never allow one, and other changes must not wait for it. */
+/** An Add Node without a machine is undone: the account may never allow one, and other changes must not wait for it. */
 async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise<void> {
   const earlier = run.journal.data.nodeChange;
-  await adoptNewDroplet(run, earlier?.node ?? node);
+  await adoptNewMachine(run, earlier?.node ?? node);
   if (earlier === undefined || (earlier.node === node && verb !== 'add')) {
     return;
   }
@@ -114,7 +114,7 @@ async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise
   await run.journal.change(undoEmptyAdd);
 }
 
-/** Removes an Add Node that has created no droplet. */
+/** Removes an Add Node that has created no machine. */
 export function undoEmptyAdd(journal: Journal): void {
   const { nodeChange, nodes } = journal;
   if (nodeChange?.verb === 'add' && nodes.find(({ name }) => name === nodeChange.node)?.dropletId === undefined) {
@@ -124,18 +124,18 @@ export function undoEmptyAdd(journal: Journal): void {
   }
 }
 
-/** An interrupted change may have created a droplet whose id was not saved. It must not stay behind. */
-async function adoptNewDroplet(run: Run, name: string): Promise<void> {
+/** An interrupted change may have created a machine whose id was not saved. It must not stay behind. */
+async function adoptNewMachine(run: Run, name: string): Promise<void> {
   if (run.journal.data.dropletsRequestedAt === undefined) {
     return;
   }
-  while ((await findDroplets(run)).get(name) === undefined && mayStillAppear(run)) {
+  while ((await findMachines(run)).get(name) === undefined && mayStillAppear(run)) {
     run.report(`Checking whether an earlier request created a ${machineWord(run.journal.data.spec)}`);
     await run.provider.clock.sleep(POLL_MS, run.signal);
   }
 }
 
-/** A new droplet that was deleted again is replaced like any other. An Add Node that has not requested one begins again. */
+/** A new machine that was deleted again is replaced like any other. An Add Node that has not requested one begins again. */
 async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boolean> {
   const { nodeChange, dropletsRequestedAt } = run.journal.data;
   if (nodeChange?.verb !== verb || nodeChange.node !== node) {
@@ -149,17 +149,17 @@ async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boole
   return !isNew || (await exists(run, dropletId));
 }
 
-/** Whether an interrupted Add Node has lost its droplet. That may have a vote already, which only a replace takes away. */
-export async function hasLostNewDroplet(run: Run): Promise<boolean> {
+/** Whether an interrupted Add Node has lost its machine. That may have a vote already, which only a replace takes away. */
+export async function hasLostNewMachine(run: Run): Promise<boolean> {
   const { nodeChange } = run.journal.data;
-  const dropletId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).dropletId : undefined;
-  if (dropletId === undefined || (await exists(run, dropletId))) return false;
-  await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  const machineId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).dropletId : undefined;
+  if (machineId === undefined || (await exists(run, machineId))) return false;
+  await ensureSameAccount(run); // With another team's token every machine looks deleted.
   return true;
 }
 
-const exists = async (run: Run, dropletId: number): Promise<boolean> =>
-  mayStillAppear(run) || (await run.provider.cloud.getDroplet(dropletId, run.signal)) !== undefined;
+const exists = async (run: Run, machineId: number): Promise<boolean> =>
+  mayStillAppear(run) || (await run.provider.cloud.getMachine(machineId, run.signal)) !== undefined;
 
 async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
   const { dropletId, publicAddress, privateAddress } = node;
@@ -167,24 +167,24 @@ async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode
   return { dropletId, publicAddress, privateAddress, ...(namesakeIds.length === 0 ? {} : { namesakeIds }) };
 }
 
-/** Checked before the old droplet of `node` is deleted: a new one must be possible. */
-async function ensureDropletsAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
+/** Checked before the old machine of `node` is deleted: a new one must be possible. */
+async function ensureMachinesAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
   const { cloud } = run.provider;
   const { spec } = run.journal.data;
   if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) return;
   const [account, count, old, sizes, regions, image] = await Promise.all([
     cloud.getAccount(run.signal),
-    cloud.countDroplets(run.signal),
-    dropletId === undefined ? undefined : cloud.getDroplet(dropletId, run.signal),
+    cloud.countMachines(run.signal),
+    dropletId === undefined ? undefined : cloud.getMachine(dropletId, run.signal),
     cloud.listSizes(run.signal),
     cloud.listRegions(run.signal),
     cloud.getImage(spec.image, run.signal),
   ]);
   const size = sizes.find(({ slug }) => slug === spec.sizeSlug);
-  const dropletCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
+  const machineCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
   const problems = [
     ...checkAccount(account),
-    ...evaluateLimit({ account: { value: account }, dropletCount }, { instances: 1 }).obstacles,
+    ...evaluateLimit({ account: { value: account }, machineCount }, { instances: 1 }).obstacles,
     ...checkSize(sizes, spec, run.platform.planning),
     ...checkRegion(regions, spec, size),
   ]

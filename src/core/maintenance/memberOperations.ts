@@ -2,7 +2,7 @@ import { rememberOtherIps } from '../reservedIp/deleteReservedIp';
 import { findUnassigned } from '../reservedIp/leftReservedIps';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { dnsChoiceOf } from '../dns/dnsChoice';
-import { findNamesakes } from '../provision/droplets';
+import { findNamesakes } from '../provision/machines';
 import { explained } from '../provision/explain';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { isOnComputer, machineWord, MAX_NODES, MIN_NODES } from '../model/cluster';
@@ -19,7 +19,7 @@ import { readDomain } from '../ssh/readDomain';
 import type { WantedChange } from '../ports/maintenance';
 import type { Platform } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { changePlan, hasLostNewDroplet, undoEmptyAdd } from './changeSteps';
+import { changePlan, hasLostNewMachine, undoEmptyAdd } from './changeSteps';
 import { forecastVotes } from './forecastVotes';
 import type { ServerLogin } from '../model/serverLogin';
 import { renderNewServerPlan } from '../preflight/serversPlan';
@@ -35,10 +35,10 @@ export interface NodeChangeForecast {
   readonly refusal?: string;
   /** "4 … members need 3 for a majority, so 1 may fail." */
   readonly sentence: string;
-  /** The price of one droplet; absent if its size is no longer sold. */
+  /** The price of one machine; absent if its size is no longer sold. */
   readonly price?: Price;
   readonly routersLost: number;
-  /** Droplets that were made by hand with the node's name and the cluster's tag. The change deletes them. */
+  /** Machines that were made by hand with the node's name and the cluster's tag. The change deletes them. */
   readonly namesakeIds?: readonly number[];
 }
 
@@ -54,7 +54,7 @@ export interface NodeChangeResult {
 /** Changes the nodes of a running cluster. An interrupted change is continued by the same call or by `Operator.resume`. */
 export interface MemberOperations {
   forecast(clusterId: string, verb: NodeVerb, nodeName?: string, signal?: AbortSignal): Promise<NodeChangeForecast>;
-  /** Replaces a deleted, rebuilt or unreachable node by a new droplet with the same name. The rest of the old one is deleted. */
+  /** Replaces a deleted, rebuilt or unreachable node by a new machine with the same name. The rest of the old one is deleted. */
   replace(
     clusterId: string,
     nodeName: string,
@@ -87,7 +87,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const notes: string[] = [];
     let wanted: WantedChange | undefined;
     let oldAddress: string | undefined;
-    const isLost = await hasLostNewDroplet(await jobs.open(clusterId, context.signal));
+    const isLost = await hasLostNewMachine(await jobs.open(clusterId, context.signal));
     await jobs.run({
       clusterId,
       activity: 'working',
@@ -107,7 +107,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       },
       correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
       async onFailure({ journal }, error) {
-        // The account does not allow the droplet, so Resume Setup could not finish the change.
+        // The account does not allow the machine, so Resume Setup could not finish the change.
         const isRefused = ClusterError.is(error, 'cloudRefused') && journal.data.dropletsRequestedAt === undefined;
         if (isRefused) await journal.change(undoEmptyAdd);
       },
@@ -176,7 +176,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
   };
 }
 
-/** An Add Node that has created no droplet does not count, unless the change is for its node. */
+/** An Add Node that has created no machine does not count, unless the change is for its node. */
 function withoutEmptyAdd(journal: Readonly<Journal>, nodeName?: string): Journal {
   const copy = structuredClone(journal);
   if (journal.nodeChange?.node !== nodeName) undoEmptyAdd(copy);

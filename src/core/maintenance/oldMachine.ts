@@ -9,17 +9,17 @@ const DELETE_MS = 5 * 60_000;
 
 export const leavingOf = (run: Run): LeavingNode | undefined => run.journal.data.nodeChange?.leaving;
 
-/** True if the new droplet exists: the old one has been removed then. */
+/** True if the new machine exists: the old one has been removed then. */
 export const hasLeft = (run: Run, name: string): boolean =>
   leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
 
-export const deleteDropletStep = (name: string, spec: ClusterSpec): Step => ({
-  id: `${name}.deleteDroplet`,
+export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
+  id: `${name}.deleteMachine`,
   title: `Delete the old ${machineWord(spec)} of ${name}`,
   observe: async (run) => (await findLeft(run)).length === 0,
   async apply(run) {
     let left = await findLeft(run);
-    for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteDroplet(id, signal));
+    for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteMachine(id, signal));
     await waitFor(run, async () => (left = await findLeft(run)).length === 0, {
       timeoutMs: DELETE_MS,
       message: () =>
@@ -29,13 +29,13 @@ export const deleteDropletStep = (name: string, spec: ClusterSpec): Step => ({
   },
 });
 
-/** The ids of the node's old droplets that still exist. */
+/** The ids of the node's old machines that still exist. */
 async function findLeft(run: Run): Promise<number[]> {
   const { dropletId, namesakeIds = [] } = leavingOf(run) ?? {};
   const ids = [dropletId, ...namesakeIds].filter((id) => id !== undefined);
-  const droplets = await Promise.all(ids.map((id) => run.provider.cloud.getDroplet(id, run.signal)));
-  const left = ids.filter((_, i) => droplets[i] !== undefined);
-  // With another team's token every droplet looks deleted.
+  const machines = await Promise.all(ids.map((id) => run.provider.cloud.getMachine(id, run.signal)));
+  const left = ids.filter((_, i) => machines[i] !== undefined);
+  // With another team's token every machine looks deleted.
   if (left.length === 0) await ensureSameAccount(run);
   return left;
 }

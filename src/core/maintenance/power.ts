@@ -5,7 +5,7 @@ import { nodeNamed } from '../ssh/nodes';
 import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { powerPlan } from '../provision/powerSteps';
 import type { Jobs } from '../jobs/jobs';
-import type { DropletAction } from '../model/cloud';
+import type { MachineAction } from '../model/cloud';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
 import type { Run } from '../ports/step';
 import { canPowerOn } from '../model/cluster';
@@ -88,7 +88,7 @@ async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readon
 /** Nodes that another window is powering off or has just powered off: they may have answered before. */
 async function findLeaving(run: Run): Promise<string[]> {
   const now = run.provider.clock.now();
-  const isLeaving = ({ type, status, completedAt = 0 }: DropletAction): boolean =>
+  const isLeaving = ({ type, status, completedAt = 0 }: MachineAction): boolean =>
     status === 'in-progress' ? LEAVING.includes(type) : type === 'power_off' && now - completedAt < JUST_NOW_MS;
   const actions = ((await run.provider.cloud.listActions?.(run.signal)) ?? []).sort((a, b) => b.id - a.id);
   return run.journal.data.nodes

@@ -18,7 +18,7 @@ export interface QuorumLoss {
   readonly survivors: readonly Survivor[];
   /** Nodes that answer but have no data. */
   readonly empty: readonly string[];
-  /** Nodes that do not answer but may still have data: the droplet is off, or only its member is down. */
+  /** Nodes that do not answer but may still have data: the machine is off, or only its member is down. */
   readonly mayReturn: readonly string[];
   /** Deleted or rebuilt. */
   readonly gone: readonly string[];
@@ -52,7 +52,7 @@ export async function findQuorumLoss(run: Run, recovery: Recovery): Promise<Quor
   const findings = await Promise.all(
     outcomes.map(async (outcome) => ({
       node: outcome.name,
-      ...('value' in outcome ? outcome.value : { is: await findDroplet(run, outcome.name, outcome.error) }),
+      ...('value' in outcome ? outcome.value : { is: await findMachine(run, outcome.name, outcome.error) }),
     })),
   );
   const survivors = findings
@@ -76,8 +76,8 @@ export async function findQuorumLoss(run: Run, recovery: Recovery): Promise<Quor
   };
 }
 
-/** A rebuilt droplet has another host key and has lost its data. */
-export async function findDroplet(run: Run, name: string, error: unknown): Promise<'mayReturn' | 'gone'> {
+/** A rebuilt machine has another host key and has lost its data. */
+export async function findMachine(run: Run, name: string, error: unknown): Promise<'mayReturn' | 'gone'> {
   if (ClusterError.is(error, 'hostKeyChanged')) {
     return 'gone';
   }
@@ -85,13 +85,13 @@ export async function findDroplet(run: Run, name: string, error: unknown): Promi
     throw error;
   }
   const id = run.journal.data.nodes.find((node) => node.name === name)?.dropletId;
-  return id !== undefined && (await run.provider.cloud.getDroplet(id, run.signal)) !== undefined ? 'mayReturn' : 'gone';
+  return id !== undefined && (await run.provider.cloud.getMachine(id, run.signal)) !== undefined ? 'mayReturn' : 'gone';
 }
 
-/** The nodes in scope whose droplet was deleted or rebuilt. */
+/** The nodes in scope whose machine was deleted or rebuilt. */
 export async function findGone(run: Run): Promise<string[]> {
   const silent = (await onEachNode(run, () => Promise.resolve())).filter((outcome) => 'error' in outcome);
-  if (silent.length > 0) await ensureSameAccount(run); // With another team's token every droplet looks deleted.
-  const states = await Promise.all(silent.map(({ name, error }) => findDroplet(run, name, error)));
+  if (silent.length > 0) await ensureSameAccount(run); // With another team's token every machine looks deleted.
+  const states = await Promise.all(silent.map(({ name, error }) => findMachine(run, name, error)));
   return silent.filter((_, i) => states[i] === 'gone').map(({ name }) => name);
 }

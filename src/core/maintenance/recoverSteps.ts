@@ -44,7 +44,7 @@ const beginStep = (platform: Platform, force: boolean): Step => ({
     return !(await isNewestGone(run)) || (await readMemberStatus(run)).inQuorum.length > 0;
   },
   async apply(run) {
-    await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+    await ensureSameAccount(run); // With another team's token every machine looks deleted.
     const loss = await findQuorumLoss(run, platform.recovery);
     refuseRecovery(platform, loss, force);
     const [newest, ...others] = loss.survivors.map(({ node }) => node);

@@ -4,7 +4,7 @@
  */
 
 export interface Account {
-  /** The user's id. Droplets belong to the team. */
+  /** The user's id. Machines belong to the team. */
   readonly uuid: string;
   /** The team of the token; absent if the API does not return it. */
   readonly team?: { readonly uuid: string; readonly name: string };
@@ -13,7 +13,7 @@ export interface Account {
   readonly statusMessage: string;
   readonly isEmailVerified: boolean;
   /** Absent if the token's scopes hide it. */
-  readonly dropletLimit?: number;
+  readonly machineLimit?: number;
 }
 
 export interface SshKey {
@@ -56,12 +56,12 @@ export interface Image {
 /** A slug (`debian-13-x64`) or the numeric id of a custom image. */
 export type ImageRef = string | number;
 
-export type DropletStatus = 'new' | 'active' | 'off' | 'archive';
+export type MachineStatus = 'new' | 'active' | 'off' | 'archive';
 
-export interface Droplet {
+export interface Machine {
   readonly id: number;
   readonly name: string;
-  readonly status: DropletStatus;
+  readonly status: MachineStatus;
   readonly isLocked: boolean;
   readonly createdAt: string;
   readonly regionSlug: string;
@@ -77,7 +77,7 @@ export interface Droplet {
   readonly tags: readonly string[];
 }
 
-export interface DropletRequest {
+export interface MachineRequest {
   /** At most ten names a call; DigitalOcean refuses more. */
   readonly names: readonly string[];
   readonly regionSlug: string;
@@ -91,9 +91,9 @@ export interface DropletRequest {
   readonly vpcUuid?: string;
 }
 
-export type DropletActionType = 'power_off' | 'power_on' | 'reboot' | 'power_cycle' | 'shutdown';
+export type MachineActionType = 'power_off' | 'power_on' | 'reboot' | 'power_cycle' | 'shutdown';
 
-export interface DropletAction {
+export interface MachineAction {
   readonly id: number;
   readonly type: string;
   readonly status: 'in-progress' | 'completed' | 'errored';
@@ -103,7 +103,7 @@ export interface DropletAction {
   readonly dropletId?: number;
 }
 
-/** An address that can move between the droplets of a region. It has neither name nor tag. */
+/** An address that can move between the machines of a region. It has neither name nor tag. */
 export interface ReservedIp {
   readonly address: string;
   readonly regionSlug: string;
@@ -121,7 +121,7 @@ export interface FirewallRule {
   readonly ports: string;
   readonly addresses?: readonly string[];
   readonly tags?: readonly string[];
-  readonly dropletIds?: readonly number[];
+  readonly machineIds?: readonly number[];
 }
 
 export interface FirewallSpec {
@@ -134,6 +134,6 @@ export interface FirewallSpec {
 export interface Firewall extends FirewallSpec {
   readonly id: string;
   readonly status: 'waiting' | 'succeeded' | 'failed';
-  /** Droplets that the firewall covers by id instead of by tag. */
-  readonly dropletIds: readonly number[];
+  /** Machines that the firewall covers by id instead of by tag. */
+  readonly machineIds: readonly number[];
 }

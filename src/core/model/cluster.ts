@@ -2,7 +2,7 @@ import type { ImageRef } from './cloud';
 import type { ServerLogin } from './serverLogin';
 
 /**
- * Where droplets are created. `practice` uses the catalogue in the settings (2016 by default); `practice-today` always uses
+ * Where machines are created. `practice` uses the catalogue in the settings (2016 by default); `practice-today` always uses
  * today's, in a separate process, so that both can be used at once. `local`: containers on this computer's Docker.
  * `servers`: machines that the user has, at any vendor.
  */
@@ -53,7 +53,7 @@ export const isOnComputer = has('containers');
 /** The machines are the user's own: they are set up and left again, never created or deleted. */
 export const isOnServers = has('servers');
 
-/** The nodes are droplets, real or simulated: they have a region and a size. */
+/** The nodes are machines, real or simulated: they have a region and a size. */
 export const hasDroplets = (spec: { readonly provider: ProviderName }): boolean =>
   hasControlPanel(spec) || isSimulated(spec);
 
@@ -77,7 +77,7 @@ export interface ClusterSpec {
   readonly provider: ProviderName;
   /** Absent: Deis V1. */
   readonly platform?: PlatformName;
-  /** Droplets are named `<prefix>-1` … `<prefix>-N`. */
+  /** Machines are named `<prefix>-1` … `<prefix>-N`. */
   readonly prefix: string;
   readonly regionSlug: string;
   readonly sizeSlug: string;
@@ -106,7 +106,7 @@ export interface ClusterSpec {
 export const hasWholeSwap = ({ swapSizeMb }: { readonly swapSizeMb: number }, totalMb: number): boolean =>
   totalMb >= swapSizeMb - 1;
 
-/** A droplet of the cluster and its addresses. */
+/** A machine of the cluster and its addresses. */
 export interface ClusterNode {
   readonly name: string;
   readonly dropletId: number;

@@ -1,5 +1,5 @@
 /**
- * DigitalOcean bills by the second, at least a cent and at most 672 hours (28 days) a calendar month. Powered-off droplets
+ * DigitalOcean bills by the second, at least a cent and at most 672 hours (28 days) a calendar month. Powered-off machines
  * are still billed.
  */
 
@@ -14,7 +14,7 @@ export interface Price {
   readonly monthly: number;
 }
 
-/** The price of `count` droplets. Without a monthly price, 672 hours are the maximum. */
+/** The price of `count` machines. Without a monthly price, 672 hours are the maximum. */
 export function priceOf(size: { priceHourly: number; priceMonthly: number }, count: number): Price {
   const monthly = size.priceMonthly > 0 ? size.priceMonthly : size.priceHourly * HOURS_PER_MONTH;
   return { hourly: size.priceHourly * count, monthly: monthly * count };
@@ -25,7 +25,7 @@ export const addPrices = (prices: readonly Price[]): Price => ({
   monthly: prices.reduce((sum, price) => sum + price.monthly, 0),
 });
 
-/** The real cost of these clusters: simulated droplets are free. */
+/** The real cost of these clusters: simulated machines are free. */
 export const billedPrice = (clusters: readonly { provider: ProviderName; cost: Price }[]): Price =>
   addPrices(clusters.filter(isBilled).map(({ cost }) => cost));
 
@@ -34,7 +34,7 @@ function startOfNextMonth(at: number): number {
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 1);
 }
 
-/** A price that a droplet had until it was resized. */
+/** A price that a machine had until it was resized. */
 export interface PastPrice extends Price {
   readonly until: number;
   /** The price or its end is not known. */
@@ -46,14 +46,14 @@ export interface PriceHistory {
   readonly pastPrices?: readonly PastPrice[];
 }
 
-/** The time between two listings of a droplet. */
+/** The time between two listings of a machine. */
 interface Pause {
   readonly from: number;
   readonly to: number;
   /** Undefined: not known. */
   readonly before: Price | undefined;
   readonly after: Price;
-  /** When the droplet was resized. */
+  /** When the machine was resized. */
   readonly resizes: readonly number[];
 }
 
@@ -84,7 +84,7 @@ function costBetween(price: Price, from: number, to: number): number {
   return total;
 }
 
-/** The cost of one droplet between two times (milliseconds since the epoch). Each past price counts for its own time. */
+/** The cost of one machine between two times (milliseconds since the epoch). Each past price counts for its own time. */
 export function accruedCost(price: Price, from: number, to: number, pastPrices: readonly PastPrice[] = []): number {
   let total = 0;
   let at = from;
@@ -103,7 +103,7 @@ export function formatMoney(amount: number): string {
 }
 
 /**
- * `$0.037 an hour ($25 a month)`. The hourly price has three decimals, or five droplets at $0.00744 would look like four
+ * `$0.037 an hour ($25 a month)`. The hourly price has three decimals, or five machines at $0.00744 would look like four
  * cents.
  */
 export const formatPrice = (price: Price): string =>

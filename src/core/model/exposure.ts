@@ -1,4 +1,4 @@
-import type { Droplet, Firewall, FirewallRule } from './cloud';
+import type { Machine, Firewall, FirewallRule } from './cloud';
 import { joinNames } from './format';
 import { SSH_PORT } from './network';
 
@@ -21,11 +21,11 @@ export interface PlatformPorts {
 /** A rule for a larger range than a /8 counts as open to the Internet. */
 const MIN_PRIVATE_PREFIX = 8;
 
-export type Guarded = Pick<Droplet, 'id' | 'name' | 'tags'>;
+export type Guarded = Pick<Machine, 'id' | 'name' | 'tags'>;
 
 /** What the firewall rules of the account expose to the Internet. */
 export interface Exposure {
-  /** Names of droplets without a firewall: all their ports are open. */
+  /** Names of machines without a firewall: all their ports are open. */
   readonly bare: readonly string[];
   /** Private services that are open to the Internet, by firewall. */
   readonly opened: readonly { readonly firewall: string; readonly services: readonly Service[] }[];
@@ -35,8 +35,8 @@ export interface Exposure {
   readonly publicPorts?: readonly number[];
 }
 
-export const coversDroplet = (firewall: Firewall, { id, tags }: Guarded): boolean =>
-  firewall.dropletIds.includes(id) || firewall.tags.some((tag) => tags.includes(tag));
+export const coversMachine = (firewall: Firewall, { id, tags }: Guarded): boolean =>
+  firewall.machineIds.includes(id) || firewall.tags.some((tag) => tags.includes(tag));
 
 /** `"22"`, `"8000-9000"`, `"0"` for all. */
 export function hasPort({ ports }: FirewallRule, port: number): boolean {
@@ -44,7 +44,7 @@ export function hasPort({ ports }: FirewallRule, port: number): boolean {
   return ports === '0' || (port >= low && port <= high);
 }
 
-/** Whether the range is so large that it means the Internet. IPv4 only: the droplets have no public IPv6 address. */
+/** Whether the range is so large that it means the Internet. IPv4 only: the machines have no public IPv6 address. */
 export function isInternet(range: string): boolean {
   const [address = '', prefix = '32'] = range.split('/');
   return address.includes('.') && Number(prefix) < MIN_PRIVATE_PREFIX;
@@ -53,14 +53,14 @@ export function isInternet(range: string): boolean {
 const isOpenToInternet = (rule: FirewallRule, port: number): boolean =>
   rule.protocol === 'tcp' && hasPort(rule, port) && rule.addresses?.some(isInternet) === true;
 
-/** If several firewalls cover a droplet, each adds what it allows. Without a firewall, all ports are open. */
+/** If several firewalls cover a machine, each adds what it allows. Without a firewall, all ports are open. */
 export function findExposure(
-  droplets: readonly Guarded[],
+  machines: readonly Guarded[],
   firewalls: readonly Firewall[],
   platform: PlatformPorts,
 ): Exposure {
-  const bare = droplets.filter((droplet) => !firewalls.some((firewall) => coversDroplet(firewall, droplet)));
-  const covering = firewalls.filter((firewall) => droplets.some((droplet) => coversDroplet(firewall, droplet)));
+  const bare = machines.filter((machine) => !firewalls.some((firewall) => coversMachine(firewall, machine)));
+  const covering = firewalls.filter((firewall) => machines.some((machine) => coversMachine(firewall, machine)));
   const opened = covering.flatMap(({ name, inbound }) => {
     const services = platform.private.flatMap((service) => {
       const ports = service.ports.filter((port) => inbound.some((rule) => isOpenToInternet(rule, port)));

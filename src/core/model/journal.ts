@@ -49,9 +49,9 @@ const leaving = v.object({
   dropletId: v.optional(v.number()),
   publicAddress: v.optional(v.string()),
   privateAddress: v.optional(v.string()),
-  /** The id in etcd. A new droplet may get the address of the old one, so the address does not identify the member. */
+  /** The id in etcd. A new machine may get the address of the old one, so the address does not identify the member. */
   memberId: v.optional(v.string()),
-  /** Other droplets with the node's name and the cluster's tag. They are deleted with it. */
+  /** Other machines with the node's name and the cluster's tag. They are deleted with it. */
   namesakeIds: v.optional(v.array(v.number())),
   /** A server of the user has been released: what the user must know of it. */
   left: v.optional(v.array(v.string())),
@@ -94,11 +94,11 @@ export const journalSchema = v.object({
   /** The user whose token created the cluster. */
   accountUuid: v.string(),
   /**
-   * The team that owns the droplets. Absent in journals of earlier versions until a token has shown a resource of the
+   * The team that owns the machines. Absent in journals of earlier versions until a token has shown a resource of the
    * cluster.
    */
   teamUuid: v.optional(v.string()),
-  /** SHA-256 of fleet's archive, computed before the first droplet is created, since none is published. */
+  /** SHA-256 of fleet's archive, computed before the first machine is created, since none is published. */
   fleetSha256: v.optional(v.string()),
   /** By component, images at another registry, for those that are not on Docker Hub. */
   images: v.optional(v.record(v.string(), v.string())),
@@ -118,7 +118,7 @@ export const journalSchema = v.object({
   ),
   /** Reserved IPs that may be the user's, and that are billed once the cluster is gone. They are named, never deleted. */
   otherReservedIps: v.optional(v.array(v.string())),
-  /** A create call for this droplet has no reply yet. `others`: the account's reserved IPs before the call. */
+  /** A create call for this machine has no reply yet. `others`: the account's reserved IPs before the call. */
   reservedIpRequest: v.optional(v.object({ dropletId: v.number(), at: v.number(), others: v.array(v.string()) })),
   /** What went wrong with the reserved IP without failing the setup. Configure Platform clears it. */
   reservedIpProblem: v.optional(v.string()),
@@ -133,12 +133,12 @@ export const journalSchema = v.object({
    * setup will not do so again.
    */
   admin: v.optional(v.picklist(['registering', 'settled'])),
-  /** When droplets were requested. Present until the reply arrives and the droplets are visible. */
+  /** When machines were requested. Present until the reply arrives and the machines are visible. */
   dropletsRequestedAt: v.optional(v.number()),
   /** The platform's domain if the owner has set it with deisctl: its DNS records are the owner's, too. */
   ownersDomain: v.optional(v.string()),
   nodes: v.array(node),
-  /** etcd has formed its cluster: new droplets don't become members by themselves. */
+  /** etcd has formed its cluster: new machines don't become members by themselves. */
   isFormed: v.optional(v.boolean()),
   /** The latest transient unit that was started on a node. It may still run when the window is closed. */
   job: v.optional(v.object({ unit: v.string(), node: v.string() })),
@@ -200,7 +200,7 @@ export function newJournal(
   };
 }
 
-/** The nodes that have a droplet. */
+/** The nodes that have a machine. */
 export function clusterNodes(journal: Journal): ClusterNode[] {
   return journal.nodes.flatMap(({ name, dropletId, publicAddress, privateAddress }) =>
     dropletId === undefined

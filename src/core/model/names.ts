@@ -7,7 +7,7 @@ const TAG_PREFIX = clusterTag('');
 export const clusterIdOfTag = (tag: string): string | undefined =>
   tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : undefined;
 
-/** The name of a droplet, and of the node that runs on it. */
+/** The name of a machine, and of the node that runs on it. */
 export const nodeName = (prefix: string, number: number): string => `${prefix}-${number}`;
 
 /** The names of the nodes of a new cluster. Later the journal's list of nodes is authoritative. */
@@ -48,9 +48,9 @@ export const wildcardDomain = (publicAddress: string): string => `${publicAddres
 /** Of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
 export const LOCAL_DOMAIN = 'localhost';
 
-/** The first of `deis`, `deis2`, `deis3` … that is not the prefix of an existing droplet. */
-export function freePrefix(wanted: string, dropletNames: readonly string[]): string {
-  const taken = new Set(dropletNames.map(prefixOf));
+/** The first of `deis`, `deis2`, `deis3` … that is not the prefix of an existing machine. */
+export function freePrefix(wanted: string, machineNames: readonly string[]): string {
+  const taken = new Set(machineNames.map(prefixOf));
   const [, stem = '', digits = ''] = /^(.*?)(\d{0,4})$/.exec(wanted) ?? [];
   for (let n = Number(digits) || 1, prefix = wanted; ; prefix = `${stem}${++n}`) {
     if (!taken.has(prefix)) return prefix;

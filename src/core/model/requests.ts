@@ -8,7 +8,7 @@ export interface OperationContext {
   readonly signal: AbortSignal;
   /** `message` is one short sentence. `fraction` is the part that is done, 0 to 1, if known. */
   report(message: string, fraction?: number): void;
-  /** A create calls it with the id of the new cluster, before there are droplets. */
+  /** A create calls it with the id of the new cluster, before there are machines. */
   readonly onCreated?: (clusterId: string) => void;
   /** A destroy or a resumed node change calls it for each thing that is left, on a server of the user or in the account, with what to do. */
   readonly onLeft?: (note: string) => void;
@@ -19,8 +19,8 @@ export interface OperationContext {
 /** What the provider offers for a new cluster, without what the platform can't use. */
 export interface Choices {
   readonly account?: Account;
-  /** Names of all droplets in the account; empty if the token may not list them. */
-  readonly dropletNames: readonly string[];
+  /** Names of all machines in the account; empty if the token may not list them. */
+  readonly machineNames: readonly string[];
   /** Available regions that support user data (`metadata`). */
   readonly regions: readonly Region[];
   /** Available sizes, cheapest first. */
@@ -40,10 +40,10 @@ export interface Suggestion {
   readonly baseTitle: string;
 }
 
-/** Droplets of one cluster that are billed, as the account lists them. */
+/** Machines of one cluster that are billed, as the account lists them. */
 export interface Billed {
   readonly clusterId: string;
-  readonly droplets: number;
+  readonly machines: number;
   readonly hourly: number;
   readonly monthly: number;
 }
@@ -74,7 +74,7 @@ export interface PlanPreview {
   readonly isPlatformRuledOut: boolean;
 }
 
-/** A simulated failure and its provider: two practice clouds may use the same droplet ids. */
+/** A simulated failure and its provider: two practice clouds may use the same machine ids. */
 export interface SimulatedFailure extends ActiveFault {
   readonly provider: ProviderName;
 }

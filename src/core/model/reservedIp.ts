@@ -3,7 +3,7 @@ import type { Journal } from './journal';
 import { joinNames } from './format';
 import type { ReservedIpSnapshot } from './snapshot';
 
-/** While it has no droplet. The API does not tell this price. */
+/** While it has no machine. The API does not tell this price. */
 export const UNASSIGNED_PRICE: Price = { monthly: 5, hourly: 5 / HOURS_PER_MONTH };
 export const UNASSIGNED_COST = `about $${UNASSIGNED_PRICE.monthly} a month`;
 
@@ -21,7 +21,7 @@ export const mayHaveReservedIp = (journal: Pick<Journal, 'reservedIp' | 'reserve
 export const WITHOUT_RESERVED_IP =
   'Without a reserved IP, an sslip.io name points to one node, and apps are unreachable while that node is down.';
 
-/** Reserved IPs without a droplet that are not known to be the cluster's. */
+/** Reserved IPs without a machine that are not known to be the cluster's. */
 export function describeOtherIps(addresses: readonly string[]): string {
   const [ips, were, it] = addresses.length === 1 ? ['IP', 'was', 'it'] : ['IPs', 'were', 'them'];
   return (

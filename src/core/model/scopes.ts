@@ -41,7 +41,7 @@ const RESERVED_IP_SCOPES: typeof SCOPES = [
 export const RESERVED_IP_TOKEN_CHOICES =
   'no expiry and the custom scopes reserved_ip (read, update), plus the read scopes that DigitalOcean requires for them';
 
-/** No call of its own needs it, but without it the API does not say in which private network a droplet is. */
+/** No call of its own needs it, but without it the API does not say in which private network a machine is. */
 const NETWORK_SCOPE = 'vpc:read';
 
 /** The scopes that every cluster needs. */
@@ -65,7 +65,7 @@ export function scopeOf(method: string, path: string): string | undefined {
   return scopes.length === 0 ? undefined : scopes.join(' and ');
 }
 
-/** Groups the scopes like the control panel: `droplet, firewall (read, create, update, delete)`. */
+/** Groups the scopes like the control panel: `machine, firewall (read, create, update, delete)`. */
 export function describeScopes(scopes = NEEDED_SCOPES): string {
   const rights = new Map<string, string[]>();
   for (const scope of scopes) {

@@ -62,7 +62,7 @@ export interface NodeSnapshot {
   readonly etcd: Vote;
   /** The node answers, but its member can't reach enough others, so nothing can be changed through it. */
   readonly lacksQuorum?: boolean;
-  /** The droplet has the name of a member, but is another machine. Replace Node makes it a member. */
+  /** The machine has the name of a member, but is another machine. Replace Node makes it a member. */
   readonly isNoMember?: boolean;
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
@@ -109,14 +109,14 @@ export interface CostSnapshot {
   readonly sinceCreation: number;
   /** True if `sinceCreation` contains a size or a time that the account does not tell. Absent: false. */
   readonly isEstimate?: boolean;
-  /** True until the account has been read. The prices are 0 then, but the droplets may be billed. Absent: false. */
+  /** True until the account has been read. The prices are 0 then, but the machines may be billed. Absent: false. */
   readonly isUnknown?: boolean;
 }
 
 /** The one address of a cluster, which moves to a living node. */
 export interface ReservedIpSnapshot {
   readonly address: string;
-  /** `elsewhere`: at a droplet outside the cluster. `unknown`: the provider has not answered. */
+  /** `elsewhere`: at a machine outside the cluster. `unknown`: the provider has not answered. */
   readonly state: 'assigned' | 'moving' | 'unassigned' | 'elsewhere' | 'deleted' | 'unknown';
   /** The node that has it. */
   readonly node?: string;

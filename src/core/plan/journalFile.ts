@@ -109,7 +109,7 @@ function parseJournal(clusterId: string, file: string, text: string): Journal {
   return result.output;
 }
 
-/** A damaged journal is never deleted silently, because its droplets may still be billed. */
+/** A damaged journal is never deleted silently, because its machines may still be billed. */
 const damaged = (clusterId: string, file: string, detail: string, cause?: unknown): ClusterError =>
   new ClusterError(
     `The journal of cluster ${clusterId} is damaged (${detail}): ${file}. Restore the file from a backup, or run ` +

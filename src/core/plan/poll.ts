@@ -30,7 +30,7 @@ export const SILENCE_MS = 5 * 60_000;
 const FREQUENT_MS = 60_000;
 const LONG_WAIT_MS = 5_000;
 
-/** For the minutes in which droplets boot and a user watches: changes are seen within a second. */
+/** For the minutes in which machines boot and a user watches: changes are seen within a second. */
 export const WHILE_BOOTING = { firstWaitMs: 500, maxWaitMs: 1_000, frequentForMs: 4 * 60_000 };
 
 /**

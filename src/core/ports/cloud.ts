@@ -1,9 +1,9 @@
 import type {
   Account,
-  Droplet,
-  DropletAction,
-  DropletActionType,
-  DropletRequest,
+  Machine,
+  MachineAction,
+  MachineActionType,
+  MachineRequest,
   Firewall,
   FirewallRule,
   FirewallSpec,
@@ -18,29 +18,29 @@ import type { DomainRecord, StoredRecord } from '../model/dnsRecords';
 import { invalidInput } from '../model/errors';
 
 /**
- * The machines, which every provider has. The words are those of DigitalOcean's API v2: a machine is a droplet.
+ * The machines, which every provider has. The words are those of DigitalOcean's API v2: a machine is a machine.
  *
  * Every call in this file rejects with a ClusterError: tokenMissing, tokenRejected, tokenForbidden, rateLimited, cloudRefused
  * (4xx, with the API's message), cloudUnavailable, badReply, or, for a POST whose reply was lost, outcomeUnknown. Reads are
  * retried; a POST only if the rate limit refused it. `get…` resolves with undefined for 404; `delete…` treats 404 as success.
  */
 export interface Machines {
-  /** Reads all pages. Refuses an empty tag, which would mean every droplet in the account. */
-  listDropletsByTag(tag: string, signal?: AbortSignal): Promise<Droplet[]>;
-  getDroplet(id: number, signal?: AbortSignal): Promise<Droplet | undefined>;
-  createDroplets(request: DropletRequest, signal?: AbortSignal): Promise<Droplet[]>;
-  deleteDroplet(id: number, signal?: AbortSignal): Promise<void>;
+  /** Reads all pages. Refuses an empty tag, which would mean every machine in the account. */
+  listMachinesByTag(tag: string, signal?: AbortSignal): Promise<Machine[]>;
+  getMachine(id: number, signal?: AbortSignal): Promise<Machine | undefined>;
+  createMachines(request: MachineRequest, signal?: AbortSignal): Promise<Machine[]>;
+  deleteMachine(id: number, signal?: AbortSignal): Promise<void>;
   /** A provider without `actions` resolves when the action is completed. Without the fact `canPowerOn`, power is that of the node's services. */
-  actOnDroplet(id: number, type: DropletActionType, signal?: AbortSignal): Promise<DropletAction>;
+  actOnMachine(id: number, type: MachineActionType, signal?: AbortSignal): Promise<MachineAction>;
 }
 
 interface Accounts {
   getAccount(signal?: AbortSignal): Promise<Account>;
-  /** Counts all droplets in the account, in any state. */
-  countDroplets(signal?: AbortSignal): Promise<number>;
-  /** The names of all droplets in the account. */
-  listDropletNames(signal?: AbortSignal): Promise<string[]>;
-  listDropletsByName(name: string, signal?: AbortSignal): Promise<Droplet[]>;
+  /** Counts all machines in the account, in any state. */
+  countMachines(signal?: AbortSignal): Promise<number>;
+  /** The names of all machines in the account. */
+  listMachineNames(signal?: AbortSignal): Promise<string[]>;
+  listMachinesByName(name: string, signal?: AbortSignal): Promise<Machine[]>;
 }
 
 interface Catalogue {
@@ -56,14 +56,14 @@ interface SshKeys {
   deleteSshKey(id: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** Tags as resources of their own. Without them, a droplet still has the tags that it was created with. */
+/** Tags as resources of their own. Without them, a machine still has the tags that it was created with. */
 interface Tags {
   /** The names of all tags. They also show clusters that were created on other computers. */
   listTags(signal?: AbortSignal): Promise<string[]>;
   hasTag(name: string, signal?: AbortSignal): Promise<boolean>;
   createTag(name: string, signal?: AbortSignal): Promise<void>;
-  /** The tag must exist. Droplets that already have it keep it. */
-  tagDroplets(name: string, dropletIds: readonly number[], signal?: AbortSignal): Promise<void>;
+  /** The tag must exist. Machines that already have it keep it. */
+  tagMachines(name: string, machineIds: readonly number[], signal?: AbortSignal): Promise<void>;
   deleteTag(name: string, signal?: AbortSignal): Promise<void>;
 }
 
@@ -77,13 +77,13 @@ interface Firewalls {
   deleteFirewall(id: string, signal?: AbortSignal): Promise<void>;
 }
 
-/** The record of what was done to droplets. */
+/** The record of what was done to machines. */
 interface Actions {
-  getAction(id: number, signal?: AbortSignal): Promise<DropletAction | undefined>;
+  getAction(id: number, signal?: AbortSignal): Promise<MachineAction | undefined>;
   /** The latest actions in the account, newest first, at most 200. */
-  listActions(signal?: AbortSignal): Promise<DropletAction[]>;
-  /** All actions of one droplet. */
-  listDropletActions(id: number, signal?: AbortSignal): Promise<DropletAction[]>;
+  listActions(signal?: AbortSignal): Promise<MachineAction[]>;
+  /** All actions of one machine. */
+  listMachineActions(id: number, signal?: AbortSignal): Promise<MachineAction[]>;
 }
 
 interface Domains {
@@ -104,10 +104,10 @@ export interface ReservedIps {
   getReservedIp(address: string, signal?: AbortSignal): Promise<ReservedIp | undefined>;
   /** When the account got this address. Undefined if it does not tell. */
   getReservationTime(address: string, signal?: AbortSignal): Promise<number | undefined>;
-  /** Always for a droplet, by which it is found if the reply is lost. A droplet can have only one. */
-  createReservedIp(dropletId: number, signal?: AbortSignal): Promise<ReservedIp>;
+  /** Always for a machine, by which it is found if the reply is lost. A machine can have only one. */
+  createReservedIp(machineId: number, signal?: AbortSignal): Promise<ReservedIp>;
   /** Begins the move. The address is locked until it has ended. */
-  assignReservedIp(address: string, dropletId: number, signal?: AbortSignal): Promise<DropletAction>;
+  assignReservedIp(address: string, machineId: number, signal?: AbortSignal): Promise<MachineAction>;
   deleteReservedIp(address: string, signal?: AbortSignal): Promise<void>;
 }
 

@@ -80,7 +80,7 @@ export interface NodeGateway extends Disposable {
   forget(clusterId: string, nodeName: string): void;
 }
 
-/** Opens a byte stream to a public address and port of a droplet. The practice cloud has its own implementation. */
+/** Opens a byte stream to a public address and port of a machine. The practice cloud has its own implementation. */
 export interface Dialer {
   connect(address: string, port: number, signal: AbortSignal): Promise<Duplex>;
   /**

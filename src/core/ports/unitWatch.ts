@@ -50,7 +50,7 @@ export interface Units extends Required<Pick<ClusterSnapshot, 'units' | 'missing
   readonly isInstalled: boolean;
   /** The worst problem, in one short sentence. */
   readonly trouble?: string | undefined;
-  /** By droplet id. */
+  /** By machine id. */
   readonly upkeep?: ReadonlyMap<number, NodeUpkeep>;
   /** What Repair Cluster would restore. Each text begins with the name of a node or a unit. */
   readonly losses: readonly string[];

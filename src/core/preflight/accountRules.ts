@@ -22,21 +22,21 @@ export function checkAccount(account: Account): Obstacle[] {
   return found;
 }
 
-/** The limit counts every droplet in the account, powered-off ones too. */
+/** The limit counts every machine in the account, powered-off ones too. */
 export function evaluateLimit(
-  { account, dropletCount }: Pick<Survey, 'account' | 'dropletCount'>,
+  { account, machineCount }: Pick<Survey, 'account' | 'machineCount'>,
   { instances }: Pick<ClusterSpec, 'instances'>,
 ): Verdict {
   const subject = 'Droplet limit';
   const needed = `${instances} more needed`;
-  const limit = 'value' in account ? account.value.dropletLimit : undefined;
+  const limit = 'value' in account ? account.value.machineLimit : undefined;
   if ('value' in account && limit === undefined) {
     return { subject, name: needed, state: 'unknown', detail: 'the token has no access to it', obstacles: [] };
   }
   // The account could not be read, and the limit neither.
   if (limit === undefined) return evaluate({ subject, name: needed }, account, () => []);
-  const use = 'value' in dropletCount ? `${dropletCount.value} of ${limit} in use, ${needed}` : needed;
-  return evaluate({ subject, name: use }, dropletCount, (count) =>
+  const use = 'value' in machineCount ? `${machineCount.value} of ${limit} in use, ${needed}` : needed;
+  return evaluate({ subject, name: use }, machineCount, (count) =>
     count + instances > limit
       ? [obstacle(`Droplet limit reached: ${use}. Ask DigitalOcean for a higher limit${describeOthers(count, limit)}.`)]
       : [],
@@ -50,7 +50,7 @@ function describeOthers(count: number, limit: number): string {
   return ways.map((way, i) => (i === ways.length - 1 ? `, or ${way}` : `, ${way}`)).join('');
 }
 
-/** `taken`: names of the droplets in the account and of the nodes in this computer's journals. */
+/** `taken`: names of the machines in the account and of the nodes in this computer's journals. */
 export function checkNames(taken: readonly string[], spec: ClusterSpec): Obstacle[] {
   const names = new Set(taken.map((name) => name.toLowerCase()));
   const clashes = nodeNames(spec).filter((name) => names.has(name));

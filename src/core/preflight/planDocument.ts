@@ -21,7 +21,7 @@ export interface PlanFacts {
   readonly account: Account | undefined;
   /** Undefined when the size is unknown. */
   readonly size: Size | undefined;
-  /** What nodes on this computer mean for it. Undefined: the nodes are droplets. */
+  /** What nodes on this computer mean for it. Undefined: the nodes are machines. */
   readonly onComputer: readonly string[] | undefined;
   /** Titles of the plan's steps, in order. */
   readonly steps: readonly string[];

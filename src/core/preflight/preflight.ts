@@ -20,7 +20,7 @@ import { checkServers } from '../provision/ownServers/checkServers';
 /** Local facts for the preflight. */
 export interface Known {
   readonly platform: Pick<Platform, 'planning' | 'consensus' | 'ports'>;
-  /** Names of the nodes in this computer's journals. The token may not show their droplets. */
+  /** Names of the nodes in this computer's journals. The token may not show their machines. */
   readonly existingNames?: readonly string[];
 }
 
@@ -79,7 +79,7 @@ async function evaluateEngine(computer: Computer, { instances }: ClusterSpec, si
   );
 }
 
-const evaluateNames = (inAccount: Survey['dropletNames'], spec: ClusterSpec, { existingNames = [] }: Known): Verdict =>
+const evaluateNames = (inAccount: Survey['machineNames'], spec: ClusterSpec, { existingNames = [] }: Known): Verdict =>
   evaluate(
     { subject: 'Names', name: `${nodeName(spec.prefix, 1)} to ${nodeName(spec.prefix, spec.instances)}` },
     inAccount,
@@ -88,7 +88,7 @@ const evaluateNames = (inAccount: Survey['dropletNames'], spec: ClusterSpec, { e
 
 function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict[] {
   const { planning, consensus } = known.platform;
-  const { account, dropletNames, regions, sizes, image } = survey;
+  const { account, machineNames, regions, sizes, image } = survey;
   const owner = evaluate(
     { subject: 'Team', name: 'value' in account ? describeTeam(account.value) : 'of the token' },
     account,
@@ -103,7 +103,7 @@ function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict
     owner,
     evaluateLimit(survey, spec),
     ...(survey.reservedIps === undefined ? [] : [evaluateReservedIps(survey.reservedIps)]),
-    evaluateNames(dropletNames, spec, known),
+    evaluateNames(machineNames, spec, known),
     evaluate({ subject: 'Region', name: spec.regionSlug }, regions, (all) => checkRegion(all, spec, size)),
     evaluate({ subject: 'Size', name: spec.sizeSlug }, sizes, (all) => checkSize(all, spec, planning)),
     evaluate({ subject: 'Image', name: String(spec.image) }, image, (found) =>

@@ -17,7 +17,7 @@ export const checkSpec = (
 ];
 
 /**
- * Droplet names become host names: DigitalOcean allows letters, digits, dashes and dots. `-N` is appended to the
+ * Machine names become host names: DigitalOcean allows letters, digits, dashes and dots. `-N` is appended to the
  * prefix.
  */
 export function checkPrefix({ prefix }: Pick<ClusterSpec, 'prefix'>): Obstacle[] {

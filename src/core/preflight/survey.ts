@@ -14,9 +14,9 @@ export type Answer<T> = { readonly value: T } | { readonly failure: ClusterError
 /** The answers that the preflight evaluates. */
 export interface Survey extends Findings {
   readonly account: Answer<Account>;
-  readonly dropletCount: Answer<number>;
-  /** Names of all droplets in the account. */
-  readonly dropletNames: Answer<readonly string[]>;
+  readonly machineCount: Answer<number>;
+  /** Names of all machines in the account. */
+  readonly machineNames: Answer<readonly string[]>;
   readonly regions: Answer<readonly Region[]>;
   readonly sizes: Answer<readonly Size[]>;
   readonly image: Answer<Image | undefined>;
@@ -68,8 +68,8 @@ async function askAll(
   const { dnsZone } = spec;
   return await allOf({
     account: answer(signal, () => accounts.getAccount(signal)),
-    dropletCount: answer(signal, () => accounts.countDroplets(signal)),
-    dropletNames: answer(signal, () => accounts.listDropletNames(signal)),
+    machineCount: answer(signal, () => accounts.countMachines(signal)),
+    machineNames: answer(signal, () => accounts.listMachineNames(signal)),
     regions: answer(signal, () => catalogue.listRegions(signal)),
     sizes: answer(signal, () => catalogue.listSizes(signal)),
     image: answer(signal, () => catalogue.getImage(spec.image, signal)),

@@ -5,10 +5,10 @@ import type { Run } from '../ports/step';
 import { firewallName } from '../model/names';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
-import { dropletIds, readDroplets } from './readDroplets';
+import { machineIds, readMachines } from './readMachines';
 
 /**
- * With another team's token, running droplets would look deleted, and new ones would be created in the wrong account.
+ * With another team's token, running machines would look deleted, and new ones would be created in the wrong account.
  * @throws ClusterError wrongAccount
  */
 export async function ensureSameAccount(run: Run): Promise<void> {
@@ -34,7 +34,7 @@ export async function effect<T>(run: Run, act: (signal: AbortSignal) => Promise<
 
 /** Saves the token's team in a journal without one, but only when the token shows a resource of the cluster. */
 async function saveOwner(run: Run, account: Account): Promise<void> {
-  const isOurs = (await isSeen(run)) || (!mayHaveDroplets(run) && account.uuid === run.journal.data.accountUuid);
+  const isOurs = (await isSeen(run)) || (!mayHaveMachines(run) && account.uuid === run.journal.data.accountUuid);
   const now = await partOf(run.provider, 'account').getAccount(run.signal);
   if (now.uuid !== account.uuid || now.team?.uuid !== account.team?.uuid) {
     // The token changed in between: the resources may belong to the other team.
@@ -51,7 +51,7 @@ async function saveOwner(run: Run, account: Account): Promise<void> {
 }
 
 /**
- * Whether the token shows a droplet, the tag or the firewall. An SSH key is no proof: several teams may have the same
+ * Whether the token shows a machine, the tag or the firewall. An SSH key is no proof: several teams may have the same
  * one.
  */
 async function isSeen(run: Run): Promise<boolean> {
@@ -60,21 +60,21 @@ async function isSeen(run: Run): Promise<boolean> {
   if ((await cloud.hasTag?.(clusterTag(run.clusterId), run.signal)) === true) {
     return true;
   }
-  if ((await readDroplets(run)).length > 0) {
+  if ((await readMachines(run)).length > 0) {
     return true;
   }
   const firewalls = (await cloud.listFirewalls?.(run.signal)) ?? [];
   return firewalls.some(({ id, name }) => id === firewallId || name === firewallName(run.clusterId));
 }
 
-const mayHaveDroplets = (run: Run): boolean =>
-  dropletIds(run.journal.data).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
+const mayHaveMachines = (run: Run): boolean =>
+  machineIds(run.journal.data).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
 
 function unknownOwner(run: Run, account: Account): ClusterError {
-  const ids = dropletIds(run.journal.data);
-  const droplets = ids.length === 0 ? 'its droplets' : `its droplets ${ids.join(', ')}`;
+  const ids = machineIds(run.journal.data);
+  const machines = ids.length === 0 ? 'its droplets' : `its droplets ${ids.join(', ')}`;
   return wrongOwner(run.clusterId, account, {
-    cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${droplets}.`,
+    cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${machines}.`,
     consequence:
       `They may still ${isBilled(run.journal.data.spec) ? 'be billed' : 'exist'}, so the cluster is kept. ` +
       `If you deleted the droplets yourself, delete the file ${run.journal.file}.`,

@@ -1,15 +1,15 @@
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { billedNote } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
-import { findDroplets } from './droplets';
+import { findMachines } from './machines';
 import { noticeLostQuorum } from './noticeLostQuorum';
 
 const TIMEOUT_MS = 10 * 60_000;
 
-/** Waits until every droplet is active and has a public and a private address, which a new droplet lacks. */
+/** Waits until every machine is active and has a public and a private address, which a new machine lacks. */
 export const activeStep: Step = {
   id: 'active',
   title: 'Wait for the droplets',
@@ -35,10 +35,10 @@ export const activeStep: Step = {
 };
 
 async function findInactive(run: Run): Promise<string[]> {
-  const found = await findDroplets(run);
+  const found = await findMachines(run);
   const names = nodesInScope(run).map(({ name }) => name);
-  const isReady = (droplet: Droplet | undefined): boolean =>
-    droplet?.status === 'active' && droplet.publicAddress !== undefined && droplet.privateAddress !== undefined;
+  const isReady = (machine: Machine | undefined): boolean =>
+    machine?.status === 'active' && machine.publicAddress !== undefined && machine.privateAddress !== undefined;
   const waiting = names.filter((name) => !isReady(found.get(name)));
   const off = waiting.filter((name) => ['off', 'archive'].includes(found.get(name)?.status ?? ''));
   if (off.length > 0) {

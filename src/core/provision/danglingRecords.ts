@@ -4,7 +4,7 @@ import type { Log } from '../ports/host';
 /** By cluster, for the message after Destroy Cluster. */
 const danglingRecords = new Map<string, readonly string[]>();
 
-/** Records that still point to deleted droplets of the cluster: `apps.example.com`. */
+/** Records that still point to deleted machines of the cluster: `apps.example.com`. */
 export const danglingRecordsOf = (clusterId: string): readonly string[] => danglingRecords.get(clusterId) ?? [];
 
 /**

@@ -1,4 +1,4 @@
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { clusterTag, isBilled, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
@@ -8,19 +8,19 @@ import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
-import { mayStillAppear } from './droplets';
+import { mayStillAppear } from './machines';
 import { findFirewall } from './firewall';
 import { deleteDnsSteps } from './ownRecords';
-import { dropletIds, readByTagAndIds } from './readDroplets';
+import { machineIds, readByTagAndIds } from './readMachines';
 
 const TIMEOUT_MS = 5 * 60_000;
 /** The API shows a delete or an earlier create after a moment. */
 const RECHECK_MS = 3_000;
 
-/** Existing droplets with the cluster's tag or with an id from the journal. */
-async function findRemaining(run: Run): Promise<Droplet[]> {
-  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, dropletIds(run.journal.data), run.signal);
-  // Checked last, because the token may have changed: in another account every droplet looks deleted.
+/** Existing machines with the cluster's tag or with an id from the journal. */
+async function findRemaining(run: Run): Promise<Machine[]> {
+  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, machineIds(run.journal.data), run.signal);
+  // Checked last, because the token may have changed: in another account every machine looks deleted.
   await ensureSameAccount(run);
   return [...found.tagged, ...found.others];
 }
@@ -34,8 +34,8 @@ async function isGone(run: Run, found: unknown): Promise<boolean> {
   return true;
 }
 
-/** Deletes the droplets by id. Done when the account shows none of them twice in a row. */
-const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => ({
+/** Deletes the machines by id. Done when the account shows none of them twice in a row. */
+const deleteMachines = (deletions: Deletions, addresses: Set<string>): Step => ({
   id: 'deleteDroplets',
   title: 'Delete the droplets',
 
@@ -44,15 +44,15 @@ const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => (
   async apply(run) {
     let failures: unknown[] = [];
     const areGone = async (): Promise<boolean> => {
-      const droplets = await findRemaining(run);
-      if (droplets.length === 0) {
+      const machines = await findRemaining(run);
+      if (machines.length === 0) {
         return !mayStillAppear(run);
       }
-      run.report(`${droplets.length} left`);
-      for (const { publicAddress } of droplets) {
+      run.report(`${machines.length} left`);
+      for (const { publicAddress } of machines) {
         if (publicAddress !== undefined) addresses.add(publicAddress);
       }
-      failures = await deleteAll(run, deletions, droplets);
+      failures = await deleteAll(run, deletions, machines);
       return failures.length > 0 && failures.every((error) => ClusterError.is(error, 'tokenForbidden'));
     };
     await waitFor(run, areGone, {
@@ -63,7 +63,7 @@ const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => (
       remedy: 'destroyCluster',
     }).catch(async (error: unknown) => {
       run.signal.throwIfAborted();
-      // When the API does not answer, the remaining droplets are unknown.
+      // When the API does not answer, the remaining machines are unknown.
       const isAnswered = ClusterError.is(error, 'timedOut') && error.cause === undefined;
       throw isAnswered ? await stillBilled(run, failures[0] ?? error) : error;
     });
@@ -80,10 +80,10 @@ const deleteDroplets = (deletions: Deletions, addresses: Set<string>): Step => (
   },
 });
 
-async function deleteAll(run: Run, deletions: Deletions, droplets: readonly Droplet[]): Promise<unknown[]> {
+async function deleteAll(run: Run, deletions: Deletions, machines: readonly Machine[]): Promise<unknown[]> {
   await ensureSameAccount(run);
   const results = await Promise.allSettled(
-    droplets.map(({ id }) => deletions.make(run, (signal) => run.provider.cloud.deleteDroplet(id, signal))),
+    machines.map(({ id }) => deletions.make(run, (signal) => run.provider.cloud.deleteMachine(id, signal))),
   );
   run.signal.throwIfAborted();
   return results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
@@ -91,17 +91,17 @@ async function deleteAll(run: Run, deletions: Deletions, droplets: readonly Drop
 
 const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${cause.message})` : '');
 
-/** The error that lists the remaining droplets and their price, as the account shows them. */
+/** The error that lists the remaining machines and their price, as the account shows them. */
 async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
-  const droplets = await findRemaining(run);
-  const hourly = droplets.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
-  const names = joinNames(droplets.map(({ name }) => name));
+  const machines = await findRemaining(run);
+  const hourly = machines.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
+  const names = joinNames(machines.map(({ name }) => name));
   const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;
   if (!isBilled(run.journal.data.spec)) {
     return new ClusterError(`${names} could not be deleted${reasonOf(cause)}. Run Destroy Cluster again.`, details);
   }
   return new ClusterError(
-    `${names} could not be deleted${reasonOf(cause)} and ${droplets.length === 1 ? 'is' : 'are'} still billed` +
+    `${names} could not be deleted${reasonOf(cause)} and ${machines.length === 1 ? 'is' : 'are'} still billed` +
       `${hourly > 0 ? ` at $${hourly.toFixed(4)} an hour` : ''}. Run Destroy Cluster again, or delete them in DigitalOcean's control panel.`,
     details,
   );
@@ -178,10 +178,10 @@ export const deleteSecrets: Step = {
 
 /**
  * Works without the SSH key and while no node answers. The caller deletes the journal afterwards. `addresses` gets the public addresses
- * of the droplets.
+ * of the machines.
  */
 export const destroyPlan = (deletions: Deletions, addresses: Set<string>): Step[] => [
-  deleteDroplets(deletions, addresses),
+  deleteMachines(deletions, addresses),
   deleteNetwork(deletions),
   deleteFirewall(deletions),
   deleteTag(deletions),

@@ -60,7 +60,7 @@ async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError>
   const deleted = namesOf('gone');
   const off = namesOf('off');
   const silent = namesOf('unknown');
-  if (deleted.length > 0) await ensureSameAccount(run); // With another team's token every droplet looks deleted.
+  if (deleted.length > 0) await ensureSameAccount(run); // With another team's token every machine looks deleted.
   if (answering.length === 0 && silent.length > 0) await explainSilence(run);
   if (isSilent && silent.length >= needed) {
     return new ClusterError(
@@ -91,8 +91,8 @@ type Power = 'gone' | 'off' | 'unknown';
 async function readPower(run: Run, { dropletId }: { readonly dropletId?: number | undefined }): Promise<Power> {
   if (dropletId === undefined) return 'gone';
   try {
-    const droplet = await run.provider.cloud.getDroplet(dropletId, run.signal);
-    return droplet === undefined ? 'gone' : droplet.status === 'off' ? 'off' : 'unknown';
+    const machine = await run.provider.cloud.getMachine(dropletId, run.signal);
+    return machine === undefined ? 'gone' : machine.status === 'off' ? 'off' : 'unknown';
   } catch {
     return 'unknown';
   }

@@ -1,7 +1,7 @@
 import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
 import { clusterTag, isOnServers } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
-import { coversDroplet, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
+import { coversMachine, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
 import type { Journal } from '../model/journal';
 import { firewallName } from '../model/names';
 import { SSH_PORT } from '../model/network';
@@ -9,7 +9,7 @@ import { offers, partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { effect } from './account';
 import { letNodesIn, PRIVATE_RANGE, rulesFor } from './nodeTraffic';
-import { readDroplets } from './readDroplets';
+import { readMachines } from './readMachines';
 
 const ANYWHERE = ['0.0.0.0/0', '::/0'];
 /** The step's id. Journals of earlier versions record opened ports only by this step. */
@@ -21,7 +21,7 @@ const fromWorld = (port: number): FirewallRule => ({ protocol: 'tcp', ports: Str
 const insideRules = (tag: string): FirewallRule[] =>
   ['tcp', 'udp'].map((protocol) => ({ protocol, ports: '0', tags: [tag] }));
 
-/** Attached by tag before the droplets exist, so the private services are never reachable from the Internet. */
+/** Attached by tag before the machines exist, so the private services are never reachable from the Internet. */
 export function firewallSpec(clusterId: string, publicPorts: readonly number[]): FirewallSpec {
   const tag = clusterTag(clusterId);
   return {
@@ -64,7 +64,7 @@ export type FirewallGap = 'firewall' | 'tag' | 'inside';
 
 /**
  * What the cluster lacks to be protected. Of the rules, only those between the nodes are checked: users may change the
- * others. Instead of our firewall, users may have one of their own that covers every droplet.
+ * others. Instead of our firewall, users may have one of their own that covers every machine.
  */
 export async function findFirewallGaps(run: Run): Promise<FirewallGap[]> {
   const firewall = await findFirewall(run);
@@ -99,8 +99,8 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
 }
 
 /**
- * A user's rules may name the nodes by tag, by droplet id or by private address. They count if the nodes reach each other, also one
- * whose droplet is created next.
+ * A user's rules may name the nodes by tag, by machine id or by private address. They count if the nodes reach each other, also one
+ * whose machine is created next.
  */
 function missingInside(run: Run, { inbound }: Firewall): FirewallRule[] {
   const tag = clusterTag(run.clusterId);
@@ -118,19 +118,19 @@ async function isCoveredByOthers(run: Run): Promise<boolean> {
 }
 
 /**
- * Call this before a droplet is created. It has only the cluster's tag, so a firewall of the user that lists the other
- * droplets would not cover it. Ours is not created beside it: that would open SSH to the Internet.
+ * Call this before a machine is created. It has only the cluster's tag, so a firewall of the user that lists the other
+ * machines would not cover it. Ours is not created beside it: that would open SSH to the Internet.
  * @throws ClusterError invalidInput
  */
-export async function refuseOpenDroplet(run: Run): Promise<void> {
-  // If nothing covers the droplets, the firewall step creates our firewall.
+export async function refuseOpenMachine(run: Run): Promise<void> {
+  // If nothing covers the machines, the firewall step creates our firewall.
   if ((await findFirewall(run)) !== undefined || !(await isCoveredByOthers(run))) {
     return;
   }
   const tag = clusterTag(run.clusterId);
-  const droplets = await readDroplets(run);
+  const machines = await readMachines(run);
   const covering = (await partOf(run.provider, 'firewalls').listFirewalls(run.signal)).filter((firewall) =>
-    droplets.some((droplet) => coversDroplet(firewall, droplet)),
+    machines.some((machine) => coversMachine(firewall, machine)),
   );
   if (!covering.some(({ tags }) => tags.includes(tag))) {
     throw invalidInput(
@@ -140,14 +140,14 @@ export async function refuseOpenDroplet(run: Run): Promise<void> {
   }
 }
 
-/** What all firewalls together allow from the Internet. Undefined when the cluster has no droplets or its provider no firewalls. */
+/** What all firewalls together allow from the Internet. Undefined when the cluster has no machines or its provider no firewalls. */
 async function readExposure(run: Run): Promise<Exposure | undefined> {
   const { cloud } = run.provider;
   if (!offers(cloud, 'firewalls')) return undefined;
-  const droplets = await readDroplets(run);
-  return droplets.length === 0
+  const machines = await readMachines(run);
+  return machines.length === 0
     ? undefined
-    : findExposure(droplets, await cloud.listFirewalls(run.signal), run.platform.ports);
+    : findExposure(machines, await cloud.listFirewalls(run.signal), run.platform.ports);
 }
 
 /**
@@ -180,8 +180,8 @@ export const missingInternetRules = (firewall: Firewall, ports: readonly number[
   ports.filter((port) => !opensPorts(firewall, [port])).map(fromWorld);
 
 /** Whether the rule allows traffic from outside the cluster. A rule without a known source is for a load balancer. */
-function allowsOutside({ ports, addresses = [], tags = [], dropletIds = [] }: FirewallRule): boolean {
-  const isForLoadBalancer = ports !== '0' && addresses.length + tags.length + dropletIds.length === 0;
+function allowsOutside({ ports, addresses = [], tags = [], machineIds = [] }: FirewallRule): boolean {
+  const isForLoadBalancer = ports !== '0' && addresses.length + tags.length + machineIds.length === 0;
   return isForLoadBalancer || addresses.some((address) => !PRIVATE_RANGE.test(address));
 }
 

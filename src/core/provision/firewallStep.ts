@@ -14,7 +14,7 @@ import {
   missingInternetRules,
   missingPublicRules,
   OPEN_PORTS,
-  refuseOpenDroplet,
+  refuseOpenMachine,
   rememberOpenedPorts,
 } from './firewall';
 
@@ -25,8 +25,8 @@ export const firewallStep: Step = {
   needs: 'firewalls',
 
   async observe(run) {
-    if (willCreateDroplet(run.journal.data)) {
-      await refuseOpenDroplet(run);
+    if (willCreateMachine(run.journal.data)) {
+      await refuseOpenMachine(run);
     }
     return (await findFirewallGaps(run)).length === 0;
   },
@@ -40,7 +40,7 @@ export const firewallStep: Step = {
     }),
 };
 
-const willCreateDroplet = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>
+const willCreateMachine = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>
   nodes.some(({ dropletId }) => dropletId === undefined || dropletId === nodeChange?.leaving?.dropletId);
 
 type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRule[];

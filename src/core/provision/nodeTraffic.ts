@@ -1,11 +1,11 @@
 import { firewallName } from '../model/names';
 import type { Firewall, FirewallRule } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
-import { coversDroplet, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/exposure';
+import { coversMachine, hasPort, isInternet, type Guarded, type PlatformPorts } from '../model/exposure';
 
 export const PRIVATE_RANGE = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 
-/** What the rules of a firewall may name a node by. A droplet that is created next has neither id nor address. */
+/** What the rules of a firewall may name a node by. A machine that is created next has neither id nor address. */
 export interface Sender {
   readonly tags: readonly string[];
   readonly id?: number | undefined;
@@ -18,16 +18,16 @@ export interface Sender {
  */
 export function separatesNodes(
   clusterId: string,
-  droplets: readonly (Guarded & Sender)[],
+  machines: readonly (Guarded & Sender)[],
   firewalls: readonly Firewall[],
   { peer }: PlatformPorts,
 ): boolean {
   const own = firewalls.find(({ name }) => name === firewallName(clusterId));
   // A lost tag is reported as such.
-  const senders = droplets.map((droplet) => ({ ...droplet, tags: [clusterTag(clusterId), ...droplet.tags] }));
-  const guarded = droplets.filter((droplet) => own !== undefined && coversDroplet(own, droplet));
-  return guarded.some((droplet) => {
-    const rules = firewalls.filter((each) => coversDroplet(each, droplet)).flatMap(({ inbound }) => inbound);
+  const senders = machines.map((machine) => ({ ...machine, tags: [clusterTag(clusterId), ...machine.tags] }));
+  const guarded = machines.filter((machine) => own !== undefined && coversMachine(own, machine));
+  return guarded.some((machine) => {
+    const rules = firewalls.filter((each) => coversMachine(each, machine)).flatMap(({ inbound }) => inbound);
     return ['tcp', 'udp']
       .map((protocol) => rulesFor(protocol, rules, peer))
       .some((between) => !isOpenToAll(between) && !letNodesIn(between, senders));
@@ -47,7 +47,7 @@ export const letNodesIn = (rules: readonly FirewallRule[], nodes: readonly Sende
 
 const letsIn = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
   rule.tags?.some((tag) => tags.includes(tag)) === true ||
-  (id !== undefined && rule.dropletIds?.includes(id) === true) ||
+  (id !== undefined && rule.machineIds?.includes(id) === true) ||
   rule.addresses?.some(
     (range) =>
       PRIVATE_RANGE.test(range) &&

@@ -1,12 +1,12 @@
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 
-/** Keeps the address that a node is known by while its droplet lists it. Otherwise SSH could follow a reserved IP to another node. */
+/** Keeps the address that a node is known by while its machine lists it. Otherwise SSH could follow a reserved IP to another node. */
 export function withOwnAddress(
-  droplet: Droplet,
+  machine: Machine,
   nodes: readonly { readonly dropletId?: number | undefined; readonly publicAddress?: string | undefined }[],
-): Droplet {
-  const known = nodes.find(({ dropletId }) => dropletId === droplet.id)?.publicAddress;
-  return known !== undefined && droplet.publicAddresses?.includes(known) === true
-    ? { ...droplet, publicAddress: known }
-    : droplet;
+): Machine {
+  const known = nodes.find(({ dropletId }) => dropletId === machine.id)?.publicAddress;
+  return known !== undefined && machine.publicAddresses?.includes(known) === true
+    ? { ...machine, publicAddress: known }
+    : machine;
 }

@@ -82,7 +82,7 @@ export async function keepRecords(run: Run, isKept: (record: JournalRecord) => b
   });
 }
 
-/** Part of Destroy Cluster. A record that points to a deleted droplet would point to the next owner of its address. */
+/** Part of Destroy Cluster. A record that points to a deleted machine would point to the next owner of its address. */
 export const deleteDnsSteps = (deletions: Deletions): readonly Step[] => [
   {
     id: 'deleteDnsRecords',

@@ -8,7 +8,7 @@ import type { Provider } from '../ports/provider';
 export type Owner = Pick<Journal, 'accountUuid' | 'teamUuid'>;
 
 /**
- * Droplets belong to the token's team, not to the user. `unknown`: the journal or the API names no team, and a user may
+ * Machines belong to the token's team, not to the user. `unknown`: the journal or the API names no team, and a user may
  * have several. Then the token is right only if it shows a resource of the cluster.
  */
 export function compareOwner(owner: Owner, { uuid, team }: Account): 'same' | 'another' | 'unknown' {

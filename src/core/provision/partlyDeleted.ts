@@ -5,10 +5,10 @@ import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
-import { dropletIds, readDroplets } from './readDroplets';
+import { machineIds, readMachines } from './readMachines';
 import { isOnServers } from '../model/cluster';
 
-/** The API may list a deleted droplet for a moment. */
+/** The API may list a deleted machine for a moment. */
 const RECHECK_MS = 3_000;
 /** After a cancel, the user waits for this check. */
 const CHECK_MS = 10_000;
@@ -17,7 +17,7 @@ const describePartlyDeleted = (id: string, isCertain = true): string =>
   `Cluster ${id} ${isCertain ? 'is' : 'may be'} partly deleted. Run Destroy Cluster again to finish.`;
 
 /**
- * Saves the steps and the problem, to restore them when the destroy deletes nothing. Returns the ids of the droplets that
+ * Saves the steps and the problem, to restore them when the destroy deletes nothing. Returns the ids of the machines that
  * must still exist then: the user may have deleted others before.
  */
 export async function beginDestroy(run: Run, deletions: Deletions): Promise<readonly number[]> {
@@ -25,7 +25,7 @@ export async function beginDestroy(run: Run, deletions: Deletions): Promise<read
   const wasMarked = journal.data.isDestroying;
   // An earlier destroy may have deleted something, whatever this one does.
   if (wasMarked) deletions.result = 'unknown';
-  const ids = wasMarked ? dropletIds(journal.data) : await findDroplets(run).catch(() => dropletIds(journal.data));
+  const ids = wasMarked ? machineIds(journal.data) : await findMachines(run).catch(() => machineIds(journal.data));
   run.signal.throwIfAborted();
   await journal.change((data) => {
     if (!data.isDestroying) {
@@ -40,10 +40,10 @@ export async function beginDestroy(run: Run, deletions: Deletions): Promise<read
 export async function endFailedDestroy(
   run: Run,
   { result }: Deletions,
-  { droplets, error }: { readonly droplets: readonly number[]; readonly error: unknown },
+  { machines, error }: { readonly machines: readonly number[]; readonly error: unknown },
 ): Promise<void> {
   const { journal } = run;
-  const isIntact = result === 'unknown' ? await hasDeletedNothing(run, droplets) : result === 'none';
+  const isIntact = result === 'unknown' ? await hasDeletedNothing(run, machines) : result === 'none';
   if (isIntact === true) {
     await restore(run);
     return;
@@ -58,27 +58,27 @@ export async function endFailedDestroy(
 }
 
 /**
- * A destroy deletes the droplets first. Without droplets, it begins with the firewall. Undefined if the account can't be
+ * A destroy deletes the machines first. Without machines, it begins with the firewall. Undefined if the account can't be
  * read.
  */
-async function hasDeletedNothing(run: Run, droplets: readonly number[]): Promise<boolean | undefined> {
+async function hasDeletedNothing(run: Run, machines: readonly number[]): Promise<boolean | undefined> {
   // The signal of a cancelled destroy would end the check.
   const check = { ...run, signal: AbortSignal.timeout(CHECK_MS) };
   return await isSeenTwice(check, async () => {
-    const left = await findDroplets(check);
-    return droplets.length > 0 ? droplets.every((id) => left.includes(id)) : (await findFirewall(check)) !== undefined;
+    const left = await findMachines(check);
+    return machines.length > 0 ? machines.every((id) => left.includes(id)) : (await findFirewall(check)) !== undefined;
   }).catch(() => undefined);
 }
 
 /**
- * Refuses to set up a partly deleted cluster. If most of its droplets still exist, it can be used, and is restored instead:
- * earlier versions marked clusters that had lost a droplet before the destroy.
+ * Refuses to set up a partly deleted cluster. If most of its machines still exist, it can be used, and is restored instead:
+ * earlier versions marked clusters that had lost a machine before the destroy.
  * @throws ClusterError invalidInput
  */
 export async function refusePartlyDeleted(run: Run): Promise<void> {
   const { data } = run.journal;
   const isUsable = async (): Promise<boolean> =>
-    (await findDroplets(run)).length >= quorumSize(run.journal.data.nodes.length);
+    (await findMachines(run)).length >= quorumSize(run.journal.data.nodes.length);
   // Servers of the user exist whatever was undone on them.
   if (data.isDestroying && (isOnServers(data.spec) || !(await isSeenTwice(run, isUsable)))) {
     throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
@@ -99,7 +99,7 @@ async function restore({ journal }: Run): Promise<void> {
   });
 }
 
-/** Checks the account first: with another team's token every droplet looks deleted. */
+/** Checks the account first: with another team's token every machine looks deleted. */
 async function isSeenTwice(run: Run, isSeen: () => Promise<boolean>): Promise<boolean> {
   await ensureSameAccount(run);
   if (!(await isSeen())) {
@@ -109,9 +109,9 @@ async function isSeenTwice(run: Run, isSeen: () => Promise<boolean>): Promise<bo
   return await isSeen();
 }
 
-/** The ids of the cluster's droplets that exist. A droplet is locked while it is being deleted. */
-const findDroplets = async (run: Run): Promise<number[]> =>
-  (await readDroplets(run)).flatMap(({ id, isLocked }) => (isLocked ? [] : id));
+/** The ids of the cluster's machines that exist. A machine is locked while it is being deleted. */
+const findMachines = async (run: Run): Promise<number[]> =>
+  (await readMachines(run)).flatMap(({ id, isLocked }) => (isLocked ? [] : id));
 
 /** The steps and the problem to show. Those of a destroy count only while it runs: its window may have been killed. */
 export function shownState(journal: Journal, isBeingDestroyed: boolean): Pick<Journal, 'steps' | 'problem'> {

@@ -1,4 +1,4 @@
-import type { DropletActionType } from '../model/cloud';
+import type { MachineActionType } from '../model/cloud';
 import { isOnComputer, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { quorumSize } from '../model/quorum';
@@ -40,7 +40,7 @@ export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { aft
   }
 }
 
-function dropletIdOf(run: Run, nodeName: string): number {
+function machineIdOf(run: Run, nodeName: string): number {
   const { dropletId } = nodeNamed(run, nodeName);
   if (dropletId === undefined) {
     throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, {
@@ -52,12 +52,12 @@ function dropletIdOf(run: Run, nodeName: string): number {
 }
 
 async function statusOf(run: Run, nodeName: string): Promise<string> {
-  const droplet = await run.provider.cloud.getDroplet(dropletIdOf(run, nodeName), run.signal);
-  if (droplet === undefined) {
+  const machine = await run.provider.cloud.getMachine(machineIdOf(run, nodeName), run.signal);
+  if (machine === undefined) {
     await ensureSameEngine(run.provider, run.journal.data, run.signal);
     throw deleted(run, nodeName);
   }
-  return droplet.status;
+  return machine.status;
 }
 
 const deleted = (run: Run, nodeName: string, cause?: unknown): ClusterError =>
@@ -68,13 +68,13 @@ const deleted = (run: Run, nodeName: string, cause?: unknown): ClusterError =>
   });
 
 /** `power_off` becomes `power off`. */
-const verbOf = (type: DropletActionType): string => type.replaceAll('_', ' ');
+const verbOf = (type: MachineActionType): string => type.replaceAll('_', ' ');
 
 /** Requests the action, waits until the API reports it as completed, and drops the connection to the node. */
-async function performAction(run: Run, nodeName: string, type: DropletActionType): Promise<void> {
+async function performAction(run: Run, nodeName: string, type: MachineActionType): Promise<void> {
   const { cloud, nodes } = run.provider;
-  const dropletId = dropletIdOf(run, nodeName);
-  const begun = await effect(run, (signal) => cloud.actOnDroplet(dropletId, type, signal)).catch((error: unknown) => {
+  const machineId = machineIdOf(run, nodeName);
+  const begun = await effect(run, (signal) => cloud.actOnMachine(machineId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(run, nodeName, error) : error;
   });
   const isCompleted = async (): Promise<boolean> => {
@@ -95,10 +95,10 @@ async function performAction(run: Run, nodeName: string, type: DropletActionType
   nodes.forget(run.clusterId, nodeName);
 }
 
-/** Does nothing if the droplet is off or deleted. */
+/** Does nothing if the machine is off or deleted. */
 export async function ensurePoweredOff(run: Run, nodeName: string): Promise<void> {
-  const droplet = await run.provider.cloud.getDroplet(dropletIdOf(run, nodeName), run.signal);
-  if (droplet !== undefined && droplet.status !== 'off') await setPower(run, nodeName, 'power_off');
+  const machine = await run.provider.cloud.getMachine(machineIdOf(run, nodeName), run.signal);
+  if (machine !== undefined && machine.status !== 'off') await setPower(run, nodeName, 'power_off');
 }
 
 const STATUS = { power_off: 'off', power_on: 'active' } as const;

@@ -6,7 +6,7 @@ import { partOf } from '../ports/cloud';
 import { record, type Run, type Step } from '../ports/step';
 import { effect } from './account';
 
-/** Uploads the public key, which the account must have before droplets are created with it. */
+/** Uploads the public key, which the account must have before machines are created with it. */
 export const sshKeyStep: Step = {
   id: 'sshKey',
   title: 'Upload the SSH key',

@@ -1,26 +1,26 @@
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { tryAgain } from '../plan/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';
-import { dropletIds, readByTagAndIds } from './readDroplets';
+import { machineIds, readByTagAndIds } from './readMachines';
 
 /**
- * Existing droplets of the journal that lack the cluster's tag. Deleting a tag removes it from every droplet. Lists by
+ * Existing machines of the journal that lack the cluster's tag. Deleting a tag removes it from every machine. Lists by
  * tag and the cloud firewall then miss them.
  */
-export async function findUntagged(run: Run): Promise<Droplet[]> {
-  const known = dropletIds(run.journal.data);
+export async function findUntagged(run: Run): Promise<Machine[]> {
+  const known = machineIds(run.journal.data);
   if (known.length === 0) return [];
   const { others } = await readByTagAndIds(run.provider.cloud, run.clusterId, known, run.signal);
   // The list may be outdated.
   return others.filter(({ tags }) => !tags.includes(clusterTag(run.clusterId)));
 }
 
-/** Creates the tag if it is missing and adds it to the cluster's droplets. Returns the droplets that lacked it. */
-export async function restoreTag(run: Run): Promise<Droplet[]> {
+/** Creates the tag if it is missing and adds it to the cluster's machines. Returns the machines that lacked it. */
+export async function restoreTag(run: Run): Promise<Machine[]> {
   const cloud = partOf(run.provider, 'tags');
   const tag = clusterTag(run.clusterId);
   const untagged = await findUntagged(run);
@@ -29,12 +29,12 @@ export async function restoreTag(run: Run): Promise<Droplet[]> {
   }
   if (untagged.length > 0) {
     const ids = untagged.map(({ id }) => id);
-    await effect(run, (signal) => cloud.tagDroplets(tag, ids, signal));
+    await effect(run, (signal) => cloud.tagMachines(tag, ids, signal));
   }
   return untagged;
 }
 
-/** Runs before the firewall and the droplets are created, because both use the tag. */
+/** Runs before the firewall and the machines are created, because both use the tag. */
 export const tagStep: Step = {
   id: 'tag',
   title: 'Create the tag',

@@ -1,4 +1,4 @@
-import { readDroplets } from '../provision/readDroplets';
+import { readMachines } from '../provision/readMachines';
 import type { JournalNode } from '../model/journal';
 import { HTTP_PORT } from '../model/network';
 import { quorumSize } from '../model/quorum';
@@ -71,15 +71,15 @@ async function measureFitness(run: Run, node: JournalNode): Promise<number> {
   return status === 200 ? FITNESS.routes : FITNESS.silent;
 }
 
-/** The best node for the reserved IP. Undefined if no other droplet is on and free: each can have only one. */
+/** The best node for the reserved IP. Undefined if no other machine is on and free: each can have only one. */
 export async function chooseHolder(run: Run, avoid: readonly string[] = []): Promise<Candidate | undefined> {
   const { nodes, nodeChange, isFormed } = run.journal.data;
-  const [droplets, ips] = await Promise.all([
-    readDroplets(run),
+  const [machines, ips] = await Promise.all([
+    readMachines(run),
     partOf(run.provider, 'reservedIps').listReservedIps(run.signal),
   ]);
-  const free = droplets.filter(({ id, status }) => status === 'active' && !ips.some((ip) => ip.dropletId === id));
-  // A locked droplet may be going off.
+  const free = machines.filter(({ id, status }) => status === 'active' && !ips.some((ip) => ip.dropletId === id));
+  // A locked machine may be going off.
   const usable = free.some(({ isLocked }) => !isLocked) ? free.filter(({ isLocked }) => !isLocked) : free;
   const candidates = nodes
     .filter(({ name }) => name !== nodeChange?.node && !avoid.includes(name))

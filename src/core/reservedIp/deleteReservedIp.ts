@@ -1,7 +1,7 @@
 import { ensureSameAccount } from '../provision/account';
 import type { Deletions } from '../provision/deletions';
 import { withOwnAddress } from '../provision/ownAddress';
-import { dropletIds, readByTagAndIds, readDroplets } from '../provision/readDroplets';
+import { machineIds, readByTagAndIds, readMachines } from '../provision/readMachines';
 import { isBilled, type ProviderName } from '../model/cluster';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import { withRetry } from '../plan/retry';
@@ -10,7 +10,7 @@ import type { Clock } from '../ports/host';
 import { offers, partOf, type Cloud } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
 import {
-  findAtDroplets,
+  findAtMachines,
   tellGivenIp,
   tellOtherIps,
   tellUnread,
@@ -23,13 +23,13 @@ import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
 const GONE_MS = 60_000;
 const ATTEMPTS = 3;
 
-async function findDropletIds({ provider, clusterId, journal, signal }: Run): Promise<number[]> {
-  const { tagged, others } = await readByTagAndIds(provider.cloud, clusterId, dropletIds(journal.data), signal);
+async function findMachineIds({ provider, clusterId, journal, signal }: Run): Promise<number[]> {
+  const { tagged, others } = await readByTagAndIds(provider.cloud, clusterId, machineIds(journal.data), signal);
   return [...tagged, ...others].map(({ id }) => id);
 }
 
 /**
- * The first step of a destroy: the address is free while it has a droplet. So if it can't be deleted, the droplets stay.
+ * The first step of a destroy: the address is free while it has a machine. So if it can't be deleted, the machines stay.
  * Only a token that can't see reserved IPs at all goes on, and the address is named. `addresses` gets the address.
  */
 export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string>, teller: Teller): Step => ({
@@ -56,7 +56,7 @@ export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string
   verify: unverified, // `apply` has waited until the account no longer shows it.
 });
 
-/** Such a token would not even see that the user has deleted the address, so the droplets would stay and be billed for good. */
+/** Such a token would not even see that the user has deleted the address, so the machines would stay and be billed for good. */
 async function lacksAllScopes(cloud: Cloud, failure: unknown, signal: AbortSignal): Promise<boolean> {
   const isForbidden = (error: unknown): boolean => ClusterError.is(error, 'tokenForbidden');
   return isForbidden(failure) && (await cloud.listReservedIps?.(signal).then(() => false, isForbidden)) === true;
@@ -74,13 +74,13 @@ function notDeleted(address: string | undefined, areBilled: boolean, cause: unkn
   );
 }
 
-/** Resolves with the address if the user has given it to another droplet. */
+/** Resolves with the address if the user has given it to another machine. */
 async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undefined> {
   await findRequested(run);
   for (let attempt = 1; ; attempt++) {
     const ip = await readSettled(run);
     if (ip === undefined) break;
-    if (ip.dropletId !== undefined && !(await findDropletIds(run)).includes(ip.dropletId)) return ip.address;
+    if (ip.dropletId !== undefined && !(await findMachineIds(run)).includes(ip.dropletId)) return ip.address;
     try {
       await deletions.effect(run, (signal) => partOf(run.provider, 'reservedIps').deleteReservedIp(ip.address, signal));
     } catch (error) {
@@ -96,19 +96,19 @@ async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undef
   return undefined;
 }
 
-/** A droplet lists its reserved IP as a second public address, also for a token that can't read reserved IPs. */
+/** A machine lists its reserved IP as a second public address, also for a token that can't read reserved IPs. */
 async function findSecondAddresses(run: Run): Promise<string[]> {
-  // If the droplets can't be read either, the step that deletes them says so.
-  const droplets = await readDroplets(run).catch(() => []);
-  return droplets
-    .map((droplet) => withOwnAddress(droplet, run.journal.data.nodes))
+  // If the machines can't be read either, the step that deletes them says so.
+  const machines = await readMachines(run).catch(() => []);
+  return machines
+    .map((machine) => withOwnAddress(machine, run.journal.data.nodes))
     .flatMap(({ publicAddress, publicAddresses = [] }) => publicAddresses.filter((each) => each !== publicAddress));
 }
 
 /** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
   const found =
-    (await findAtDroplets(run.provider.cloud, () => findDropletIds(run), run)) ?? (await findSecondAddresses(run));
+    (await findAtMachines(run.provider.cloud, () => findMachineIds(run), run)) ?? (await findSecondAddresses(run));
   if (found.length === 0) return;
   await run.journal.change((journal) => {
     const others = found.filter((address) => address !== journal.reservedIp?.address);
@@ -117,7 +117,7 @@ export async function rememberOtherIps(run: Run): Promise<void> {
 }
 
 /**
- * Before the droplets `ids` of a cluster with a damaged journal, or without one. Only an address that the journal still names is deleted:
+ * Before the machines `ids` of a cluster with a damaged journal, or without one. Only an address that the journal still names is deleted:
  * nothing else tells ours from one of the user.
  */
 export async function deleteWithoutJournal(
@@ -146,7 +146,7 @@ export async function deleteWithoutJournal(
       tellWithoutScopes(teller, address);
     });
   }
-  const others = await findAtDroplets(cloud, () => ids, teller);
+  const others = await findAtMachines(cloud, () => ids, teller);
   if (others !== undefined) tellOtherIps(teller, others);
   else if (address === undefined) tellUnread(teller);
 }

@@ -12,7 +12,7 @@ function tell({ clusterId, log, onLeft }: Teller, note: string): void {
   onLeft?.(note);
 }
 
-/** Those that are not known to be the cluster's. They have no droplet now, and are billed. */
+/** Those that are not known to be the cluster's. They have no machine now, and are billed. */
 export function tellOtherIps(teller: Teller, addresses: readonly string[]): void {
   if (addresses.length > 0) tell(teller, describeOtherIps(addresses));
 }
@@ -32,8 +32,8 @@ export const tellUnread = (teller: Teller): void =>
     `The account's reserved IPs could not be read. If the cluster had one, it now costs ${UNASSIGNED_COST}: delete it in the control panel.`,
   );
 
-/** The reserved IPs that these droplets have. Undefined if they can't be read: that must not keep billed droplets from being deleted. */
-export async function findAtDroplets(
+/** The reserved IPs that these machines have. Undefined if they can't be read: that must not keep billed machines from being deleted. */
+export async function findAtMachines(
   cloud: Cloud,
   readIds: () => Promise<readonly number[]> | readonly number[],
   { clusterId, log, signal }: Context,
@@ -50,15 +50,15 @@ export async function findAtDroplets(
   }
 }
 
-/** Those of the addresses that the account still has without a droplet, or all if it does not tell. */
+/** Those of the addresses that the account still has without a machine, or all if it does not tell. */
 export async function findUnassigned(cloud: Cloud, addresses: readonly string[], signal: AbortSignal) {
   if (addresses.length === 0) return [];
   try {
     const unassigned: string[] = [];
     for (const { address, dropletId } of (await cloud.listReservedIps?.(signal)) ?? []) {
       if (!addresses.includes(address)) continue;
-      // The list may still name a droplet that was just deleted.
-      if (dropletId === undefined || (await cloud.getDroplet(dropletId, signal)) === undefined)
+      // The list may still name a machine that was just deleted.
+      if (dropletId === undefined || (await cloud.getMachine(dropletId, signal)) === undefined)
         unassigned.push(address);
     }
     return unassigned;

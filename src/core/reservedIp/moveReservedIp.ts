@@ -10,7 +10,7 @@ import { askForFitness, chooseHolder, FITNESS, isLostToMajority, type Candidate 
 import { holderOf, readReservedIp, readSettled } from './readReservedIp';
 
 const ATTEMPTS = 5;
-/** A droplet refuses the address while it has an action of its own. */
+/** A machine refuses the address while it has an action of its own. */
 const PAUSE_MS = 3_000;
 /** An action that has neither locked nor moved the address by then has failed. */
 const SHOWN_MS = 15_000;
@@ -26,13 +26,13 @@ export const moveAway = (run: Run, name: string, others: readonly string[] = [])
 export const moveIfLost = async (run: Run, known?: ReservedIp): Promise<boolean> =>
   (await move(run, (ip) => findBetterHolder(run, ip), known)) !== undefined;
 
-/** Undefined: the address is well where it is, no node is better, or the user has given it to another droplet. */
+/** Undefined: the address is well where it is, no node is better, or the user has given it to another machine. */
 export async function findBetterHolder(run: Run, ip: ReservedIp): Promise<Candidate | undefined> {
   if (ip.dropletId === undefined) return await chooseHolder(run);
   const holder = holderOf(run, ip);
   if (holder === undefined) return undefined;
-  const droplet = await run.provider.cloud.getDroplet(ip.dropletId, run.signal);
-  if (droplet?.status !== 'active') return await chooseHolder(run);
+  const machine = await run.provider.cloud.getMachine(ip.dropletId, run.signal);
+  if (machine?.status !== 'active') return await chooseHolder(run);
   if (!run.journal.data.spec.installPlatform) return undefined;
   if ((await askForFitness(run, holder)) === FITNESS.routesInQuorum) return undefined;
   const best = (await isLostToMajority(run, holder)) ? await chooseHolder(run) : undefined;

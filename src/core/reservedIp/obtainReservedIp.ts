@@ -15,7 +15,7 @@ import { PENDING_MS, readReservedIp } from './readReservedIp';
 const INVISIBLE_MS = 60_000;
 /** A create call takes effect within this time, or never. */
 const EFFECT_MS = 2 * 60_000;
-/** A new droplet may refuse an address for this long, because of a "pending event". A full quota is refused with the same status. */
+/** A new machine may refuse an address for this long, because of a "pending event". A full quota is refused with the same status. */
 const BUSY_MS = 2 * 60_000;
 const PAUSE_MS = 5_000;
 
@@ -28,9 +28,9 @@ export async function obtainReservedIp(run: Run): Promise<void> {
   if ((await readReservedIp(run)) !== undefined) return;
   const stopwatch = new Stopwatch(run.provider.clock);
   for (;;) {
-    const dropletId = await chooseDroplet(run);
+    const machineId = await chooseMachine(run);
     try {
-      await create(run, dropletId);
+      await create(run, machineId);
       return;
     } catch (error) {
       if (!ClusterError.is(error, 'cloudRefused') || stopwatch.elapsedMs >= BUSY_MS) throw error;
@@ -49,7 +49,7 @@ async function ensureQuota({ provider, signal }: Run, cause: unknown): Promise<v
   throw new ClusterError(message, { code: 'cloudRefused', cause });
 }
 
-async function chooseDroplet(run: Run): Promise<number> {
+async function chooseMachine(run: Run): Promise<number> {
   const target = await chooseHolder(run);
   if (target === undefined) {
     const message = `No node can get a reserved IP: each is off or has one already. ${tryAgain(run)}`;
@@ -58,16 +58,16 @@ async function chooseDroplet(run: Run): Promise<number> {
   return target.dropletId;
 }
 
-async function create(run: Run, dropletId: number): Promise<void> {
+async function create(run: Run, machineId: number): Promise<void> {
   const cloud = partOf(run.provider, 'reservedIps');
   await effect(run, async (signal) => {
     const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
     // An address that is new may have been missing a moment ago.
     if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
     await record(run, {
-      reservedIpRequest: { dropletId, others, at: await readExactTime(run.provider.clock, signal) },
+      reservedIpRequest: { dropletId: machineId, others, at: await readExactTime(run.provider.clock, signal) },
     });
-    const { address } = await cloud.createReservedIp(dropletId, signal).catch(async (error: unknown) => {
+    const { address } = await cloud.createReservedIp(machineId, signal).catch(async (error: unknown) => {
       if (ClusterError.is(error, ...REFUSED)) await run.journal.change((data) => delete data.reservedIpRequest);
       throw error;
     });
@@ -95,8 +95,8 @@ async function datesFrom({ provider, signal }: Run, address: string, requestedAt
 }
 
 /**
- * Ends a create call whose reply was lost. Its address is the one that was made for its droplet at its time. Any other new one may be
- * the user's, so it is only named once it has no droplet.
+ * Ends a create call whose reply was lost. Its address is the one that was made for its machine at its time. Any other new one may be
+ * the user's, so it is only named once it has no machine.
  */
 export async function findRequested(run: Run): Promise<void> {
   const { reservedIpRequest: request, spec } = run.journal.data;

@@ -1,6 +1,6 @@
 import { moveIfLost } from './moveReservedIp';
 import { readReservedIp } from './readReservedIp';
-import { dropletIds, readDroplets } from '../provision/readDroplets';
+import { machineIds, readMachines } from '../provision/readMachines';
 import { isSimulated } from '../model/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
@@ -73,8 +73,8 @@ export class ReservedIpKeeper implements Disposable {
   async #move(run: Run): Promise<void> {
     const ip = await readReservedIp(run);
     if (ip === undefined || ip.isLocked) return;
-    // While all droplets exist, the user has unassigned it. Repair Cluster undoes that.
-    if (ip.dropletId === undefined && (await readDroplets(run)).length === dropletIds(run.journal.data).length) return;
+    // While all machines exist, the user has unassigned it. Repair Cluster undoes that.
+    if (ip.dropletId === undefined && (await readMachines(run)).length === machineIds(run.journal.data).length) return;
     if (await moveIfLost(run, ip)) void this.parts.deps.observer.refresh(run.clusterId).catch(() => undefined);
   }
 

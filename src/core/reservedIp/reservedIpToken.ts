@@ -45,7 +45,7 @@ async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<voi
         throw refuse(`The token can read ${what}, and every node could read the token.`);
     if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
       throw refuse(`The token is for another team: it does not show ${ip.address}.`);
-    // To the droplet that has it, which changes nothing. The scope is checked before the request is.
+    // To the machine that has it, which changes nothing. The scope is checked before the request is.
     await cloud.assignReservedIp(ip.address, ip.dropletId, signal).catch(ignoring('cloudRefused'));
   } catch (error) {
     if (ClusterError.is(error, 'tokenRejected')) throw refuse('DigitalOcean rejects the token.');

@@ -5,7 +5,9 @@ import type { UnitWatch } from '../ports/unitWatch';
 import { cachedObservation, type Observation } from './observation';
 
 const VERSION = 2;
-const file = v.object({ version: v.literal(VERSION), seen: cachedObservation });
+const { machines: droplets, ...others } = cachedObservation.entries;
+/** Released versions read these files too, and know the machines as `droplets`. */
+const file = v.object({ version: v.literal(VERSION), seen: v.object({ droplets, ...others }) });
 
 /** Stores the last known state of each cluster, so that a new window can show it at once. The files can be deleted safely. */
 export class Cache {
@@ -23,13 +25,15 @@ export class Cache {
   async load(clusterId: string, { schema }: Pick<UnitWatch, 'schema'>): Promise<Observation | undefined> {
     const stored = await this.#files.read(clusterId);
     if (stored === undefined) return undefined;
-    const { units, ...seen } = stored.seen;
+    const { units, droplets: machines, ...rest } = stored.seen;
+    const seen = { machines, ...rest };
     if (units === undefined) return { ...seen, isRemembered: true };
     const parsed = v.safeParse(schema, units);
     return parsed.success ? { ...seen, units: parsed.output, isRemembered: true } : undefined;
   }
 
-  save(clusterId: string, seen: Observation): Promise<void> {
+  save(clusterId: string, { machines, ...rest }: Observation): Promise<void> {
+    const seen = { droplets: machines, ...rest };
     return this.#enqueue(() => this.#files.write(clusterId, { version: VERSION, seen }));
   }
 

@@ -6,7 +6,7 @@ import { offers } from '../ports/cloud';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import type { FirewallList } from './firewallList';
 import { readUntaggedNamesakes } from './namesakes';
-import { without, type DropletSeen, type Observation } from './observation';
+import { without, type MachineSeen, type Observation } from './observation';
 import { readCloud } from './readCloud';
 
 const CLOUD_MS = 20_000;
@@ -15,27 +15,27 @@ const NAMESAKES_INTERVAL_MS = 30_000;
 
 export async function checkCloud(check: Check, firewalls: FirewallList): Promise<void> {
   const { provider, cluster } = check;
-  const machines = `the ${machineWord(cluster.spec)}s`;
+  const subject = `the ${machineWord(cluster.spec)}s`;
   try {
-    const droplets = await withDeadline(check, CLOUD_MS, (until) =>
-      readCloud(provider, cluster, check.seen().droplets, until),
+    const machines = await withDeadline(check, CLOUD_MS, (until) =>
+      readCloud(provider, cluster, check.seen().machines, until),
     );
-    // After the droplets, so the token is of the right team.
-    const rules = await tryToRead(check, 'the firewalls', () => readFirewalls(check, firewalls, droplets));
+    // After the machines, so the token is of the right team.
+    const rules = await tryToRead(check, 'the firewalls', () => readFirewalls(check, firewalls, machines));
     const address = await tryToRead(check, 'the reserved IP', () => readAddress(check));
     const news = {
-      droplets,
+      machines,
       ...rules,
       ...address,
-      ...(await checkNamesakes(check, droplets)),
+      ...(await checkNamesakes(check, machines)),
       cloudSeenAt: check.time.now(),
     };
     check.update((seen) => ({ ...without(seen, 'cloudProblem'), ...news }));
   } catch (error) {
     check.signal.throwIfAborted();
-    logFailure(check, machines, error);
+    logFailure(check, subject, error);
     if (isHung(check)) return;
-    const cloudProblem = ClusterError.is(error) ? error.message : `Can't read ${machines} from the provider.`;
+    const cloudProblem = ClusterError.is(error) ? error.message : `Can't read ${subject} from the provider.`;
     check.update((seen) => ({ ...seen, cloudProblem }));
   }
 }
@@ -51,25 +51,25 @@ async function readAddress(check: Check): Promise<Partial<Observation>> {
 async function readFirewalls(
   check: Check,
   list: FirewallList,
-  droplets: readonly DropletSeen[],
+  machines: readonly MachineSeen[],
 ): Promise<Partial<Observation>> {
   const { provider, cluster } = check;
   if (!offers(provider.cloud, 'firewalls')) return {};
   const firewalls = await withDeadline(check, CLOUD_MS, (until) => list.read(cluster.spec.provider, provider, until));
-  const living = droplets.filter(({ status }) => status !== 'gone').map((droplet) => ({ tags: [], ...droplet }));
+  const living = machines.filter(({ status }) => status !== 'gone').map((machine) => ({ tags: [], ...machine }));
   return {
     exposure: findExposure(living, firewalls, cluster.platform.ports),
     areNodesSeparated: separatesNodes(cluster.id, living, firewalls, cluster.platform.ports),
   };
 }
 
-async function checkNamesakes(check: Check, droplets: readonly DropletSeen[]): Promise<Partial<Observation>> {
+async function checkNamesakes(check: Check, machines: readonly MachineSeen[]): Promise<Partial<Observation>> {
   const { provider, cluster } = check;
   const namesakesAt = check.time.now();
   const isDue = namesakesAt - (check.seen().namesakesAt ?? -Infinity) >= NAMESAKES_INTERVAL_MS;
   if (cluster.activity !== undefined || !isDue) return {};
   const untaggedNamesakes = await tryToRead(check, 'the droplets by name', () =>
-    withDeadline(check, CLOUD_MS, (until) => readUntaggedNamesakes(provider, cluster, droplets, until)),
+    withDeadline(check, CLOUD_MS, (until) => readUntaggedNamesakes(provider, cluster, machines, until)),
   );
   return { namesakesAt, ...(untaggedNamesakes === undefined ? {} : { untaggedNamesakes }) };
 }

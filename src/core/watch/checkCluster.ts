@@ -104,7 +104,7 @@ async function waitBriefly({ provider, time, signal }: Check, work: Promise<unkn
   await Promise.race([work.finally(() => done.abort()), timeout]);
 }
 
-/** Droplets without power or address are skipped. If the provider does not answer, every node is checked. */
+/** Machines without power or address are skipped. If the provider does not answer, every node is checked. */
 function canAnswer(seen: Observation, node: ClusterNode): boolean {
   const status = currentStatus(seen, node.dropletId);
   return status === undefined ? node.publicAddress !== undefined : status === 'active';
@@ -182,7 +182,7 @@ async function checkUnits(check: NodesCheck, answering: Answering): Promise<void
 function withMachineIds(cluster: TrackedCluster, seen: Observation): Observation {
   const nodes = Object.entries(seen.nodes).map(([id, node]): [string, NodeSeen] => {
     const privateAddress =
-      seen.droplets.find((droplet) => String(droplet.id) === id)?.privateAddress ??
+      seen.machines.find((machine) => String(machine.id) === id)?.privateAddress ??
       cluster.nodes.find((known) => String(known.dropletId) === id)?.privateAddress;
     const machineId =
       seen.units?.machines.find(({ primaryIp }) => primaryIp === privateAddress)?.id ??

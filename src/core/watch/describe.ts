@@ -16,15 +16,15 @@ import {
 } from '../model/snapshot';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
-import { describeNodes, unexpectedDropletRemedy } from './describeNodes';
+import { describeNodes, unexpectedMachineRemedy } from './describeNodes';
 import { markNamesakes } from './namesakes';
-import { NOTHING_SEEN, type DropletSeen, type Observation } from './observation';
+import { NOTHING_SEEN, type MachineSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
-  // A damaged journal does not tell which droplets belong to the cluster and whether they are billed.
+  // A damaged journal does not tell which machines belong to the cluster and whether they are billed.
   const seen = cluster.spec.instances === 0 ? NOTHING_SEEN : observed;
   const described = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
   const quorum = countQuorum(cluster, described, seen);
@@ -73,7 +73,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(units.platform === undefined ? {} : { platform: units.platform }),
     steps: cluster.steps,
     cost: {
-      ...describeCost(seen.droplets, providerNow, address.snapshot?.state === 'unassigned' ? [UNASSIGNED_PRICE] : []),
+      ...describeCost(seen.machines, providerNow, address.snapshot?.state === 'unassigned' ? [UNASSIGNED_PRICE] : []),
       ...(isPriceUnknown(cluster, seen) ? { isUnknown: true } : {}),
     },
     ...(seen.exposure === undefined ? {} : { exposure: seen.exposure }),
@@ -83,9 +83,9 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   };
 }
 
-/** Droplets without a firewall are reported by `describeFirewall` instead. */
-function findTagLosses({ droplets, exposure }: Observation): string[] {
-  const names = droplets
+/** Machines without a firewall are reported by `describeFirewall` instead. */
+function findTagLosses({ machines, exposure }: Observation): string[] {
+  const names = machines
     .filter(({ hasTag, status, name }) => !hasTag && status !== 'gone' && exposure?.bare.includes(name) !== true)
     .map(({ name }) => name);
   return names.length === 0
@@ -117,35 +117,35 @@ function lastSeen(seen: Observation): number | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** Powered-off droplets are still billed; deleted ones are not. */
+/** Powered-off machines are still billed; deleted ones are not. */
 export function describeCost(
-  droplets: readonly DropletSeen[],
+  machines: readonly MachineSeen[],
   providerNow: number,
   others: readonly Price[] = [],
 ): CostSnapshot {
-  const priceOf = ({ priceHourly: hourly, priceMonthly: monthly }: DropletSeen): Price => ({ hourly, monthly });
-  const sinceCreation = droplets
-    .map((droplet) =>
+  const priceOf = ({ priceHourly: hourly, priceMonthly: monthly }: MachineSeen): Price => ({ hourly, monthly });
+  const sinceCreation = machines
+    .map((machine) =>
       accruedCost(
-        priceOf(droplet),
-        droplet.createdOn,
-        droplet.status === 'gone' ? droplet.listedOn : providerNow,
-        droplet.pastPrices,
+        priceOf(machine),
+        machine.createdOn,
+        machine.status === 'gone' ? machine.listedOn : providerNow,
+        machine.pastPrices,
       ),
     )
     .reduce((sum, cost) => sum + cost, 0);
-  const isEstimate = droplets.some(
+  const isEstimate = machines.some(
     ({ pastPrices = [], priceHourly, listedOn, goneOn = listedOn }) =>
       pastPrices.some(({ isGuess }) => isGuess) || isWorthACent(priceHourly, goneOn - listedOn),
   );
-  const price = addPrices([...droplets.filter(({ status }) => status !== 'gone').map(priceOf), ...others]);
+  const price = addPrices([...machines.filter(({ status }) => status !== 'gone').map(priceOf), ...others]);
   return { ...price, sinceCreation, ...(isEstimate && { isEstimate }) };
 }
 
-/** Whether the account has shown none of the cluster's droplets, and has not shown that they are deleted. */
-function isPriceUnknown(cluster: TrackedCluster, { droplets, cloudSeenAt }: Observation): boolean {
-  const isSeen = ({ dropletId }: { dropletId: number }): boolean => droplets.some(({ id }) => id === dropletId);
-  const isPriced = droplets.some(({ status }) => status !== 'gone');
+/** Whether the account has shown none of the cluster's machines, and has not shown that they are deleted. */
+function isPriceUnknown(cluster: TrackedCluster, { machines, cloudSeenAt }: Observation): boolean {
+  const isSeen = ({ dropletId }: { dropletId: number }): boolean => machines.some(({ id }) => id === dropletId);
+  const isPriced = machines.some(({ status }) => status !== 'gone');
   return !isPriced && (cloudSeenAt === undefined || !cluster.nodes.every(isSeen));
 }
 
@@ -159,11 +159,11 @@ function describeProblems(
   const others = nodes.filter(({ name }) => !noMembers.some((node) => node.name === name));
   const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, cluster.problem, seen.cloudProblem];
   const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
-  const unexpectedDroplets = others.filter((node) => !knownIds.has(node.dropletId));
-  if (unexpectedDroplets.length > 0 && cluster.activity === undefined) {
-    const names = joinNames(unexpectedDroplets.map((node) => node.name));
+  const unexpectedMachines = others.filter((node) => !knownIds.has(node.dropletId));
+  if (unexpectedMachines.length > 0 && cluster.activity === undefined) {
+    const names = joinNames(unexpectedMachines.map((node) => node.name));
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
-    const remedy = unexpectedDropletRemedy(cluster, unexpectedDroplets, seen.members);
+    const remedy = unexpectedMachineRemedy(cluster, unexpectedMachines, seen.members);
     problems.push(`Unexpected ${machineWord(cluster.spec)}s with the cluster's tag: ${names}.${billed} ${remedy}`);
   }
   const gone = others.filter(({ state }) => state === 'gone');

@@ -1,24 +1,24 @@
 import { canPowerOn, isBilled, isOnComputer, machineWord, type ClusterNode } from '../model/cluster';
 import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
-import { currentStatus, type DropletSeen, type NodeSeen, type Observation } from './observation';
+import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
 import { DRILL_TIMER } from '../model/drillWords';
 
-/** How long an active droplet may take to boot, in the provider's time, before it counts as unreachable. */
+/** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
 const MIN_FREE_DISK = 0.1;
 const MIN_FREE_MEMORY_MB = 64;
 
-/** The nodes of the journal in their order, then unexpected droplets with the cluster's tag. */
+/** The nodes of the journal in their order, then unexpected machines with the cluster's tag. */
 export function describeNodes(cluster: TrackedCluster, seen: Observation, providerNow: number): NodeSnapshot[] {
   const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
-  const unexpectedDroplets = seen.droplets.filter(({ id, status }) => status !== 'gone' && !knownIds.has(id));
+  const unexpectedMachines = seen.machines.filter(({ id, status }) => status !== 'gone' && !knownIds.has(id));
   const leaderId = findLeader(Object.values(seen.nodes));
   return [
     ...cluster.nodes.map((node) => describeNode({ cluster, seen, providerNow, leaderId }, node)),
-    ...unexpectedDroplets.map((droplet) => describeUnexpected(cluster, droplet, seen.members)),
+    ...unexpectedMachines.map((machine) => describeUnexpected(cluster, machine, seen.members)),
   ];
 }
 
@@ -30,14 +30,14 @@ interface View {
 }
 
 function describeNode(view: View, node: ClusterNode): NodeSnapshot {
-  const droplet = view.seen.droplets.find(({ id }) => id === node.dropletId);
+  const machine = view.seen.machines.find(({ id }) => id === node.dropletId);
   const seen = view.seen.nodes[node.dropletId];
-  const state = stateOf(view, droplet, seen);
-  const publicAddress = droplet?.publicAddress ?? node.publicAddress;
-  const privateAddress = droplet?.privateAddress ?? node.privateAddress;
+  const state = stateOf(view, machine, seen);
+  const publicAddress = machine?.publicAddress ?? node.publicAddress;
+  const privateAddress = machine?.privateAddress ?? node.privateAddress;
   const machineId = seen?.machineId;
   const lacksQuorum = state === 'ready' && isWithoutQuorum(view.seen, seen);
-  const problem = problemOf({ cluster: view.cluster, state, droplet, seen, lacksQuorum });
+  const problem = problemOf({ cluster: view.cluster, state, machine, seen, lacksQuorum });
   return {
     name: node.name,
     dropletId: node.dropletId,
@@ -53,14 +53,14 @@ function describeNode(view: View, node: ClusterNode): NodeSnapshot {
   };
 }
 
-function stateOf(view: View, droplet: DropletSeen | undefined, seen: NodeSeen | undefined): NodeState {
-  if (droplet === undefined) {
+function stateOf(view: View, machine: MachineSeen | undefined, seen: NodeSeen | undefined): NodeState {
+  if (machine === undefined) {
     return seen === undefined ? 'missing' : seen.isAnswering ? 'ready' : 'unreachable';
   }
-  if (seen?.isAnswering === true && currentStatus(view.seen, droplet.id) === undefined) {
+  if (seen?.isAnswering === true && currentStatus(view.seen, machine.id) === undefined) {
     return 'ready';
   }
-  switch (droplet.status) {
+  switch (machine.status) {
     case 'gone':
       return view.cluster.activity === 'creating' ? 'missing' : 'gone';
     case 'new':
@@ -76,7 +76,7 @@ function stateOf(view: View, droplet: DropletSeen | undefined, seen: NodeSeen | 
       if (seen?.hasOtherHostKey === true && view.cluster.isBusy !== true) {
         return 'unreachable';
       }
-      const activeOn = droplet.activeOn ?? view.providerNow;
+      const activeOn = machine.activeOn ?? view.providerNow;
       const hasAnswered = (seen?.seenOn ?? -Infinity) >= activeOn;
       return !hasAnswered && view.providerNow - activeOn < BOOT_MS ? 'booting' : 'unreachable';
     }
@@ -108,11 +108,11 @@ function findVote(
 function problemOf(node: {
   cluster: TrackedCluster;
   state: NodeState;
-  droplet: DropletSeen | undefined;
+  machine: MachineSeen | undefined;
   seen: NodeSeen | undefined;
   lacksQuorum: boolean;
 }): string | undefined {
-  const { state, droplet, seen, lacksQuorum } = node;
+  const { state, machine, seen, lacksQuorum } = node;
   const { spec, platform } = node.cluster;
   if (state === 'gone') {
     return `The ${machineWord(spec)} was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
@@ -124,7 +124,7 @@ function problemOf(node: {
   if (state === 'unreachable') {
     return seen?.failure ?? 'It does not answer over SSH.';
   }
-  if (droplet?.hasTag === false && state !== 'missing') {
+  if (machine?.hasTag === false && state !== 'missing') {
     return "The droplet has lost the cluster's tag, which the cloud firewall needs. Run Repair Cluster to restore it.";
   }
   if (state !== 'ready') {
@@ -149,33 +149,33 @@ function shortage(vitals: NodeVitals): string | undefined {
 }
 
 /**
- * What to do about droplets with the cluster's tag that are not in the journal. A setup uses only as many as it still needs. A
+ * What to do about machines with the cluster's tag that are not in the journal. A setup uses only as many as it still needs. A
  * member was added by another computer.
  */
-export function unexpectedDropletRemedy(
+export function unexpectedMachineRemedy(
   cluster: TrackedCluster,
-  droplets: readonly { readonly privateAddress?: string }[] = [],
+  machines: readonly { readonly privateAddress?: string }[] = [],
   members: readonly Member[] = [],
 ): string {
   if (cluster.nodes.length < cluster.spec.instances) {
     return 'Run Resume Setup to use the ones that the cluster needs, or Destroy Cluster to delete all.';
   }
-  return droplets.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
+  return machines.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
     ? OUTDATED_RECORDS
     : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete extra ones${isOnComputer(cluster.spec) ? '' : ' in the account'}, or run Destroy Cluster to delete all.`;
 }
 
-function describeUnexpected(cluster: TrackedCluster, droplet: DropletSeen, members: readonly Member[]): NodeSnapshot {
-  const state: NodeState = droplet.status === 'new' ? 'new' : droplet.status === 'active' ? 'unreachable' : 'off';
+function describeUnexpected(cluster: TrackedCluster, machine: MachineSeen, members: readonly Member[]): NodeSnapshot {
+  const state: NodeState = machine.status === 'new' ? 'new' : machine.status === 'active' ? 'unreachable' : 'off';
   const isExpected = cluster.activity !== undefined;
-  const problem = `Unexpected ${machineWord(cluster.spec)} with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedDropletRemedy(cluster, [droplet], members)}`;
+  const problem = `Unexpected ${machineWord(cluster.spec)} with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedMachineRemedy(cluster, [machine], members)}`;
   return {
-    name: droplet.name,
-    dropletId: droplet.id,
+    name: machine.name,
+    dropletId: machine.id,
     state: isExpected && state === 'unreachable' ? 'booting' : state,
     ...withVote('unknown'),
-    ...(droplet.publicAddress === undefined ? {} : { publicAddress: droplet.publicAddress }),
-    ...(droplet.privateAddress === undefined ? {} : { privateAddress: droplet.privateAddress }),
+    ...(machine.publicAddress === undefined ? {} : { publicAddress: machine.publicAddress }),
+    ...(machine.privateAddress === undefined ? {} : { privateAddress: machine.privateAddress }),
     ...(isExpected ? {} : { problem }),
   };
 }

@@ -27,7 +27,7 @@ function isDue(check: Check, { dropletId }: ClusterNode): boolean {
 
 async function checkNode(check: Check, node: ClusterNode): Promise<void> {
   const role = await withTimeout(check, ANSWER_MS, (until) => askForRole(check, node, until));
-  const address = check.seen().droplets.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
+  const address = check.seen().machines.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
   if (role !== undefined || address === undefined) {
     noteRole(check, node, role);
     return;

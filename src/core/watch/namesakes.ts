@@ -1,21 +1,21 @@
 import { clusterTag } from '../model/cluster';
 import type { NodeSnapshot } from '../model/snapshot';
 import type { Provider } from '../ports/provider';
-import type { DropletSeen, Observation } from './observation';
+import type { MachineSeen, Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf } from '../model/quorum';
 
-/** The names of deleted nodes that a droplet of no cluster now has. */
+/** The names of deleted nodes that a machine of no cluster now has. */
 export async function readUntaggedNamesakes(
   { cloud }: Provider,
   cluster: TrackedCluster,
-  droplets: readonly DropletSeen[],
+  machines: readonly MachineSeen[],
   signal: AbortSignal,
 ): Promise<string[]> {
   const gone = cluster.nodes.filter(({ dropletId }) =>
-    droplets.some(({ id, status }) => id === dropletId && status === 'gone'),
+    machines.some(({ id, status }) => id === dropletId && status === 'gone'),
   );
-  const found = await Promise.all(gone.map(async ({ name }) => (await cloud.listDropletsByName?.(name, signal)) ?? []));
+  const found = await Promise.all(gone.map(async ({ name }) => (await cloud.listMachinesByName?.(name, signal)) ?? []));
   return found
     .flat()
     .filter(({ tags }) => !tags.some((tag) => tag.startsWith(clusterTag(''))))
@@ -23,7 +23,7 @@ export async function readUntaggedNamesakes(
 }
 
 /**
- * A droplet that was made again by hand has the name of a node, but is no member. A running operation may be about to make it one.
+ * A machine that was made again by hand has the name of a node, but is no member. A running operation may be about to make it one.
  */
 export function markNamesakes(
   cluster: TrackedCluster,
@@ -49,7 +49,7 @@ export function markNamesakes(
 
 const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined => memberOf(members, node)?.id;
 
-/** A new droplet may get the address of the deleted one. Then only the machines tell whether the member with that address lives. */
+/** A new machine may get the address of the deleted one. Then only the machines tell whether the member with that address lives. */
 function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapshot, seen: Observation): boolean {
   const member = memberOf(seen.members, { privateAddress });
   if (member === undefined) return false;
@@ -58,6 +58,6 @@ function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapsho
   );
 }
 
-/** Replace Node deletes only a droplet with the cluster's tag. */
+/** Replace Node deletes only a machine with the cluster's tag. */
 const describeNoMember = ({ name, state }: NodeSnapshot, consensus: string): string =>
   `${name} is no member of ${consensus}: run Replace Node. Its droplet was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;

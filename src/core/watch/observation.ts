@@ -8,18 +8,18 @@ const someNumber = v.exactOptional(number);
 const someText = v.exactOptional(text);
 const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 
-const droplet = v.object({
+const machine = v.object({
   id: number,
   name: text,
   status: v.picklist(['new', 'active', 'off', 'archive', 'gone']),
   hasTag: v.boolean(),
   tags: v.exactOptional(list(text)),
   createdOn: number,
-  /** When the provider last listed it. A deleted droplet costs nothing after that. */
+  /** When the provider last listed it. A deleted machine costs nothing after that. */
   listedOn: number,
   /** When it was first found deleted. */
   goneOn: someNumber,
-  /** Since when it has been active. A booting droplet gets some minutes to answer. */
+  /** Since when it has been active. A booting machine gets some minutes to answer. */
   activeOn: someNumber,
   priceHourly: number,
   priceMonthly: number,
@@ -29,7 +29,7 @@ const droplet = v.object({
   publicAddress: someText,
   privateAddress: someText,
 });
-export type DropletSeen = v.InferOutput<typeof droplet>;
+export type MachineSeen = v.InferOutput<typeof machine>;
 
 const vote = v.object({
   /** True if the member answers. */
@@ -55,7 +55,7 @@ const node = v.object({
   seenOn: someNumber,
   /** Why it does not answer, in one sentence. Absent: it is silent. */
   failure: someText,
-  /** It answers with another host key, as a rebuilt droplet does. */
+  /** It answers with another host key, as a rebuilt machine does. */
   hasOtherHostKey: v.exactOptional(v.boolean()),
   machineId: someText,
   vote: v.exactOptional(vote),
@@ -87,7 +87,7 @@ const exposure = v.object({
 
 /** The part of an observation that the next window gets. */
 export const cachedObservation = v.object({
-  droplets: list(droplet),
+  machines: list(machine),
   reservedIp: v.exactOptional(
     v.object({
       address: text,
@@ -115,12 +115,12 @@ export const cachedObservation = v.object({
  * which may run faster.
  */
 export interface Observation extends Readonly<v.InferOutput<typeof cachedObservation>> {
-  /** By droplet id. */
+  /** By machine id. */
   readonly nodes: Readonly<Record<string, NodeSeen>>;
   readonly units?: UnitsSeen;
   /** Number of checks since `unitsAt` in which the units could not be read. */
   readonly missedLooks?: number;
-  /** Names of deleted nodes that a droplet without the tag has, and when they were read. */
+  /** Names of deleted nodes that a machine without the tag has, and when they were read. */
   readonly untaggedNamesakes?: readonly string[];
   readonly namesakesAt?: number;
   /** The platform's domain. Without an answer, the journal's counts. */
@@ -129,14 +129,14 @@ export interface Observation extends Readonly<v.InferOutput<typeof cachedObserva
   readonly isRemembered: boolean;
 }
 
-export const NOTHING_SEEN: Observation = { droplets: [], nodes: {}, members: [], isRemembered: true };
+export const NOTHING_SEEN: Observation = { machines: [], nodes: {}, members: [], isRemembered: true };
 
-/** Undefined while the provider does not answer: the droplet may have been powered on or off. Only a deletion is final. */
+/** Undefined while the provider does not answer: the machine may have been powered on or off. Only a deletion is final. */
 export function currentStatus(
-  { droplets, cloudProblem }: Observation,
+  { machines, cloudProblem }: Observation,
   dropletId: number,
-): DropletSeen['status'] | undefined {
-  const status = droplets.find(({ id }) => id === dropletId)?.status;
+): MachineSeen['status'] | undefined {
+  const status = machines.find(({ id }) => id === dropletId)?.status;
   return cloudProblem === undefined || status === 'gone' ? status : undefined;
 }
 

@@ -1,47 +1,47 @@
 import { withOwnAddress } from '../provision/ownAddress';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { clusterTag, isBilled } from '../model/cluster';
 import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';
 import type { ClusterError } from '../model/errors';
 import type { Provider } from '../ports/provider';
-import type { DropletSeen } from './observation';
+import type { MachineSeen } from './observation';
 import type { TrackedCluster } from './tracked';
 
-/** Reads all droplets with one list call. A droplet that is missing in the list is read by id before it counts as deleted. */
+/** Reads all machines with one list call. A machine that is missing in the list is read by id before it counts as deleted. */
 export async function readCloud(
   provider: Provider,
   cluster: TrackedCluster,
-  before: readonly DropletSeen[],
+  before: readonly MachineSeen[],
   signal: AbortSignal,
-): Promise<DropletSeen[]> {
+): Promise<MachineSeen[]> {
   const now = provider.clock.now();
   const tag = clusterTag(cluster.id);
-  const listed = await provider.cloud.listDropletsByTag(tag, signal);
-  const known = new Map(before.map((droplet) => [droplet.id, droplet]));
-  const see = async (droplet: Droplet, hasTag: boolean): Promise<DropletSeen> => {
-    const last = known.get(droplet.id);
-    const history = await readPriceHistory(provider, { droplet, last, firstSize: cluster.spec.sizeSlug }, signal);
-    return { ...toDropletSeen(withOwnAddress(droplet, cluster.nodes), hasTag, last, now), ...history };
+  const listed = await provider.cloud.listMachinesByTag(tag, signal);
+  const known = new Map(before.map((machine) => [machine.id, machine]));
+  const see = async (machine: Machine, hasTag: boolean): Promise<MachineSeen> => {
+    const last = known.get(machine.id);
+    const history = await readPriceHistory(provider, { machine, last, firstSize: cluster.spec.sizeSlug }, signal);
+    return { ...toMachineSeen(withOwnAddress(machine, cluster.nodes), hasTag, last, now), ...history };
   };
-  const tagged = await Promise.all(listed.map((droplet) => see(droplet, true)));
-  const found = new Map(tagged.map((droplet) => [droplet.id, droplet]));
+  const tagged = await Promise.all(listed.map((machine) => see(machine, true)));
+  const found = new Map(tagged.map((machine) => [machine.id, machine]));
 
   const absent = absentIds(cluster, before).filter((id) => !found.has(id));
   const ownerProblem = absent.length > 0 ? await checkOwner(provider, cluster, signal) : undefined;
   for (const id of absent) {
-    const droplet = await provider.cloud.getDroplet(id, signal);
+    const machine = await provider.cloud.getMachine(id, signal);
     const last = known.get(id);
-    if (droplet !== undefined) {
-      // The list may be incomplete, so the tags are read from the droplet itself.
-      found.set(id, await see(droplet, droplet.tags.includes(tag)));
+    if (machine !== undefined) {
+      // The list may be incomplete, so the tags are read from the machine itself.
+      found.set(id, await see(machine, machine.tags.includes(tag)));
     } else if (last !== undefined) {
       found.set(id, { goneOn: now, ...last, status: 'gone' });
     } else {
       found.set(id, neverSeen(cluster, id, now));
     }
   }
-  // The journal names no team. One visible droplet proves that the token is right; if there is none, this is an error.
+  // The journal names no team. One visible machine proves that the token is right; if there is none, this is an error.
   if (ownerProblem !== undefined && [...found.values()].every(({ status }) => status === 'gone')) {
     throw ownerProblem;
   }
@@ -50,8 +50,8 @@ export async function readCloud(
 }
 
 /** The ids that should be listed. A 404 is final, except during a create, where it can mean "not yet". */
-function absentIds(cluster: TrackedCluster, before: readonly DropletSeen[]): number[] {
-  const ids = new Set([...cluster.nodes.map((node) => node.dropletId), ...before.map((droplet) => droplet.id)]);
+function absentIds(cluster: TrackedCluster, before: readonly MachineSeen[]): number[] {
+  const ids = new Set([...cluster.nodes.map((node) => node.dropletId), ...before.map((machine) => machine.id)]);
   if (cluster.activity !== 'creating') {
     before.filter(({ status }) => status === 'gone').forEach(({ id }) => ids.delete(id));
   }
@@ -59,8 +59,8 @@ function absentIds(cluster: TrackedCluster, before: readonly DropletSeen[]): num
 }
 
 /**
- * Throws if the token belongs to another team, with which every droplet would look deleted. If the journal names no team,
- * returns the error for the case that no droplet is found.
+ * Throws if the token belongs to another team, with which every machine would look deleted. If the journal names no team,
+ * returns the error for the case that no machine is found.
  */
 async function checkOwner(
   provider: Provider,
@@ -89,58 +89,58 @@ async function checkOwner(
   return error;
 }
 
-function toDropletSeen(droplet: Droplet, hasTag: boolean, last: DropletSeen | undefined, now: number): DropletSeen {
-  const createdOn = Date.parse(droplet.createdAt);
-  const activeOn = droplet.status !== 'active' ? undefined : last?.status === 'active' ? (last.activeOn ?? now) : now;
+function toMachineSeen(machine: Machine, hasTag: boolean, last: MachineSeen | undefined, now: number): MachineSeen {
+  const createdOn = Date.parse(machine.createdAt);
+  const activeOn = machine.status !== 'active' ? undefined : last?.status === 'active' ? (last.activeOn ?? now) : now;
   return {
-    id: droplet.id,
-    name: droplet.name,
-    status: droplet.status,
+    id: machine.id,
+    name: machine.name,
+    status: machine.status,
     hasTag,
-    tags: droplet.tags,
+    tags: machine.tags,
     createdOn: Number.isNaN(createdOn) ? now : createdOn,
     listedOn: now,
-    priceHourly: droplet.priceHourly,
-    priceMonthly: droplet.priceMonthly,
+    priceHourly: machine.priceHourly,
+    priceMonthly: machine.priceMonthly,
     ...(activeOn === undefined ? {} : { activeOn }),
-    ...(droplet.publicAddress === undefined ? {} : { publicAddress: droplet.publicAddress }),
-    ...(droplet.privateAddress === undefined ? {} : { privateAddress: droplet.privateAddress }),
+    ...(machine.publicAddress === undefined ? {} : { publicAddress: machine.publicAddress }),
+    ...(machine.privateAddress === undefined ? {} : { privateAddress: machine.privateAddress }),
   };
 }
 
-/** A droplet in the journal that was deleted before it was ever observed. Its price is unknown. */
-function neverSeen(cluster: TrackedCluster, id: number, now: number): DropletSeen {
+/** A machine in the journal that was deleted before it was ever observed. Its price is unknown. */
+function neverSeen(cluster: TrackedCluster, id: number, now: number): MachineSeen {
   const name = cluster.nodes.find((node) => node.dropletId === id)?.name ?? String(id);
   return { id, name, status: 'gone', hasTag: false, createdOn: now, listedOn: now, priceHourly: 0, priceMonthly: 0 };
 }
 
-/** After a longer pause, a droplet with its last price may have had another size meanwhile. */
+/** After a longer pause, a machine with its last price may have had another size meanwhile. */
 const MAX_PAUSE_MS = 3_600_000;
 
 /**
- * The prices that a droplet had before its present one. Its actions tell when it was resized, but not to which size. A droplet that
+ * The prices that a machine had before its present one. Its actions tell when it was resized, but not to which size. A machine that
  * was never listed began with `firstSize`.
  */
 async function readPriceHistory(
   { cloud, clock }: Provider,
-  { droplet, last, firstSize }: { droplet: Droplet; last: DropletSeen | undefined; firstSize: string },
+  { machine, last, firstSize }: { machine: Machine; last: MachineSeen | undefined; firstSize: string },
   signal: AbortSignal,
 ): Promise<PriceHistory> {
-  const [from, to] = [last?.listedOn ?? Date.parse(droplet.createdAt), clock.now()];
-  const isSame = last === undefined ? droplet.sizeSlug === firstSize : last.priceHourly === droplet.priceHourly;
+  const [from, to] = [last?.listedOn ?? Date.parse(machine.createdAt), clock.now()];
+  const isSame = last === undefined ? machine.sizeSlug === firstSize : last.priceHourly === machine.priceHourly;
   const history = last?.pastPrices === undefined ? {} : { pastPrices: last.pastPrices };
   if (Number.isNaN(from) || (isSame && to - from < MAX_PAUSE_MS)) return history;
   const orUnknown = (): undefined => {
     signal.throwIfAborted();
     return undefined;
   };
-  const resizes = (await cloud.listDropletActions?.(droplet.id, signal).catch(orUnknown))
+  const resizes = (await cloud.listMachineActions?.(machine.id, signal).catch(orUnknown))
     ?.filter(({ type, status }) => type === 'resize' && status !== 'errored')
     .map(({ completedAt = to }) => Math.min(completedAt, to))
     .filter((at) => at > from);
-  // Without a resize, a droplet that is listed for the first time was created with its size.
+  // Without a resize, a machine that is listed for the first time was created with its size.
   if (last === undefined && resizes?.length === 0) return history;
-  const price = priceOf(droplet, 1);
+  const price = priceOf(machine, 1);
   let before: Price | undefined = last === undefined ? price : priceOf(last, 1);
   if (last === undefined && !isSame) {
     const size = (await cloud.listSizes?.(signal).catch(orUnknown))?.find(({ slug }) => slug === firstSize);

@@ -24,7 +24,7 @@ export interface TrackedCluster {
   readonly problem?: string;
   /** For the platform, which may have recorded something there. Absent if it is damaged. */
   readonly journal?: Readonly<Journal>;
-  /** The owner of the droplets. With another team's token they are not visible. Absent: not checked. */
+  /** The owner of the machines. With another team's token they are not visible. Absent: not checked. */
   readonly owner?: Owner;
   connect(nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
 }

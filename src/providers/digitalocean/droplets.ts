@@ -1,4 +1,4 @@
-import type { Droplet, DropletActionType, DropletRequest } from '../../core/model/cloud';
+import type { Machine, MachineActionType, MachineRequest } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { CloudApi } from '../../core/ports/cloud';
 import { call, callUnlessMissing, type Access, type CallSpec } from './call';
@@ -13,24 +13,24 @@ const MAX_USER_DATA_BYTES = 64 * 1024;
 
 type DropletCalls = Pick<
   CloudApi,
-  | 'countDroplets'
-  | 'listDropletsByTag'
-  | 'listDropletsByName'
-  | 'listDropletNames'
-  | 'getDroplet'
-  | 'createDroplets'
-  | 'deleteDroplet'
-  | 'actOnDroplet'
+  | 'countMachines'
+  | 'listMachinesByTag'
+  | 'listMachinesByName'
+  | 'listMachineNames'
+  | 'getMachine'
+  | 'createMachines'
+  | 'deleteMachine'
+  | 'actOnMachine'
   | 'getAction'
   | 'listActions'
-  | 'listDropletActions'
+  | 'listMachineActions'
 >;
 
 export function droplets(access: Access): DropletCalls {
-  const list = async (spec: CallSpec): Promise<Droplet[]> =>
+  const list = async (spec: CallSpec): Promise<Machine[]> =>
     (await callAllPages(access, spec, DropletsReply)).flatMap((page) => page.droplets);
   return {
-    async countDroplets(signal) {
+    async countMachines(signal) {
       const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
       const reply = await call(access, { what: 'counting the droplets', query: { per_page: '1' }, request, signal });
       const total = reply.parse(PageReply).meta?.total;
@@ -39,7 +39,7 @@ export function droplets(access: Access): DropletCalls {
       }
       return total;
     },
-    async listDropletsByTag(tag, signal) {
+    async listMachinesByTag(tag, signal) {
       const checked = checkedTag(tag);
       return await list({
         what: `listing the droplets of ${tag}`,
@@ -49,26 +49,26 @@ export function droplets(access: Access): DropletCalls {
         signal,
       });
     },
-    async listDropletsByName(name, signal) {
+    async listMachinesByName(name, signal) {
       if (name === '') {
         throw invalidInput('An empty name would mean every droplet of the account.');
       }
       const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
       return await list({ what: `looking for droplets called ${name}`, query: { name }, request, signal });
     },
-    async listDropletNames(signal) {
+    async listMachineNames(signal) {
       const request = (library: Library): Promise<unknown> => library.droplets.getAllDroplets();
       const spec: CallSpec = { what: 'listing the droplets', request, signal };
       const pages = await callAllPages(access, spec, DropletNamesReply);
       return pages.flatMap((page) => page.droplets.map(({ name }) => name));
     },
-    async getDroplet(id, signal) {
+    async getMachine(id, signal) {
       checkId(id);
       const request = (library: Library): Promise<unknown> => library.droplets.getExistingDroplet(id);
       const reply = await callUnlessMissing(access, { what: `reading the droplet ${id}`, request, signal });
       return reply?.parse(DropletReply).droplet;
     },
-    async createDroplets(request, signal) {
+    async createMachines(request, signal) {
       const body = toBody(request);
       const reply = await call(access, {
         what: `creating the droplets ${request.names.join(', ')}`,
@@ -78,12 +78,12 @@ export function droplets(access: Access): DropletCalls {
       });
       return reply.parse(DropletsReply).droplets;
     },
-    async deleteDroplet(id, signal) {
+    async deleteMachine(id, signal) {
       checkId(id);
       const request = (library: Library): Promise<unknown> => library.droplets.deleteDroplet(id);
       await callUnlessMissing(access, { what: `deleting the droplet ${id}`, request, signal });
     },
-    async actOnDroplet(id, type, signal) {
+    async actOnMachine(id, type, signal) {
       checkId(id);
       const request = (library: Library): Promise<unknown> => startAction(library, id, type);
       const what = `running ${type} on the droplet ${id}`;
@@ -100,7 +100,7 @@ export function droplets(access: Access): DropletCalls {
       const spec: CallSpec = { what: 'listing the latest actions', query: { per_page: '200' }, request, signal };
       return (await call(access, spec)).parse(ActionsReply).actions;
     },
-    async listDropletActions(id, signal) {
+    async listMachineActions(id, signal) {
       checkId(id);
       const request = (library: Library): Promise<unknown> => library.droplets.getDropletActions(id);
       const spec: CallSpec = { what: `listing the actions of the droplet ${id}`, request, signal };
@@ -109,7 +109,7 @@ export function droplets(access: Access): DropletCalls {
   };
 }
 
-function startAction({ dropletActions }: Library, id: number, type: DropletActionType): Promise<unknown> {
+function startAction({ dropletActions }: Library, id: number, type: MachineActionType): Promise<unknown> {
   switch (type) {
     case 'power_off':
       return dropletActions.powerOffDroplet(id);
@@ -126,7 +126,7 @@ function startAction({ dropletActions }: Library, id: number, type: DropletActio
 
 type CreateBody = Parameters<Library['droplets']['createMultipleDroplets']>[0] & { with_droplet_agent: boolean };
 
-function toBody(request: DropletRequest): CreateBody {
+function toBody(request: MachineRequest): CreateBody {
   if (request.names.length === 0 || request.names.length > MAX_NAMES) {
     throw invalidInput(`DigitalOcean creates 1 to ${MAX_NAMES} droplets in one call, not ${request.names.length}.`);
   }

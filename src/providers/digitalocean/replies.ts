@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import type {
   Account,
-  Droplet,
-  DropletAction,
+  Machine,
+  MachineAction,
   Firewall,
   FirewallRule,
   Image,
@@ -39,7 +39,7 @@ export const AccountReply = v.pipe(
     status: account.status,
     statusMessage: account.status_message,
     isEmailVerified: account.email_verified,
-    ...(account.droplet_limit !== undefined && { dropletLimit: account.droplet_limit }),
+    ...(account.droplet_limit !== undefined && { machineLimit: account.droplet_limit }),
     ...(account.team != null && { team: account.team }),
   })),
 );
@@ -119,7 +119,7 @@ const droplet = v.pipe(
     vpc_uuid: v.nullish(v.string()),
     tags: strings,
   }),
-  v.transform((d): Droplet => {
+  v.transform((d): Machine => {
     const addresses = (type: string): string[] =>
       d.networks?.v4.filter((n) => n.type === type).map((n) => n.ip_address) ?? [];
     const publicAddresses = addresses('public');
@@ -157,7 +157,7 @@ const action = v.pipe(
     resource_id: v.nullish(v.number()),
     resource_type: v.nullish(v.string()),
   }),
-  v.transform(({ id, type, status, completed_at, resource_id, resource_type }): DropletAction => {
+  v.transform(({ id, type, status, completed_at, resource_id, resource_type }): MachineAction => {
     const completedAt = Date.parse(completed_at ?? '');
     return {
       id,
@@ -186,7 +186,7 @@ const toRule = (rule: { protocol: string; ports: string }, from: v.InferOutput<t
   ports: rule.ports === 'all' || rule.ports === '' ? '0' : rule.ports,
   ...(from?.addresses != null && { addresses: from.addresses }),
   ...(from?.tags != null && { tags: from.tags }),
-  ...(from?.droplet_ids != null && { dropletIds: from.droplet_ids }),
+  ...(from?.droplet_ids != null && { machineIds: from.droplet_ids }),
 });
 const inboundRule = v.pipe(
   v.object({ ...ruleBase, sources: peers }),
@@ -208,7 +208,7 @@ const firewall = v.pipe(
   }),
   v.transform(({ inbound_rules, outbound_rules, droplet_ids, ...rest }): Firewall => ({
     ...rest,
-    dropletIds: droplet_ids,
+    machineIds: droplet_ids,
     inbound: inbound_rules,
     outbound: outbound_rules,
   })),

@@ -7,7 +7,7 @@ import { checkedTag, checkId, segment } from './identifiers';
 
 export function tags(
   access: Access,
-): Pick<CloudApi, 'listTags' | 'hasTag' | 'createTag' | 'tagDroplets' | 'deleteTag'> {
+): Pick<CloudApi, 'listTags' | 'hasTag' | 'createTag' | 'tagMachines' | 'deleteTag'> {
   return {
     async listTags(signal) {
       const request = (library: Library): Promise<unknown> => library.tags.getTags();
@@ -34,9 +34,9 @@ export function tags(
       });
       reply.parse(TagReply);
     },
-    async tagDroplets(name, dropletIds, signal) {
+    async tagMachines(name, machineIds, signal) {
       const checked = segment(checkedTag(name));
-      const ids = dropletIds.map((id) => String(checkId(id)));
+      const ids = machineIds.map((id) => String(checkId(id)));
       // Unlike other POSTs, this one can be repeated safely.
       await call(access, {
         what: `adding the tag ${name} to ${ids.length} droplets`,

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
-import type { DropletActionType } from '../../core/model/cloud';
+import type { MachineActionType } from '../../core/model/cloud';
 import { ClusterError } from '../../core/model/errors';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
@@ -39,7 +39,7 @@ export interface ContainerRequest {
 }
 
 const GONE = /no such|not found|already in progress/i;
-const POWER: Record<DropletActionType, readonly string[]> = {
+const POWER: Record<MachineActionType, readonly string[]> = {
   power_on: ['start'],
   power_off: ['kill'],
   power_cycle: ['kill', 'start'],
@@ -114,7 +114,7 @@ export class Containers {
   }
 
   /** Resolves when it is done. Power off is a kill: nothing is told to the node. */
-  async power(id: number, action: DropletActionType, signal?: AbortSignal): Promise<void> {
+  async power(id: number, action: MachineActionType, signal?: AbortSignal): Promise<void> {
     const node = await this.get(id, signal);
     if (node === undefined)
       throw new ClusterError(`The container of node ${id} is gone. Run Replace Node.`, { code: 'notFound' });

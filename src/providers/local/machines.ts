@@ -1,26 +1,26 @@
-import type { Droplet } from '../../core/model/cloud';
+import type { Machine } from '../../core/model/cloud';
 import { clusterTag } from '../../core/model/cluster';
 import type { Machines } from '../../core/ports/cloud';
 import type { Container, Containers } from './containers';
 
 /** Containers as core knows machines. */
 export function createMachines(containers: Containers): Machines {
-  const show = async (node: Container, signal?: AbortSignal): Promise<Droplet> =>
-    asDroplet(await containers.finishCreate(node, signal));
+  const show = async (node: Container, signal?: AbortSignal): Promise<Machine> =>
+    asMachine(await containers.finishCreate(node, signal));
   return {
-    listDropletsByTag: async (tag, signal) =>
+    listMachinesByTag: async (tag, signal) =>
       await Promise.all((await containers.list(tag, signal)).map((node) => show(node, signal))),
-    async getDroplet(id, signal) {
+    async getMachine(id, signal) {
       const node = await containers.get(id, signal);
       return node && (await show(node, signal));
     },
-    async createDroplets({ names, tags, userData }, signal) {
+    async createMachines({ names, tags, userData }, signal) {
       const tag = tags.find((name) => name.startsWith(clusterTag('')));
       if (tag === undefined) throw new TypeError('A node needs the tag of its cluster.');
-      return (await containers.create({ tag, names, userData }, signal)).map(asDroplet);
+      return (await containers.create({ tag, names, userData }, signal)).map(asMachine);
     },
-    deleteDroplet: (id, signal) => containers.delete(id, signal),
-    async actOnDroplet(id, type, signal) {
+    deleteMachine: (id, signal) => containers.delete(id, signal),
+    async actOnMachine(id, type, signal) {
       await containers.power(id, type, signal);
       const now = Date.now();
       return { id: now, type, status: 'completed', completedAt: now, dropletId: id };
@@ -28,7 +28,7 @@ export function createMachines(containers: Containers): Machines {
   };
 }
 
-const asDroplet = ({ id, name, status, createdAt, address, tag }: Container): Droplet => ({
+const asMachine = ({ id, name, status, createdAt, address, tag }: Container): Machine => ({
   id,
   name,
   status,

@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Droplet, DropletActionType } from '../../core/model/cloud';
+import type { Machine, MachineActionType } from '../../core/model/cloud';
 import { clusterTag } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/servers';
@@ -30,7 +30,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
     createdAt,
     publicAddress,
     privateAddress,
-  }: KnownServer): Promise<Droplet> {
+  }: KnownServer): Promise<Machine> {
     const stoppedAt = Number(await readFile(fileOf(id), 'utf8').catch(() => '0'));
     return {
       ...{ id, name, publicAddress, privateAddress, tags: [clusterTag(clusterId)] },
@@ -42,7 +42,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
 
   async function act(
     { id, login, clusterId }: KnownServer,
-    type: DropletActionType,
+    type: MachineActionType,
     signal: AbortSignal,
   ): Promise<void> {
     const node = await logins.connect(login, signal);
@@ -71,15 +71,15 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
   }
 
   return {
-    listDropletsByTag: async (tag) =>
+    listMachinesByTag: async (tag) =>
       await Promise.all((await known()).filter(({ clusterId }) => clusterTag(clusterId) === tag).map(show)),
-    async getDroplet(id) {
+    async getMachine(id) {
       const server = await find(id);
       return server && (await show(server));
     },
-    createDroplets: refuse,
-    deleteDroplet: refuse,
-    async actOnDroplet(id, type, signal = new AbortController().signal) {
+    createMachines: refuse,
+    deleteMachine: refuse,
+    async actOnMachine(id, type, signal = new AbortController().signal) {
       const server = await find(id);
       if (server === undefined) throw new ClusterError('The server has left its cluster.', { code: 'notFound' });
       if (type === 'shutdown') throw invalidInput('A server of your own is never shut down.');

@@ -5,8 +5,8 @@ import { findNamed, Target, type Call } from '../target';
 /** False while the cluster is being created or destroyed. */
 export const canBeChanged = ({ state }: ClusterSnapshot): boolean => state !== 'creating' && state !== 'destroying';
 
-/** False before the droplet is created and after it was deleted. */
-export const hasDroplet = ({ state }: NodeSnapshot): boolean => state !== 'missing' && state !== 'gone';
+/** False before the machine is created and after it was deleted. */
+export const hasMachine = ({ state }: NodeSnapshot): boolean => state !== 'missing' && state !== 'gone';
 
 /** True even if the node is unreachable. */
 export const isPoweredOn = ({ state }: NodeSnapshot): boolean =>

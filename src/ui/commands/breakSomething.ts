@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
 import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
-import { hasDroplet } from '../calls/nodes';
+import { hasMachine } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import {
@@ -87,7 +87,7 @@ async function askForNodeFault(
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to break?',
     cluster: isSimulated,
-    node: hasDroplet,
+    node: hasMachine,
     none: NO_PRACTICE_CLUSTER,
   });
   if (found?.node === undefined) return undefined;

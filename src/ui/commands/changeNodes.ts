@@ -51,7 +51,7 @@ export async function confirmChange({ cluster, forecast, title, button, sentence
   return await confirm(title, detail, button);
 }
 
-/** `droplet 1234`, as the control panel shows it. The id of a container is not Docker's. */
+/** `machine 1234`, as the control panel shows it. The id of a container is not Docker's. */
 export const nameMachine = (cluster: ClusterSnapshot, { name, dropletId }: NodeSnapshot): string =>
   isOnComputer(cluster) ? `container ${name}` : `droplet ${dropletId}`;
 

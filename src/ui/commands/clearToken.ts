@@ -14,7 +14,7 @@ import { count } from '../words';
 const DESTROY = 'Destroy First';
 const REMOVE = 'Remove Token Anyway';
 
-/** Removes the token. Warns about droplets that are still billed, because the extension can't destroy them without the token. */
+/** Removes the token. Warns about machines that are still billed, because the extension can't destroy them without the token. */
 export const clearToken: Command = async (services, call) => {
   const key = tokenSecret('digitalocean');
   if (call.by === 'program') {
@@ -38,14 +38,14 @@ export const clearToken: Command = async (services, call) => {
   tell(call, 'DigitalOcean token removed.');
 };
 
-interface BilledDroplets {
+interface BilledMachines {
   readonly clusters: readonly Billed[];
   /** ` in the account … of the team …`, or empty if the API does not return it. */
   readonly where: string;
 }
 
 /** Undefined if the API call fails, for example because the token was revoked. */
-async function findBilled({ operator, log }: Services, token: string): Promise<BilledDroplets | undefined> {
+async function findBilled({ operator, log }: Services, token: string): Promise<BilledMachines | undefined> {
   const signal = AbortSignal.timeout(10_000);
   try {
     const core = await operator.get();
@@ -61,12 +61,12 @@ async function nameOwner(core: Operator, token: string, signal: AbortSignal): Pr
   try {
     return ` in ${ownerName(await core.account.checkToken(token, signal))}`;
   } catch {
-    return ''; // The warning about the droplets is useful without it.
+    return ''; // The warning about the machines is useful without it.
   }
 }
 
 /** Asks whether to remove the token. If the user chooses to destroy the cluster first, this starts Destroy Cluster. */
-async function isConfirmed(billed: BilledDroplets | undefined): Promise<boolean> {
+async function isConfirmed(billed: BilledMachines | undefined): Promise<boolean> {
   if (billed?.clusters.length === 0) {
     return true;
   }
@@ -81,12 +81,12 @@ async function isConfirmed(billed: BilledDroplets | undefined): Promise<boolean>
   return chosen === REMOVE;
 }
 
-function describe(billed: BilledDroplets | undefined): string {
+function describe(billed: BilledMachines | undefined): string {
   if (billed === undefined) {
     return "Can't check whether droplets are still billed.";
   }
   const { clusters, where } = billed;
-  const droplets = clusters.reduce((sum, each) => sum + each.droplets, 0);
+  const machines = clusters.reduce((sum, each) => sum + each.machines, 0);
   const money = formatPrice(addPrices(clusters));
-  return `${count(droplets, 'droplet')} of ${joinNames(clusters.map((b) => b.clusterId))} cost ${money}${where}.`;
+  return `${count(machines, 'droplet')} of ${joinNames(clusters.map((b) => b.clusterId))} cost ${money}${where}.`;
 }

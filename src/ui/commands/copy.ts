@@ -21,7 +21,7 @@ const copyProperty =
     const found = await resolveTarget(operator, call, {
       question: `Which node's ${name} do you want to copy?`,
       node: () => true,
-      anyDroplet: true,
+      anyMachine: true,
     });
     if (found?.node === undefined) return undefined;
     const value = read(found.node);
@@ -37,7 +37,7 @@ async function copyOrReturn(text: string, isProgram: boolean): Promise<string | 
 }
 
 export const copyAddress = copyProperty('address', ({ publicAddress }) => publicAddress);
-export const copyDropletId = copyProperty('droplet ID', ({ dropletId }) =>
+export const copyMachineId = copyProperty('droplet ID', ({ dropletId }) =>
   dropletId === 0 ? undefined : String(dropletId),
 );
 
@@ -94,7 +94,7 @@ export const openInControlPanel: Command = async ({ operator }, call) => {
     question: 'Which droplet do you want to open?',
     cluster: hasControlPanel,
     node: ({ dropletId }) => dropletId !== 0,
-    anyDroplet: true,
+    anyMachine: true,
     none: NO_PAGE,
   });
   if (found?.node === undefined) return;

@@ -114,7 +114,7 @@ async function pickAny(
     ...unknown.map((cluster) => ({
       label: cluster.clusterId,
       description: `created on another computer${cluster.isWithinReach ? '' : ` · in ${cluster.foundIn}`}`,
-      detail: `${count(cluster.droplets, 'droplet')} · ${formatPrice(cluster)}`,
+      detail: `${count(cluster.machines, 'droplet')} · ${formatPrice(cluster)}`,
       id: cluster.clusterId,
     })),
   ];
@@ -124,7 +124,7 @@ async function pickAny(
   return (await choose(items, { title: QUESTION, placeHolder: 'Cluster' }))?.id;
 }
 
-/** Destroys a cluster without a journal on this computer: deletes the droplets that have its tag. */
+/** Destroys a cluster without a journal on this computer: deletes the machines that have its tag. */
 async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<Left> {
   const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
   const price = known === undefined ? '' : `This stops the cost of ${formatPrice(known)}. `;
@@ -138,18 +138,18 @@ async function destroyUnknown(core: Operator, id: string, isInteractive: boolean
 }
 
 function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
-  const droplets = wasBilled ? 'deleted and no longer billed' : 'deleted';
-  void showInfo(`${name} is destroyed. All its droplets are ${droplets}.${leftovers}`);
+  const machines = wasBilled ? 'deleted and no longer billed' : 'deleted';
+  void showInfo(`${name} is destroyed. All its droplets are ${machines}.${leftovers}`);
 }
 
 async function isConfirmed(core: Operator, cluster: ClusterSnapshot): Promise<boolean> {
   const { name, nodes } = cluster;
   const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
-  const droplets = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
+  const machines = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const address = cluster.reservedIp === undefined ? '' : `, and the reserved IP ${cluster.reservedIp.address}`;
   const effect = isOnServers(cluster)
     ? `This permanently deletes all apps, and undoes the cluster's changes on ${count(nodes.length, kind)}. No server is deleted, and your own files and containers stay.`
-    : `This permanently deletes ${droplets}${address}. ${describeSavings(cluster)}`;
+    : `This permanently deletes ${machines}${address}. ${describeSavings(cluster)}`;
   const kept = isOnServers(cluster) ? await describeKept(core, cluster.id) : [];
   const prompt = [effect, ...kept, `Type ${name} to confirm.`].join(' ');
   return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);

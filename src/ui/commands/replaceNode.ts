@@ -8,7 +8,7 @@ import { describeKept } from '../servers/describeKept';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 
-/** Replaces a lost node with a new droplet of the same name. The cluster keeps running. */
+/** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode: Command = async ({ operator, documents }, call) => {
   if (call.by === 'program') {
     call.args.allow('cluster', 'node', ...SERVER_ARGUMENTS, 'confirmed').confirmed('Replacing a node');
@@ -16,12 +16,12 @@ export const replaceNode: Command = async ({ operator, documents }, call) => {
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to replace?',
     node: isLost,
-    anyDroplet: true,
+    anyMachine: true,
     none: 'No node is deleted, unreachable or powered off.',
   });
   if (found?.node === undefined) return undefined;
   const { cluster } = found;
-  // A droplet that is no member stands for the node whose name it has.
+  // A machine that is no member stands for the node whose name it has.
   if (found.node.isNoMember !== true) ensureRecorded(cluster, found.node);
   const node = findNamed(cluster, found.node.name) ?? found.node;
   const engine = await operator.get();

@@ -55,8 +55,8 @@ function describe({ account }: Answer): string {
   if (account === undefined) {
     return 'It was not checked, because DigitalOcean is unreachable.';
   }
-  const { dropletLimit } = account;
-  const limit = dropletLimit === undefined ? '' : ` (limit: ${dropletLimit} droplets)`;
+  const { machineLimit } = account;
+  const limit = machineLimit === undefined ? '' : ` (limit: ${machineLimit} droplets)`;
   return `It belongs to ${ownerName(account)}${limit}.`;
 }
 

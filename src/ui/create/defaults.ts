@@ -24,9 +24,9 @@ export function defaultSpec(
   };
 }
 
-/** Names of droplets in the account, and of the existing and planned droplets of this computer's clusters. */
+/** Names of machines in the account, and of the existing and planned machines of this computer's clusters. */
 export const takenNames = (clusters: readonly ClusterSnapshot[], choices?: Choices): string[] => [
-  ...(choices?.dropletNames ?? []),
+  ...(choices?.machineNames ?? []),
   // A cluster's id consists of its prefix and a random suffix.
   ...clusters.flatMap(({ id, nodes }) => [id.replace(/-[^-]*$/, '-1'), ...nodes.map(({ name }) => name)]),
 ];

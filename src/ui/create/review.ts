@@ -34,7 +34,7 @@ export async function review(
 }
 
 /**
- * Shows all problems in one dialog, with their remedies. Problems with real droplets also offer the practice cloud. Resolves with
+ * Shows all problems in one dialog, with their remedies. Problems with real machines also offer the practice cloud. Resolves with
  * the chosen button.
  */
 async function showObstacles(

@@ -154,13 +154,13 @@ async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   }
 }
 
-/** What a cancelled setup has created may cost money. Requested droplets may appear after the cancel. */
+/** What a cancelled setup has created may cost money. Requested machines may appear after the cancel. */
 export function describeCancelled(
   cluster: Pick<ClusterSnapshot, 'name' | 'nodes' | 'provider' | 'steps' | 'problem'>,
 ): string {
   if (hasFinished(cluster))
     return `Resume Setup of ${cluster.name} cancelled. ${cluster.problem ?? 'The cluster stays as it is.'}`;
-  const droplets = cluster.nodes.length === 0 ? 'Droplets that were already requested' : 'Its droplets';
-  const billed = isBilled(cluster) ? ` ${droplets} are billed until you destroy the cluster.` : '';
+  const machines = cluster.nodes.length === 0 ? 'Droplets that were already requested' : 'Its droplets';
+  const billed = isBilled(cluster) ? ` ${machines} are billed until you destroy the cluster.` : '';
   return `Setup of ${cluster.name} cancelled.${billed} Resume the setup or destroy the cluster.`;
 }

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
 import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { hasDroplet } from '../calls/nodes';
+import { hasMachine } from '../calls/nodes';
 import { choose, showWarning } from '../dialogs';
 import { count, list } from '../words';
 import { API_LIE_TEXTS } from './faultWords';
@@ -82,15 +82,15 @@ export async function askForKind(isNodeClicked: boolean): Promise<Fault['kind'] 
 }
 
 /** The faults that affect one node, with their default parameters. */
-const NODE_FAULTS: Partial<Record<Fault['kind'], (dropletId: number) => Fault>> = {
-  'node-hangs': (dropletId) => ({ kind: 'node-hangs', dropletId }),
-  'node-loses-power': (dropletId) => ({ kind: 'node-loses-power', dropletId }),
-  'disk-fills': (dropletId) => ({ kind: 'disk-fills', dropletId }),
-  'clock-drifts': (dropletId) => ({ kind: 'clock-drifts', dropletId, seconds: DRIFT_SECONDS }),
-  'ssh-refuses': (dropletId) => ({ kind: 'ssh-refuses', dropletId }),
-  'ssh-hangs': (dropletId) => ({ kind: 'ssh-hangs', dropletId, afterBytes: 0 }),
-  'ssh-breaks': (dropletId) => ({ kind: 'ssh-breaks', dropletId, afterBytes: BREAK_AFTER_BYTES }),
-  'ssh-changes-host-key': (dropletId) => ({ kind: 'ssh-changes-host-key', dropletId }),
+const NODE_FAULTS: Partial<Record<Fault['kind'], (machineId: number) => Fault>> = {
+  'node-hangs': (machineId) => ({ kind: 'node-hangs', dropletId: machineId }),
+  'node-loses-power': (machineId) => ({ kind: 'node-loses-power', dropletId: machineId }),
+  'disk-fills': (machineId) => ({ kind: 'disk-fills', dropletId: machineId }),
+  'clock-drifts': (machineId) => ({ kind: 'clock-drifts', dropletId: machineId, seconds: DRIFT_SECONDS }),
+  'ssh-refuses': (machineId) => ({ kind: 'ssh-refuses', dropletId: machineId }),
+  'ssh-hangs': (machineId) => ({ kind: 'ssh-hangs', dropletId: machineId, afterBytes: 0 }),
+  'ssh-breaks': (machineId) => ({ kind: 'ssh-breaks', dropletId: machineId, afterBytes: BREAK_AFTER_BYTES }),
+  'ssh-changes-host-key': (machineId) => ({ kind: 'ssh-changes-host-key', dropletId: machineId }),
 };
 
 export const createNodeFault = (kind: Fault['kind'], { dropletId }: NodeSnapshot): Fault | undefined =>
@@ -107,9 +107,9 @@ type NetworkSplit = Extract<Fault, { readonly kind: 'network-split' }>;
  * Undefined: one side would be empty.
  */
 export function createSplit({ nodes }: ClusterSnapshot, disconnected: readonly number[]): NetworkSplit | undefined {
-  const droplets = nodes.filter(hasDroplet).map(({ dropletId }) => dropletId);
-  const rest = droplets.filter((id) => !disconnected.includes(id));
-  const others = droplets.filter((id) => disconnected.includes(id));
+  const machines = nodes.filter(hasMachine).map(({ dropletId }) => dropletId);
+  const rest = machines.filter((id) => !disconnected.includes(id));
+  const others = machines.filter((id) => disconnected.includes(id));
   return rest.length === 0 || others.length === 0 ? undefined : { kind: 'network-split', groups: [rest, others] };
 }
 
@@ -117,7 +117,7 @@ export function createSplit({ nodes }: ClusterSnapshot, disconnected: readonly n
 export async function askForSplit(cluster: ClusterSnapshot): Promise<NetworkSplit | undefined> {
   const { name, nodes } = cluster;
   const needed = quorumSize(nodes.length);
-  const offered = nodes.filter(hasDroplet);
+  const offered = nodes.filter(hasMachine);
   const minority = [...offered]
     .reverse()
     .sort((a, b) => Number(b.state === 'ready') - Number(a.state === 'ready'))

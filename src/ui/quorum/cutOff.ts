@@ -2,21 +2,21 @@ import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { confirmSplit } from '../commands/confirmLoss';
-import { hasDroplet } from '../calls/nodes';
+import { hasMachine } from '../calls/nodes';
 import { createSplit, forecastSplit } from '../faults/askForFault';
 
 /** The ids of the network splits of a practice cluster. */
 const splitsOf = ({ faults = [] }: ClusterSnapshot): string[] =>
   faults.filter(({ fault }) => fault.kind === 'network-split').map(({ id }) => id);
 
-/** The droplets that are cut off from the others. */
+/** The machines that are cut off from the others. */
 export const findCutOff = ({ faults = [] }: ClusterSnapshot): number[] => [
   ...new Set(faults.flatMap(({ fault }) => (fault.kind === 'network-split' ? fault.groups.slice(1).flat() : []))),
 ];
 
-/** Cuts off exactly these droplets, which reach each other. None: the network is whole again. */
-export async function cutOff(core: Operator, cluster: ClusterSnapshot, droplets: readonly number[]): Promise<void> {
-  const fault = createSplit(cluster, droplets);
+/** Cuts off exactly these machines, which reach each other. None: the network is whole again. */
+export async function cutOff(core: Operator, cluster: ClusterSnapshot, machines: readonly number[]): Promise<void> {
+  const fault = createSplit(cluster, machines);
   const old = splitsOf(cluster);
   if (fault !== undefined) {
     const { sentence, isLost } = forecastSplit(fault, cluster);
@@ -33,7 +33,7 @@ export function chooseMinority({ nodes }: ClusterSnapshot): number[] {
   const rank = ({ etcd, state }: NodeSnapshot): number => (etcd === 'leader' ? 0 : state === 'ready' ? 1 : 2);
   const size = nodes.length - quorumSize(nodes.length);
   return nodes
-    .filter(hasDroplet)
+    .filter(hasMachine)
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, size)
     .map(({ dropletId }) => dropletId);

@@ -20,7 +20,7 @@ export function describeQuorum(
   speed: Speed | undefined,
   slowedTo?: number,
 ): QuorumData {
-  // The page finds a node by its name. Of two droplets with one name, the first is the node.
+  // The page finds a node by its name. Of two machines with one name, the first is the node.
   const nodes = allNodes
     .filter((node) => allNodes.find(({ name }) => name === node.name) === node)
     .slice(0, MAX_MEMBERS);

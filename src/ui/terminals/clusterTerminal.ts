@@ -17,13 +17,13 @@ export function openClusterTerminal(
 ): void {
   const nodes = (): readonly { name: string; dropletId: number }[] | undefined =>
     clusters.snapshots().find(({ id }) => id === clusterId)?.nodes;
-  // Replace Node gives the name to a new droplet.
-  const dropletId = nodes()?.find(({ name }) => name === nodeName)?.dropletId;
+  // Replace Node gives the name to a new machine.
+  const machineId = nodes()?.find(({ name }) => name === nodeName)?.dropletId;
   const isGone = (): boolean => {
     const left = nodes();
     if (left === undefined) return true;
     // The nodes of a cluster with a damaged journal are unknown.
-    return dropletId !== undefined && left.length > 0 && left.every((node) => node.dropletId !== dropletId);
+    return machineId !== undefined && left.length > 0 && left.every((node) => node.dropletId !== machineId);
   };
   const terminal = vscode.window.createTerminal(options);
   const changes = clusters.onDidChange(() => {

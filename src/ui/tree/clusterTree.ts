@@ -176,7 +176,7 @@ function failureRow(message: string): Row {
 
 /** A cluster from another computer, with its cost. It can be imported or destroyed. */
 function unknownClusterRow(cluster: UnknownCluster): Row {
-  const { clusterId, droplets, foundIn, isWithinReach } = cluster;
+  const { clusterId, machines, foundIn, isWithinReach } = cluster;
   const price = `${shortHourly(cluster.hourly)} · ${formatMoney(cluster.monthly)}/month`;
   const advice = isWithinReach
     ? 'To use it here, run Export Access on the other computer and Import Access here. To stop the cost, run Destroy Cluster.'
@@ -191,7 +191,7 @@ function unknownClusterRow(cluster: UnknownCluster): Row {
     tooltip: tooltip(
       `Cluster ${clusterId}`,
       [
-        ['Droplets', count(droplets, 'droplet')],
+        ['Droplets', count(machines, 'droplet')],
         ['Cost', formatPrice(cluster)],
         ['Found in', foundIn],
       ],

@@ -45,10 +45,10 @@ function faultRow(active: SimulatedFailure, clusters: readonly ClusterSnapshot[]
   });
 }
 
-/** Names nodes by droplet id. Droplets that belong to no known cluster are named by their id. */
+/** Names nodes by machine id. Machines that belong to no known cluster are named by their id. */
 export const nodeNamer =
   (clusters: readonly ClusterSnapshot[], { provider }: Pick<SimulatedFailure, 'provider'>) =>
-  (dropletId: number): string => {
+  (machineId: number): string => {
     const nodes = clusters.filter((cluster) => cluster.provider === provider).flatMap((cluster) => cluster.nodes);
-    return nodes.find((node) => node.dropletId === dropletId)?.name ?? `droplet ${dropletId}`;
+    return nodes.find((node) => node.dropletId === machineId)?.name ?? `droplet ${machineId}`;
   };

@@ -68,7 +68,7 @@ export interface UnitGroup {
   readonly healths: readonly UnitHealth[];
 }
 
-/** The nodes that take part in the cluster. Others, such as booting droplets, run no global units. */
+/** The nodes that take part in the cluster. Others, such as booting machines, run no global units. */
 export function machinesOf<T extends { readonly machineId?: string }>({
   nodes,
 }: {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createDialer } from '../../../src/adapters/net/dialer';
-import type { DropletActionType } from '../../../src/core/model/cloud';
+import type { MachineActionType } from '../../../src/core/model/cloud';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { CloudApi } from '../../../src/core/ports/cloud';
 import { swapSizeMbFor } from '../../../src/platforms/swarm/setup/userData';
@@ -23,15 +23,15 @@ describe("A droplet with a Swarm node's user data", () => {
     withLogin(dialer, node, async (login) =>
       (await runCommand(login, ['sh', '-c', script], { timeoutMs: 180_000 })).trim(),
     );
-  const act = async (type: DropletActionType): Promise<void> => {
-    const { id } = await api.actOnDroplet(node.id, type);
+  const act = async (type: MachineActionType): Promise<void> => {
+    const { id } = await api.actOnMachine(node.id, type);
     await eventually(async () => assert.equal((await api.getAction(id))?.status, 'completed'));
   };
 
   before(async () => {
     rig = await startDigitalOcean();
     api = createCloudApi({ clock, endpoint: () => Promise.resolve({ origin: rig.apiUrl, token: rig.token }) });
-    await api.createDroplets({
+    await api.createMachines({
       names: ['first'],
       regionSlug: 'fra1',
       sizeSlug: 's-1vcpu-512mb-10gb',
@@ -41,7 +41,7 @@ describe("A droplet with a Swarm node's user data", () => {
       userData: userData(swapSizeMbFor(10)),
     });
     node = await eventually(async () => {
-      const [droplet] = await api.listDropletsByTag('nodes');
+      const [droplet] = await api.listMachinesByTag('nodes');
       assert.ok(droplet?.publicAddress !== undefined && droplet.privateAddress !== undefined);
       return { ...droplet, address: droplet.publicAddress, privateAddress: droplet.privateAddress };
     });
@@ -102,8 +102,8 @@ describe("A droplet with a Swarm node's user data", () => {
   });
 
   it('is gone after a delete', async () => {
-    await api.deleteDroplet(node.id);
-    await eventually(async () => assert.equal(await api.getDroplet(node.id), undefined));
+    await api.deleteMachine(node.id);
+    await eventually(async () => assert.equal(await api.getMachine(node.id), undefined));
     assert.equal(await dialer.probe(node.address, AbortSignal.timeout(2_000)).catch(() => false), false);
   });
 });

@@ -40,7 +40,7 @@ describe('Nodes on this computer', () => {
     [...new Set(await Promise.all(Array.from({ length: 12 }, visit)))].sort();
   const reaches = async (from: Container, to: Container): Promise<boolean> =>
     (await onNode(from, 'sh', '-c', 'busybox nc -w 3 "$0" 22 < /dev/null || true', to.address)).startsWith('SSH');
-  const statuses = async (): Promise<string[]> => (await cloud.listDropletsByTag(tag)).map(({ status }) => status);
+  const statuses = async (): Promise<string[]> => (await cloud.listMachinesByTag(tag)).map(({ status }) => status);
 
   before(async () => {
     await once(other.listen(appPortOf(0), '127.0.0.1'), 'listening');
@@ -103,7 +103,7 @@ describe('Nodes on this computer', () => {
   it('lose each other in a split, also through a reboot, and still serve this computer', async () => {
     const split = await faults.add({ kind: 'network-split', groups: [[first.id, second.id], [third.id]] });
     assert.deepEqual(await faults.list(), [split]);
-    await Promise.all([first, third].map(({ id }) => cloud.actOnDroplet(id, 'power_cycle')));
+    await Promise.all([first, third].map(({ id }) => cloud.actOnMachine(id, 'power_cycle')));
     await eventually(async () => assert.deepEqual(await visitors(), ['node-1', 'node-2', 'node-3']));
     assert.deepEqual(await Promise.all([reaches(first, second), reaches(first, third), reaches(third, second)]), [
       true,
@@ -116,7 +116,7 @@ describe('Nodes on this computer', () => {
   });
 
   it('keep the address of the apps when two are killed, and the dead are silent', async () => {
-    await Promise.all([first, second].map(({ id }) => cloud.actOnDroplet(id, 'power_off')));
+    await Promise.all([first, second].map(({ id }) => cloud.actOnMachine(id, 'power_off')));
     assert.deepEqual(await visitors(), ['node-3']);
     assert.deepEqual(await statuses(), ['off', 'off', 'active']);
     assert.deepEqual(
@@ -124,7 +124,7 @@ describe('Nodes on this computer', () => {
       [false, true],
     );
     await assert.rejects(dialer.connect(first.address, 22, signal), (error) => !isRefused(error));
-    await cloud.actOnDroplet(second.id, 'power_on');
+    await cloud.actOnMachine(second.id, 'power_on');
     await eventually(async () => assert.deepEqual(await visitors(), ['node-2', 'node-3']));
   });
 
@@ -132,7 +132,7 @@ describe('Nodes on this computer', () => {
     await run('engine', 'stop');
     try {
       await assert.rejects(checkEngine(docker), /Docker is not running\. Start/);
-      await assert.rejects(cloud.listDropletsByTag(tag), { code: 'cloudUnavailable' });
+      await assert.rejects(cloud.listMachinesByTag(tag), { code: 'cloudUnavailable' });
     } finally {
       await run('engine', 'start');
     }
@@ -169,9 +169,9 @@ describe('Nodes on this computer', () => {
     await docker(['create', `--name=${lookalike}`, `--label=deis.cluster=${tag}2`, image.name]);
     await faults.add({ kind: 'network-split', groups: [[second.id], [third.id]] });
     const all = await everything();
-    await cloud.deleteDroplet(first.id);
-    await cloud.deleteDroplet(first.id);
-    assert.equal(await cloud.getDroplet(first.id), undefined);
+    await cloud.deleteMachine(first.id);
+    await cloud.deleteMachine(first.id);
+    assert.equal(await cloud.getMachine(first.id), undefined);
     assert.equal((await everything()).length, all.length - 2);
 
     await containers.destroy(tag);

@@ -122,8 +122,8 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   await routeToLost('del');
 
   await story.test('replaces a droplet that was deleted', async () => {
-    await api.deleteDroplet(lost.dropletId);
-    await eventuallyInCloud(async () => assert.equal(await api.getDroplet(lost.dropletId), undefined));
+    await api.deleteMachine(lost.dropletId);
+    await eventuallyInCloud(async () => assert.equal(await api.getMachine(lost.dropletId), undefined));
     await operator.members.replace(id, lost.name, context);
     await eventuallyInCloud(() => assertFormed(cluster, NAMES), 30_000);
     assert.equal(rig.machines.size, 5);
@@ -167,7 +167,7 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
 
   await story.test('leaves nothing in the account after a destroy', async () => {
     await operator.clusters.destroy(id, context);
-    assert.deepEqual([await api.listDropletNames(), await api.listFirewalls(), operator.snapshots()], [[], [], []]);
+    assert.deepEqual([await api.listMachineNames(), await api.listFirewalls(), operator.snapshots()], [[], [], []]);
     assert.deepEqual([await api.listReservedIps(), await readAddresses()], [[], []]);
   });
 });

@@ -5,7 +5,7 @@ import ssh2 from 'ssh2';
 import { createProviders, type Provider, type Providers } from './cloudProviders';
 import type { EngineSettings } from '../../../src/core/ports/engine';
 import { ClusterError } from '../../../src/core/model/errors';
-import type { DropletActionType } from '../../../src/core/model/cloud';
+import type { MachineActionType } from '../../../src/core/model/cloud';
 import type { ProviderName } from '../../../src/core/model/cluster';
 import type { NodeConnection, NodeEndpoint } from '../../../src/core/ports/nodeConnection';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
@@ -107,30 +107,30 @@ function testAdapters(title: string, prepare: () => Promise<Ground>): void {
 
     const connect = async (): Promise<NodeConnection> => await until(() => provider.nodes.connect(endpoint));
 
-    async function act(type: DropletActionType): Promise<void> {
-      const action = await provider.cloud.actOnDroplet(dropletId, type);
+    async function act(type: MachineActionType): Promise<void> {
+      const action = await provider.cloud.actOnMachine(dropletId, type);
       await until(async () => ((await provider.cloud.getAction(action.id))?.status === 'completed' ? true : undefined));
     }
 
     it(`${title}: a new droplet is found by its tag`, async () => {
       const { cloud } = provider;
-      const before = await cloud.countDroplets();
+      const before = await cloud.countMachines();
       const key = await cloud.createSshKey('test', publicLine(privateKey));
       assert.deepEqual(await cloud.getSshKey(key.fingerprint), key);
       await cloud.createTag('deis-cluster:t');
       const request = { names: ['deis-1'], regionSlug: 'nyc3', sizeSlug: '512mb', image: 'coreos-stable' };
-      const [made] = await cloud.createDroplets({
+      const [made] = await cloud.createMachines({
         ...request,
         sshKeyIds: [key.id],
         tags: ['deis-cluster:t'],
         userData,
       });
       const droplet = await until(async () => {
-        const [found] = await cloud.listDropletsByTag('deis-cluster:t');
+        const [found] = await cloud.listMachinesByTag('deis-cluster:t');
         return found?.status === 'active' ? found : undefined;
       });
 
-      assert.deepEqual([droplet.id, await cloud.countDroplets()], [made?.id, before + 1]);
+      assert.deepEqual([droplet.id, await cloud.countMachines()], [made?.id, before + 1]);
       assert.match(droplet.privateAddress ?? '', /^10\./);
       dropletId = droplet.id;
       const trustedHostKeys = [hostKey.public.trim()];
@@ -173,9 +173,9 @@ function testAdapters(title: string, prepare: () => Promise<Ground>): void {
     });
 
     it(`${title}: a deleted droplet is gone`, async () => {
-      await provider.cloud.deleteDroplet(dropletId);
-      await until(async () => ((await provider.cloud.getDroplet(dropletId)) === undefined ? true : undefined));
-      await provider.cloud.deleteDroplet(dropletId);
+      await provider.cloud.deleteMachine(dropletId);
+      await until(async () => ((await provider.cloud.getMachine(dropletId)) === undefined ? true : undefined));
+      await provider.cloud.deleteMachine(dropletId);
       await assert.rejects(provider.dialer.connect(endpoint.address, 22, AbortSignal.timeout(10_000)), {
         code: 'sshUnreachable',
       });

@@ -39,7 +39,7 @@ describe('the whole guide on the practice cloud, through the shipped bundles', S
       /^[\d-]+\.sslip\.io\n$/,
     );
     const [billed] = await operator.account.listBilled('practice');
-    assert.deepEqual([billed?.clusterId, billed?.droplets], [cluster.id, 5]);
+    assert.deepEqual([billed?.clusterId, billed?.machines], [cluster.id, 5]);
 
     await operator.clusters.destroy(cluster.id, context());
 

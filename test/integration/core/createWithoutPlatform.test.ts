@@ -52,7 +52,7 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
     assert.ok(isKilled);
     assert.equal(cluster.state, 'healthy');
     const [billed] = await operator.account.listBilled('practice');
-    assert.equal(billed?.droplets, 5);
+    assert.equal(billed?.machines, 5);
     await operator.clusters.destroy(cluster.id, context());
   });
 });

@@ -1,7 +1,7 @@
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { CloudApi } from '../../../src/core/ports/cloud';
 import type { StoredRecord } from '../../../src/core/model/dnsRecords';
-import type { Droplet, DropletAction, Firewall, SshKey } from '../../../src/core/model/cloud';
+import type { Machine, MachineAction, Firewall, SshKey } from '../../../src/core/model/cloud';
 import { fingerprintOf } from '../../../src/core/ssh/keys/sshFormat';
 import type { FakeClock } from './fakeClock';
 import { FakeReservedIps } from './fakeReservedIps';
@@ -42,7 +42,7 @@ export class FakeCloud {
   readonly tags = new Set<string>();
   firewalls: Firewall[] = [];
   droplets: FakeDroplet[] = [];
-  readonly actions = new Map<number, DropletAction>();
+  readonly actions = new Map<number, MachineAction>();
   /** The records of each domain in the account. */
   readonly domains = new Map<string, StoredRecord[]>();
   readonly calls: Method[] = [];
@@ -104,7 +104,7 @@ export class FakeCloud {
     return droplet.isOn && this.clock.now() >= droplet.bootedAt + BOOT_MS;
   }
 
-  #show(droplet: FakeDroplet): Droplet {
+  #show(droplet: FakeDroplet): Machine {
     const isUp = this.clock.now() >= droplet.createdAt + BOOT_MS;
     return {
       id: droplet.id,
@@ -147,10 +147,10 @@ export class FakeCloud {
         status: 'active' as const,
         statusMessage: '',
         isEmailVerified: true,
-        dropletLimit: 25,
+        machineLimit: 25,
         ...(this.team !== undefined && { team: this.team }),
       })),
-    countDroplets: () => this.#call('countDroplets', () => this.droplets.length),
+    countMachines: () => this.#call('countMachines', () => this.droplets.length),
     listRegions: () =>
       this.#call('listRegions', () => [
         {
@@ -202,8 +202,8 @@ export class FakeCloud {
     listTags: () => this.#call('listTags', () => [...this.tags]),
     hasTag: (name) => this.#call('hasTag', () => this.tags.has(name)),
     createTag: (name) => this.#call('createTag', () => void this.tags.add(name)),
-    tagDroplets: (name, ids) =>
-      this.#call('tagDroplets', () => {
+    tagMachines: (name, ids) =>
+      this.#call('tagMachines', () => {
         if (!this.tags.has(name)) throw new ClusterError('No such tag', { code: 'notFound' });
         for (const droplet of this.droplets.filter(({ id }) => ids.includes(id))) {
           droplet.tags = [...new Set([...droplet.tags, name])];
@@ -223,7 +223,7 @@ export class FakeCloud {
         if (!spec.tags.every((tag) => this.tags.has(tag))) {
           throw new ClusterError('The tag does not exist', { code: 'cloudRefused' });
         }
-        const facts = { id: `firewall-${this.#nextId++}`, status: 'succeeded' as const, dropletIds: [] };
+        const facts = { id: `firewall-${this.#nextId++}`, status: 'succeeded' as const, machineIds: [] };
         const firewall = { ...spec, ...facts };
         this.firewalls.push(firewall);
         return firewall;
@@ -240,22 +240,22 @@ export class FakeCloud {
       this.#call('deleteFirewall', () => {
         this.firewalls = this.firewalls.filter((firewall) => firewall.id !== id);
       }),
-    listDropletsByTag: (tag) =>
-      this.#call('listDropletsByTag', () =>
+    listMachinesByTag: (tag) =>
+      this.#call('listMachinesByTag', () =>
         this.droplets.filter(({ tags }) => tags.includes(tag)).map((droplet) => this.#show(droplet)),
       ),
-    listDropletsByName: (name) =>
-      this.#call('listDropletsByName', () =>
+    listMachinesByName: (name) =>
+      this.#call('listMachinesByName', () =>
         this.droplets.filter((droplet) => droplet.name === name).map((droplet) => this.#show(droplet)),
       ),
-    listDropletNames: () => this.#call('listDropletNames', () => this.droplets.map(({ name }) => name)),
-    getDroplet: (id) =>
-      this.#call('getDroplet', () => {
+    listMachineNames: () => this.#call('listMachineNames', () => this.droplets.map(({ name }) => name)),
+    getMachine: (id) =>
+      this.#call('getMachine', () => {
         const droplet = this.droplets.find((candidate) => candidate.id === id);
         return droplet === undefined ? undefined : this.#show(droplet);
       }),
-    createDroplets: (request) =>
-      this.#call('createDroplets', () => {
+    createMachines: (request) =>
+      this.#call('createMachines', () => {
         // Reversed, because the order of the reply may differ from the request.
         const made = [...request.names].reverse().map((name): FakeDroplet => {
           const id = this.#nextId++;
@@ -276,16 +276,16 @@ export class FakeCloud {
         this.droplets.push(...made);
         return made.map((droplet) => this.#show(droplet));
       }),
-    deleteDroplet: (id) =>
-      this.#call('deleteDroplet', () => {
+    deleteMachine: (id) =>
+      this.#call('deleteMachine', () => {
         const droplet = this.droplets.find((candidate) => candidate.id === id);
         if (droplet !== undefined && this.undeletable.has(droplet.name)) {
           throw new ClusterError('The droplet is locked', { code: 'cloudRefused' });
         }
         this.droplets = this.droplets.filter((other) => other.id !== id);
       }),
-    actOnDroplet: (id, type) =>
-      this.#call('actOnDroplet', () => {
+    actOnMachine: (id, type) =>
+      this.#call('actOnMachine', () => {
         const droplet = this.droplets.find((candidate) => candidate.id === id);
         if (droplet === undefined) {
           throw new ClusterError('No such droplet', { code: 'notFound' });
@@ -293,7 +293,7 @@ export class FakeCloud {
         if (this.#busy.has(id)) {
           throw new ClusterError('Droplet already has a pending event.', { code: 'cloudRefused' });
         }
-        const action: DropletAction = { id: this.#nextId++, type, status: 'completed', dropletId: id };
+        const action: MachineAction = { id: this.#nextId++, type, status: 'completed', dropletId: id };
         const finish = (): void => {
           droplet.isOn = type !== 'power_off' && type !== 'shutdown';
           droplet.bootedAt = droplet.isOn ? this.clock.now() : droplet.bootedAt;
@@ -311,8 +311,8 @@ export class FakeCloud {
       }),
     getAction: (id) => this.#call('getAction', () => this.actions.get(id)),
     listActions: () => this.#call('listActions', () => [...this.actions.values()].reverse()),
-    listDropletActions: (id) =>
-      this.#call('listDropletActions', () => [...this.actions.values()].filter(({ dropletId }) => dropletId === id)),
+    listMachineActions: (id) =>
+      this.#call('listMachineActions', () => [...this.actions.values()].filter(({ dropletId }) => dropletId === id)),
     listDomains: () => this.#call('listDomains', () => [...this.domains.keys()]),
     createDomain: (name) => this.#call('createDomain', () => void this.domains.set(name, [])),
     listDomainRecords: (domain) => this.#call('listDomainRecords', () => this.domains.get(domain)),

@@ -25,7 +25,7 @@ export class FakeReservedIps {
 
   constructor(
     private readonly now: () => number,
-    private readonly hasDroplet: (id: number) => boolean,
+    private readonly hasMachine: (id: number) => boolean,
     private readonly call: Call,
   ) {}
 
@@ -35,7 +35,7 @@ export class FakeReservedIps {
         [entry.dropletId, entry.pending] = [entry.pending.dropletId, undefined];
       }
       const { dropletId, pending } = entry;
-      const holder = dropletId !== undefined && this.hasDroplet(dropletId) ? { dropletId } : {};
+      const holder = dropletId !== undefined && this.hasMachine(dropletId) ? { dropletId } : {};
       return { address, regionSlug: 'nyc3', isLocked: pending !== undefined, ...holder };
     });
   }
@@ -53,7 +53,7 @@ export class FakeReservedIps {
   }
 
   #begin(dropletId: number): Entry['pending'] {
-    if (!this.hasDroplet(dropletId)) throw new ClusterError('No such droplet', { code: 'notFound' });
+    if (!this.hasMachine(dropletId)) throw new ClusterError('No such droplet', { code: 'notFound' });
     if (this.list().some((ip) => ip.dropletId === dropletId)) refuse('Droplet is already assigned to a reserved IP.');
     if (this.now() < this.busyUntil) refuse('Droplet already has a pending event.');
     return { dropletId, until: this.now() + this.moveMs };

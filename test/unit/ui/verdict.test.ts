@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { describeCluster } from '../../../src/core/watch/describe';
-import type { DropletSeen, NodeSeen } from '../../../src/core/watch/observation';
+import type { MachineSeen, NodeSeen } from '../../../src/core/watch/observation';
 import { describeHistory } from '../../../src/ui/dashboard/data';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { describeState } from '../../../src/ui/words';
@@ -19,7 +19,7 @@ const mostly = <const T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
   fc.oneof({ weight: 9, arbitrary: fc.constant(usual) }, fc.constantFrom(...others));
 const time = fc.integer({ min: 0, max: 3 });
 const node = fc.record({
-  status: mostly<DropletSeen['status']>('active', 'off', 'gone', 'new'),
+  status: mostly<MachineSeen['status']>('active', 'off', 'gone', 'new'),
   isAnswering: mostly(true, false),
   isUp: mostly(true, false),
   unhealthyLooks: mostly(0, 1, 2),
@@ -48,7 +48,7 @@ const snapshots = fc
       },
     ];
     const seen = {
-      droplets: nodes.slice(0, droplets).map(({ status }, i) => ({
+      machines: nodes.slice(0, droplets).map(({ status }, i) => ({
         ...{ id: i + 1, name: `deis-${i + 1}`, status, hasTag: true, privateAddress: `10.0.0.${i + 1}` },
         ...{ createdOn: 0, listedOn: NOW, activeOn: 0, priceHourly: 0, priceMonthly: 0 },
       })),

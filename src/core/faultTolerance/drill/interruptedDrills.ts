@@ -21,7 +21,7 @@ interface Restorer extends Disposable {
 
 /**
  * Powers on the nodes of drills whose window was killed, and unsets the storage's flag `noout`. It does not ask: the nodes were on before the
- * drill, a cluster without them may not survive another failure, and powered-off droplets are billed anyway.
+ * drill, a cluster without them may not survive another failure, and powered-off machines are billed anyway.
  */
 export function createNodeRestorer(parts: OperatorParts, records: DrillRecords): Restorer {
   const { deps, operations, jobs } = parts;

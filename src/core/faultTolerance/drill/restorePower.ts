@@ -6,7 +6,7 @@ import { runPlan } from '../../plan/runPlan';
 import { Stopwatch } from '../../plan/stopwatch';
 import type { Run, Step } from '../../ports/step';
 
-/** A power-off that was requested takes effect seconds later. Until then the droplet looks as if it stays on. */
+/** A power-off that was requested takes effect seconds later. Until then the machine looks as if it stays on. */
 const PENDING_MS = 60_000;
 const POLL_MS = 1_000;
 
@@ -16,7 +16,7 @@ export interface LeftOff {
   readonly error: unknown;
 }
 
-/** Its droplet was deleted, so no later try can power it on. */
+/** Its machine was deleted, so no later try can power it on. */
 const isGone = ({ error }: LeftOff): boolean => ClusterError.is(error, 'notFound');
 
 /** The names of the nodes that a later try may power on. */
@@ -67,8 +67,8 @@ async function waitForPendingPowerOff(run: Run, name: string): Promise<void> {
   const { dropletId } = nodeNamed(run, name);
   const stopwatch = new Stopwatch(clock);
   while (dropletId !== undefined && stopwatch.elapsedMs < PENDING_MS) {
-    const droplet = await cloud.getDroplet(dropletId, run.signal);
-    if (droplet?.status !== 'active') return;
+    const machine = await cloud.getMachine(dropletId, run.signal);
+    if (machine?.status !== 'active') return;
     await clock.sleep(POLL_MS, run.signal);
   }
 }

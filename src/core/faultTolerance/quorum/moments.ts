@@ -1,7 +1,7 @@
 import type { Fault } from '../../../../practice/src/protocol';
 import { readExactTime } from '../../plan/readExactTime';
 import { withNode } from '../../ssh/nodes';
-import type { DropletActionType } from '../../model/cloud';
+import type { MachineActionType } from '../../model/cloud';
 import type { Change } from './changes';
 import type { NodeCondition, Scene } from './scene';
 import type { PlatformRun } from '../../ports/platform';
@@ -26,8 +26,8 @@ const MAX_LATE_MS = 20 * 60_000;
 /** Clocks of nodes may differ this much from the provider's. */
 const MAX_EARLY_MS = 5_000;
 
-const POWER_OFF: readonly DropletActionType[] = ['power_off', 'shutdown'];
-const POWER_ON: readonly DropletActionType[] = ['power_on', 'power_cycle', 'reboot'];
+const POWER_OFF: readonly MachineActionType[] = ['power_off', 'shutdown'];
+const POWER_ON: readonly MachineActionType[] = ['power_on', 'power_cycle', 'reboot'];
 
 /**
  * Reads when a change really happened from the source that knows it: the provider's list of actions, a member or a node. Never rejects,
@@ -76,14 +76,14 @@ async function readSource(run: PlatformRun, change: Change, scene: Scene): Promi
 async function readNodeChange(
   run: PlatformRun,
   { node, to }: Change & { kind: 'node' },
-  dropletId: number | undefined,
+  machineId: number | undefined,
 ): Promise<number | undefined> {
-  if (dropletId === undefined) return undefined;
+  if (machineId === undefined) return undefined;
   if (to === 'up') return await readLeaderSince(run, node);
-  if (to === 'booting') return await readAction(run, dropletId, POWER_ON);
+  if (to === 'booting') return await readAction(run, machineId, POWER_ON);
   return (
-    (to === 'off' ? await readAction(run, dropletId, POWER_OFF) : undefined) ??
-    (await readFault(run, (fault) => canCause(fault, to, dropletId)))
+    (to === 'off' ? await readAction(run, machineId, POWER_OFF) : undefined) ??
+    (await readFault(run, (fault) => canCause(fault, to, machineId)))
   );
 }
 
@@ -95,19 +95,19 @@ export async function findTrueCondition(
 ): Promise<NodeCondition | undefined> {
   if (change.kind !== 'node' || change.to !== 'silent') return undefined;
   const id = scene.nodes[change.node]?.dropletId;
-  const droplet = id === undefined ? undefined : await run.provider.cloud.getDroplet(id, run.signal);
-  return droplet?.status === 'off' ? 'off' : undefined;
+  const machine = id === undefined ? undefined : await run.provider.cloud.getMachine(id, run.signal);
+  return machine?.status === 'off' ? 'off' : undefined;
 }
 
-/** When the droplet's latest power action ended, if it is one of these. An older one belongs to an earlier change. */
+/** When the machine's latest power action ended, if it is one of these. An older one belongs to an earlier change. */
 async function readAction(
   { provider, signal }: PlatformRun,
-  dropletId: number,
+  machineId: number,
   types: readonly string[],
 ): Promise<number | undefined> {
   const isPower = (type: string): boolean => [...POWER_OFF, ...POWER_ON].some((each) => each === type);
   const latest = ((await provider.cloud.listActions?.(signal)) ?? [])
-    .filter((action) => action.dropletId === dropletId && isPower(action.type) && action.status === 'completed')
+    .filter((action) => action.dropletId === machineId && isPower(action.type) && action.status === 'completed')
     .sort((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))
     .at(-1);
   return latest !== undefined && types.includes(latest.type) ? latest.completedAt : undefined;
@@ -124,12 +124,12 @@ async function readFault(
 }
 
 /** Whether the simulated failure can be why the node got into this condition. */
-function canCause(fault: Fault, condition: NodeCondition, dropletId: number): boolean {
+function canCause(fault: Fault, condition: NodeCondition, machineId: number): boolean {
   if (condition === 'cutOff') {
-    return fault.kind === 'network-split' && fault.groups.some((group) => group.includes(dropletId));
+    return fault.kind === 'network-split' && fault.groups.some((group) => group.includes(machineId));
   }
   if (condition === 'off' && fault.kind !== 'node-loses-power') return false;
-  return 'dropletId' in fault && fault.dropletId === dropletId;
+  return 'dropletId' in fault && fault.dropletId === machineId;
 }
 
 /** A member that has been away follows its leader only since it is back. */

@@ -18,7 +18,7 @@ export interface NodeInScene {
   readonly lostAt?: number;
   /** False: `lostAt` is when the loss was noticed. */
   readonly isLossExact?: boolean;
-  /** Until a new droplet votes: whether an earlier one had its name. */
+  /** Until a new machine votes: whether an earlier one had its name. */
   readonly isNew?: Newcomer;
 }
 
@@ -55,7 +55,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const leader = seenLeader ?? (isHeld ? before?.leader : undefined);
   const heldAt = isHeld && before?.isHeld === false ? latestAnswer(cluster) : before?.heldAt;
   const nodes = cluster.nodes
-    // Of two droplets with one name, the first is the node.
+    // Of two machines with one name, the first is the node.
     .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
     .filter((node) => node.state !== 'missing' && voteOf(node) !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
@@ -96,12 +96,12 @@ function toNode(
   const isNew = before === undefined ? undefined : findNewcomer(before, node);
   const condition = conditionOf(node, quorum) ?? old?.condition ?? (isNew === undefined ? 'up' : 'booting');
   if (isNew !== undefined) return { dropletId: node.dropletId, condition, ...(condition === 'up' ? {} : { isNew }) };
-  // After its power-off a droplet counts as unreachable until the provider lists it as off.
+  // After its power-off a machine counts as unreachable until the provider lists it as off.
   if (condition === 'silent' && old?.condition === 'off') return old;
   return { ...old, dropletId: node.dropletId, condition };
 }
 
-/** Undefined if the scene knows the droplet as a member. */
+/** Undefined if the scene knows the machine as a member. */
 export function findNewcomer(
   { nodes, former = [] }: Scene,
   { name, dropletId }: Pick<NodeSnapshot, 'name' | 'dropletId'>,

@@ -97,7 +97,7 @@ export function createAccess(
             ? journal
             : await mergeRecords(here, journal, {
                 exists: (id) =>
-                  isOnServers(here.spec) ? hasServer([here, journal], id, signal) : hasDroplet(id, signal),
+                  isOnServers(here.spec) ? hasServer([here, journal], id, signal) : hasMachine(id, signal),
                 isHereComplete: () => hasAllMembers(journal.id, signal),
               });
         signal?.throwIfAborted();
@@ -137,9 +137,9 @@ export function createAccess(
     }
   }
 
-  async function hasDroplet(id: number, signal?: AbortSignal): Promise<boolean> {
+  async function hasMachine(id: number, signal?: AbortSignal): Promise<boolean> {
     const { cloud } = await deps.openProvider('digitalocean');
-    return (await cloud.getDroplet(id, signal)) !== undefined;
+    return (await cloud.getMachine(id, signal)) !== undefined;
   }
 
   async function hasServer(
@@ -168,10 +168,10 @@ export function createAccess(
     });
     if (account === undefined) return;
     const owner = compareOwner(journal, account);
-    // If the journal names no team, a visible droplet proves that the account is the right one.
+    // If the journal names no team, a visible machine proves that the account is the right one.
     const isOther =
       owner === 'another' ||
-      (owner === 'unknown' && (await billedFor(cloud, { id: journal.id, journal }, signal)).droplets === 0);
+      (owner === 'unknown' && (await billedFor(cloud, { id: journal.id, journal }, signal)).machines === 0);
     if (isOther) {
       throw wrongOwner(journal.id, account, { consequence: 'Nothing was imported.' });
     }

@@ -9,7 +9,7 @@ import type { UnknownClusters } from './unknownClusters';
 export interface AccountOperations {
   /** Reads the account of a token that is not stored yet. */
   checkToken(token: string, signal?: AbortSignal): Promise<Account>;
-  /** The billed droplets of all clusters in this account. */
+  /** The billed machines of all clusters in this account. */
   listBilled(provider: ProviderName, signal?: AbortSignal): Promise<Billed[]>;
   /** Looks for clusters of other computers in the account, for `unknownClusters`. Offline, they stay as they were. */
   findUnknownClusters(): Promise<void>;

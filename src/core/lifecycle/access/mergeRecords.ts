@@ -5,7 +5,7 @@ import type { Journal, JournalNode } from '../../model/journal';
 
 /** What the account and the nodes show. */
 export interface Evidence {
-  readonly exists: (dropletId: number) => Promise<boolean>;
+  readonly exists: (machineId: number) => Promise<boolean>;
   /** Whether the cluster has a quorum, and no member that is missing in the records here. */
   readonly isHereComplete: () => Promise<boolean>;
 }
@@ -51,12 +51,12 @@ function withDnsRecords(merged: Journal, { dnsRecords = [], spec }: Journal): Jo
 }
 
 async function mergeNodes(here: Journal, file: Journal, evidence: Evidence): Promise<Journal> {
-  const onlyHere = await findMissingDroplets(here, file, evidence);
+  const onlyHere = await findMissingMachines(here, file, evidence);
   if (onlyHere.length === 0) {
     await refuseRemoved(here, file, evidence);
     return { ...file, nodes: file.nodes.map((node) => withKnownKeys(node, here)) };
   }
-  const onlyInFile = await findMissingDroplets(file, here, evidence);
+  const onlyInFile = await findMissingMachines(file, here, evidence);
   const isUnclear =
     here.nodeChange !== undefined ||
     file.nodeChange !== undefined ||
@@ -72,15 +72,15 @@ async function mergeNodes(here: Journal, file: Journal, evidence: Evidence): Pro
 
 /** The file must not bring back nodes that were removed here. A node that was added elsewhere and then lost is still a member. */
 async function refuseRemoved(here: Journal, file: Journal, evidence: Evidence): Promise<void> {
-  const unknown = unknownDroplets(file, here);
+  const unknown = unknownMachines(file, here);
   if (unknown.length === 0 || !(await evidence.isHereComplete())) return;
-  if ((await findMissingDroplets(file, here, evidence)).length === 0) {
+  if ((await findMissingMachines(file, here, evidence)).length === 0) {
     throw older(here, `${namesOf(unknown)} no longer ${unknown.length === 1 ? 'exists' : 'exist'}`);
   }
 }
 
-const namesOf = (droplets: readonly KnownDroplet[]): string =>
-  droplets.map(({ name, dropletId }) => `${name} (droplet ${dropletId})`).join(', ');
+const namesOf = (machines: readonly KnownMachine[]): string =>
+  machines.map(({ name, dropletId }) => `${name} (droplet ${dropletId})`).join(', ');
 
 const byName = (node: JournalNode): [string, JournalNode] => [node.name, node];
 
@@ -105,26 +105,26 @@ const older = ({ id }: Journal, reason: string): ClusterError =>
 const progressOf = (journal: Journal): number =>
   hasFinished(journal) ? Infinity : journal.steps.filter(({ state }) => state === 'done').length;
 
-interface KnownDroplet {
+interface KnownMachine {
   readonly name: string;
   readonly dropletId: number;
 }
 
-/** Includes the old droplet of a node that is being replaced. */
-const dropletsOf = ({ nodes, nodeChange }: Journal): KnownDroplet[] =>
+/** Includes the old machine of a node that is being replaced. */
+const machinesOf = ({ nodes, nodeChange }: Journal): KnownMachine[] =>
   [...nodes, ...(nodeChange === undefined ? [] : [{ name: nodeChange.node, ...nodeChange.leaving }])].flatMap(
     ({ name, dropletId }) => (dropletId === undefined ? [] : [{ name, dropletId }]),
   );
 
-/** Droplets that are in the first journal but not in the second. */
-function unknownDroplets(journal: Journal, other: Journal): KnownDroplet[] {
-  const known = new Set(dropletsOf(other).map(({ dropletId }) => dropletId));
-  return dropletsOf(journal).filter(({ dropletId }) => !known.has(dropletId));
+/** Machines that are in the first journal but not in the second. */
+function unknownMachines(journal: Journal, other: Journal): KnownMachine[] {
+  const known = new Set(machinesOf(other).map(({ dropletId }) => dropletId));
+  return machinesOf(journal).filter(({ dropletId }) => !known.has(dropletId));
 }
 
 /** Those of them that exist. */
-async function findMissingDroplets(journal: Journal, other: Journal, { exists }: Evidence): Promise<KnownDroplet[]> {
-  const candidates = unknownDroplets(journal, other);
+async function findMissingMachines(journal: Journal, other: Journal, { exists }: Evidence): Promise<KnownMachine[]> {
+  const candidates = unknownMachines(journal, other);
   const isThere = await Promise.all(candidates.map(({ dropletId }) => exists(dropletId)));
   return candidates.filter((_, i) => isThere[i]);
 }

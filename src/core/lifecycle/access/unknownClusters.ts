@@ -132,9 +132,9 @@ export class UnknownClusters implements Disposable {
     const billed = await Promise.all(ids.map((id) => billedFor(cloud, { id }, signal)));
     // Checked again: a journal is written before the account has any resource.
     await this.#noteHere();
-    // A team owns its droplets, whichever member's token shows them.
+    // A team owns its machines, whichever member's token shows them.
     const owner = account.team?.uuid ?? account.uuid;
-    const clusters = billed.filter(({ droplets }) => droplets > 0);
+    const clusters = billed.filter(({ machines }) => machines > 0);
     // Some tokens show no team, so one team may have two entries.
     this.#keep(({ clusterId }) => clusters.every((found) => found.clusterId !== clusterId));
     this.#found.set(owner, { foundIn: ownerName(account), clusters });

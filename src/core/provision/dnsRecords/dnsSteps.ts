@@ -59,7 +59,7 @@ export const followNodesStep: Step = {
   verify: unverified, // A failure is tolerated.
 };
 
-/** The old droplet is deleted, and the journal has the new one. */
+/** The old machine is deleted, and the journal has the new one. */
 function hasLeft({ journal }: Run, name: string): boolean {
   const node = journal.data.nodes.find((one) => one.name === name);
   return journal.data.nodeChange?.leaving?.dropletId !== node?.dropletId;

@@ -89,7 +89,7 @@ export async function applyRecords(run: Run, { wanted, missing, surplus, changed
   );
 }
 
-/** Deletes the records with this address, which another account's droplet may get. The others are the owner's concern. */
+/** Deletes the records with this address, which another account's machine may get. The others are the owner's concern. */
 export async function deleteAddress(run: Run, address: string | undefined): Promise<void> {
   const { own } = await findRecords(run);
   for (const { zone, id, data, isShared } of own) {

@@ -14,7 +14,7 @@ export interface Base {
   readonly hasSetup: boolean;
   /** How long the members of etcd may be without a leader until they have elected a new one. */
   readonly electionMs: number;
-  /** The user data of a node. It can't be changed once the droplet exists. */
+  /** The user data of a node. It can't be changed once the machine exists. */
   renderUserData(input: UserDataInput): string;
 }
 

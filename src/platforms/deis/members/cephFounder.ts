@@ -14,7 +14,7 @@ const FOUNDER_KEY = '/deis/store/monSetupLock';
 /** The monitor runs by now, unless its image is still being pulled. */
 const JOIN_MS = 10 * 60_000;
 
-/** Runs before a node gets a new droplet, and after nodes have left. `changing`: the node that leaves or joins. */
+/** Runs before a node gets a new machine, and after nodes have left. `changing`: the node that leaves or joins. */
 export const keepFounderStep = (changing?: string): Step => ({
   id: `${changing ?? 'recover'}.cephFounder`,
   title: 'Point new Ceph monitors to one that stays',

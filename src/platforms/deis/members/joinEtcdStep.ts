@@ -84,7 +84,7 @@ const adviceOnJoin = ({ journal }: Run, name: string): string | undefined =>
 
 const DATA = '/var/lib/etcd2';
 
-/** Removes members whose droplet was deleted before their etcd had started. */
+/** Removes members whose machine was deleted before their etcd had started. */
 async function removeAbandoned(run: Run, members: readonly EtcdMember[]): Promise<void> {
   const addresses = run.journal.data.nodes.map(({ privateAddress }) => privateAddress);
   for (const member of members.filter(({ name }) => name === '')) {

@@ -21,7 +21,7 @@ const STOP_MS = 3 * 60_000;
  */
 export const leaveSteps = (name: string): Step[] => [handOverStep(name), leaveEtcdStep(name), leaveCephStep(name)];
 
-/** The old member. Recover Quorum may have given it another id, and a new droplet may get its address. */
+/** The old member. Recover Quorum may have given it another id, and a new machine may get its address. */
 async function findMember(run: Run, name: string): Promise<EtcdMember | undefined> {
   if (hasLeft(run, name)) return undefined;
   const { memberId, privateAddress } = leavingOf(run) ?? {};
@@ -66,7 +66,7 @@ const leaveCephStep = (name: string): Step => ({
   async apply(run) {
     const privateAddress = leavingOf(run)?.privateAddress;
     if (privateAddress === undefined) return;
-    // Ceph may run on a node that refuses the login. Its droplet is deleted next.
+    // Ceph may run on a node that refuses the login. Its machine is deleted next.
     await leaveCeph(run, { name, privateAddress, powerOff: () => ensurePoweredOff(run, name) });
   },
   verify: unverified, // Ceph's own steps wait for their results.

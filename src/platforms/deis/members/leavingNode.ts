@@ -11,7 +11,7 @@ export const MAX_STOPPING_MS = 2 * 60_000;
 export interface LeavingNode {
   readonly name: string;
   readonly privateAddress: string;
-  /** Powers off the droplet. Called if Ceph runs on the node but its containers can't be stopped, because SSH fails. */
+  /** Powers off the machine. Called if Ceph runs on the node but its containers can't be stopped, because SSH fails. */
   readonly powerOff?: () => Promise<void>;
   /** Called once a minute while data is copied. Rejects if the node has to stay. */
   readonly check?: () => Promise<void>;

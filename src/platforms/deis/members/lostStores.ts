@@ -1,5 +1,5 @@
 import { ensurePoweredOff } from '../../../core/provision/powerSteps';
-import { findDroplet } from '../../../core/maintenance/quorumLoss';
+import { findMachine } from '../../../core/maintenance/quorumLoss';
 import { nodeNamed, onEachNode, type Outcome } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
@@ -32,7 +32,7 @@ export const forgetStoresStep: Step = {
   verify: unverified, // `observe` only tells whether there is a Ceph.
 };
 
-/** Powers off the old droplet of an unfinished change, which is deleted next: Ceph does not remove an OSD that still runs. */
+/** Powers off the old machine of an unfinished change, which is deleted next: Ceph does not remove an OSD that still runs. */
 async function stopLeavingNode(run: Run): Promise<void> {
   const { nodeChange, recovery } = run.journal.data;
   if (nodeChange?.leaving?.dropletId === undefined || recovery?.lost?.includes(nodeChange.node) !== true) return;
@@ -49,7 +49,7 @@ async function lostAddresses(run: Run): Promise<string[]> {
   return [...new Set(known)].filter((address) => !kept.has(address));
 }
 
-/** A restarting node keeps its data: it was not given up, and its droplet exists. */
+/** A restarting node keeps its data: it was not given up, and its machine exists. */
 async function keptAddresses(run: Run): Promise<ReadonlySet<string | undefined>> {
   const { recovery, nodeChange } = run.journal.data;
   const isKept = async (outcome: Outcome<void>): Promise<boolean> => {
@@ -57,7 +57,7 @@ async function keptAddresses(run: Run): Promise<ReadonlySet<string | undefined>>
       // A node that is being replaced may still answer, but runs no OSD any more.
       return 'value' in outcome && outcome.name !== nodeChange?.node;
     }
-    return 'value' in outcome || (await findDroplet(run, outcome.name, outcome.error)) === 'mayReturn';
+    return 'value' in outcome || (await findMachine(run, outcome.name, outcome.error)) === 'mayReturn';
   };
   const outcomes = await onEachNode(run, () => Promise.resolve());
   const kept = await Promise.all(outcomes.map(isKept));

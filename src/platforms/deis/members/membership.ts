@@ -65,7 +65,7 @@ export const membership: Membership = {
   },
 };
 
-/** On a droplet that was a member before, the data of its etcd is deleted. */
+/** On a machine that was a member before, the data of its etcd is deleted. */
 const joinSteps = (name: string, spec: ClusterSpec): Step[] => [
   inScope([name], baseStep),
   joinEtcdStep(name),

@@ -18,7 +18,7 @@ const TIMEOUT_MS = 5 * 60_000;
 
 /**
  * Part of Remove Node, before the DNS records follow the routers: the node's router gets its new place only after the surplus one is
- * gone. The droplet is deleted by now, so a unit that does not start must not keep the change from ending. The tree reports it.
+ * gone. The machine is deleted by now, so a unit that does not start must not keep the change from ending. The tree reports it.
  */
 export const movedUnitsStep = (name: string): Step => ({
   id: `${name}.movedUnits`,

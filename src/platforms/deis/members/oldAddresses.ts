@@ -5,7 +5,7 @@ import type { EtcdMember } from '../clients/etcdApi';
 import { hostOf, listForJoin, memberAt } from '../clients/etcdMembers';
 
 /**
- * Resume Setup of earlier versions recorded a droplet that was made by hand under the name of a deleted node. etcd and Ceph still have
+ * Resume Setup of earlier versions recorded a machine that was made by hand under the name of a deleted node. etcd and Ceph still have
  * that node at its old address. Resolves with these addresses by name.
  */
 export async function findOldAddresses(run: Run, members: readonly EtcdMember[]): Promise<Map<string, string>> {
@@ -16,11 +16,11 @@ export async function findOldAddresses(run: Run, members: readonly EtcdMember[])
     (member) => member.name !== '' && !isAt(member, [...nodes, nodeChange?.leaving ?? {}]),
   );
   if (unknown.length === 0) return new Map();
-  const droplets = await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal);
-  // A member with a droplet was added on another computer.
-  const lost = unknown.filter((member) => !isAt(member, droplets)).map(hostOf);
+  const machines = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
+  // A member with a machine was added on another computer.
+  const lost = unknown.filter((member) => !isAt(member, machines)).map(hostOf);
   const outside = nodes
-    .filter(({ name, dropletId }) => name !== nodeChange?.node && droplets.some(({ id }) => id === dropletId))
+    .filter(({ name, dropletId }) => name !== nodeChange?.node && machines.some(({ id }) => id === dropletId))
     .filter(({ privateAddress }) => memberAt(members, privateAddress) === undefined)
     .map(({ name }) => name);
   const found = new Map<string, string>();

@@ -3,7 +3,7 @@ import { discoveryUrlSecret } from '../../../core/model/secretKeys';
 import type { Step } from '../../../core/ports/step';
 
 /**
- * The guide's `/new?size=5`. A URL works for one cluster only. It is created before the droplets, because it is part of
+ * The guide's `/new?size=5`. A URL works for one cluster only. It is created before the machines, because it is part of
  * their user data.
  */
 export const discoveryStep: Step = {

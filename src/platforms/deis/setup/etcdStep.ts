@@ -61,7 +61,7 @@ async function unhealthyNodes(run: Run): Promise<string[]> {
   throwPermanentError(outcomes);
   const missing = outcomes.filter((outcome) => !('value' in outcome && outcome.value)).map(({ name }) => name);
   await report(run, wanted - missing.length, wanted);
-  // A majority is enough: from then on, a new droplet joins only as the replacement of a member.
+  // A majority is enough: from then on, a new machine joins only as the replacement of a member.
   if (wanted - missing.length >= quorumSize(wanted) && run.journal.data.isFormed !== true) {
     await record(run, { isFormed: true });
   }

@@ -2,7 +2,7 @@ import { record, type Step } from '../../../core/ports/step';
 import { FLEET } from '../model/sources';
 
 /**
- * fleet's archive has no published checksum. It is computed once, before the first droplet, so that all nodes verify
+ * fleet's archive has no published checksum. It is computed once, before the first machine, so that all nodes verify
  * the same file, including nodes that are added later.
  */
 export const fleetChecksumStep: Step = {

@@ -264,7 +264,7 @@ async function absentNodes(run: Run, state: PlatformState): Promise<ClusterError
   const fact =
     `${joinNames(absent.map(({ name }) => name))} ${absent.length === 1 ? 'is' : 'are'} missing from fleet, ` +
     "so the platform can't start on every node.";
-  const isDeleted = await Promise.all(absent.map((node) => hasNoDroplet(run, node)));
+  const isDeleted = await Promise.all(absent.map((node) => hasNoMachine(run, node)));
   const deleted = absent.filter((_, i) => isDeleted[i]).map(({ name }) => name);
   // Until the change of one node has ended, no other node can be replaced.
   if (nodeChange !== undefined && (deleted.length > 0 || absent.some(({ name }) => name === nodeChange.node))) {
@@ -280,11 +280,11 @@ async function absentNodes(run: Run, state: PlatformState): Promise<ClusterError
   });
 }
 
-async function hasNoDroplet({ provider, signal }: Run, { dropletId }: JournalNode): Promise<boolean> {
+async function hasNoMachine({ provider, signal }: Run, { dropletId }: JournalNode): Promise<boolean> {
   if (dropletId === undefined) return true;
-  // While the account does not answer, the droplet counts as powered off.
-  return await provider.cloud.getDroplet(dropletId, signal).then(
-    (droplet) => droplet === undefined,
+  // While the account does not answer, the machine counts as powered off.
+  return await provider.cloud.getMachine(dropletId, signal).then(
+    (machine) => machine === undefined,
     () => false,
   );
 }

@@ -12,7 +12,7 @@ import { callAgent, callCluster } from '../client';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
-import { tellDropletsStep } from './reservedIpMover';
+import { tellMachinesStep } from './reservedIpMover';
 
 /** The images of all kept releases are copied from the other nodes. */
 const IMAGES_MS = 15 * 60_000;
@@ -23,7 +23,7 @@ export const swarmMembership: Membership = {
   countVotes: async (run, node) => toVotes(await readMemberStatus(run), node),
   steps: ({ verb, node }, { reservedIp }) => ({
     leave: [leaveStep(node)],
-    join: [...joinSteps(node), servingStep(node), ...(reservedIp === true ? [tellDropletsStep] : [])],
+    join: [...joinSteps(node), servingStep(node), ...(reservedIp === true ? [tellMachinesStep] : [])],
     settle: verb === 'add' ? [] : [processesStep],
   }),
 };

@@ -6,7 +6,7 @@ import { failedWith, readStatus } from '../client';
 import { agentStep } from '../setup/agentStep';
 import { isOutdated } from '../setup/chooseAgent';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
-import { dropletsPart } from './reservedIpMover';
+import { machinesPart } from './reservedIpMover';
 
 /** Leaves out the node of an unfinished change, which is Resume Setup's. */
 async function readNodes(run: Run) {
@@ -93,7 +93,7 @@ const managers: Part = {
 };
 
 export const swarmRepairs: Repairs = {
-  parts: [nodeParts, managers, dropletsPart],
+  parts: [nodeParts, managers, machinesPart],
   subject: 'the managers',
   asks: 'Swarm',
 };

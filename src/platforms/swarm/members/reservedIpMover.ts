@@ -6,8 +6,8 @@ import type { Run, Step } from '../../../core/ports/step';
 import { AgentFailure, callCluster, readStatus } from '../client';
 import { readClusterStatus } from './rejoin';
 
-/** The agents ask no metadata service which droplets they are. */
-const dropletsOf = ({ journal: { data } }: Run) => ({
+/** The agents ask no metadata service which machines they are. */
+const machinesOf = ({ journal: { data } }: Run) => ({
   ip: data.reservedIp?.address ?? '',
   droplets: Object.fromEntries(
     data.nodes.flatMap(({ privateAddress, dropletId }) =>
@@ -18,7 +18,7 @@ const dropletsOf = ({ journal: { data } }: Run) => ({
 
 export const swarmReservedIpMover: ReservedIpMover = {
   async give(run, access) {
-    await callCluster(run, 'giveReservedIpToken', { ...dropletsOf(run), ...access });
+    await callCluster(run, 'giveReservedIpToken', { ...machinesOf(run), ...access });
   },
   async withdraw(run) {
     await callCluster(run, 'withdrawReservedIpToken', {});
@@ -30,41 +30,41 @@ export const swarmReservedIpMover: ReservedIpMover = {
       if (members.filter(({ answers }) => answers).length < quorumSize(members.length))
         throw new AgentFailure('noQuorum', `${name} reaches too few other nodes.`);
       if (mover === undefined) return { hasToken: false };
-      const isOurs = mover.ip === dropletsOf(run).ip;
+      const isOurs = mover.ip === machinesOf(run).ip;
       return { hasToken: true, problem: isOurs ? mover.problem : `The token was given for ${mover.ip}` };
     }),
 };
 
-async function knowsDroplets(run: Run): Promise<boolean> {
+async function knowsMachines(run: Run): Promise<boolean> {
   if (run.journal.data.reservedIp === undefined) return true;
-  const [{ mover }, { ip, droplets }] = [await readClusterStatus(run), dropletsOf(run)];
+  const [{ mover }, { ip, droplets }] = [await readClusterStatus(run), machinesOf(run)];
   return (
     mover === undefined ||
     (mover.ip === ip && Object.entries(droplets).every(([address, id]) => mover.droplets[address] === id))
   );
 }
 
-async function tellDroplets(run: Run): Promise<void> {
-  await callCluster(run, 'setDroplets', dropletsOf(run));
+async function tellMachines(run: Run): Promise<void> {
+  await callCluster(run, 'setDroplets', machinesOf(run));
 }
 
-export const tellDropletsStep: Step = {
+export const tellMachinesStep: Step = {
   id: 'tellDroplets',
   title: 'Tell the nodes where the reserved IP may go',
   needs: 'reservedIps',
-  observe: knowsDroplets,
-  apply: tellDroplets,
+  observe: knowsMachines,
+  apply: tellMachines,
 };
 
-export const dropletsPart: Part = {
+export const machinesPart: Part = {
   id: 'droplets',
-  title: tellDropletsStep.title,
+  title: tellMachinesStep.title,
   needsQuorum: true,
   async find(run) {
-    if (await knowsDroplets(run)) return { missing: [], left: [] };
+    if (await knowsMachines(run)) return { missing: [], left: [] };
     // The nodes' list is then the newer one.
     if ((await readMemberStatus(run)).isJournalOutdated === true) return { missing: [], left: [OUTDATED_RECORDS] };
     return { missing: ["the nodes' list of where the reserved IP may go"], left: [] };
   },
-  restore: tellDroplets,
+  restore: tellMachines,
 };

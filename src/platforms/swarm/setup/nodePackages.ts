@@ -1,6 +1,6 @@
 import { NODE_PACKAGES as OF_AGENT } from '../../../agent/packages';
 
-/** A droplet's image has these. Docker's image of Debian does not. */
+/** A machine's image has these. Docker's image of Debian does not. */
 const OF_SYSTEM = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'iproute2', 'procps'];
 
 /** Any script or login may depend on these without leaving a sign of it, so they stay on a server that leaves its cluster. */

@@ -28,7 +28,7 @@ export const swarmSeen = v.object({
   machines: v.array(v.object({ id: v.string(), primaryIp: v.string() })),
   /** The processes that should run, by unit name. `isDown`: on no node that the others reach. */
   wanted: v.array(v.object({ unit: v.string(), isDown: v.boolean() })),
-  /** By droplet id. */
+  /** By machine id. */
   reports: v.record(v.string(), report),
 });
 export type SwarmSeen = v.InferOutput<typeof swarmSeen>;

@@ -44,7 +44,7 @@ const api = ({ regions, sizes, images }: typeof TODAY): CloudApi =>
         statusMessage: '',
         isEmailVerified: true,
       }),
-    listDropletNames: () => Promise.resolve([]),
+    listMachineNames: () => Promise.resolve([]),
     listRegions: () => Promise.resolve(regions),
     listSizes: () => Promise.resolve(sizes),
     getImage: (ref) => Promise.resolve(images.includes(String(ref)) ? ({ slug: ref } as Image) : undefined),

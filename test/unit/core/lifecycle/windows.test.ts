@@ -94,7 +94,7 @@ describe('Closing a window', () => {
     assert.ok(cluster?.steps.some(({ state }) => state === 'pending'));
     const whole = await second.operator.clusters.resume(cluster?.id ?? '', context());
     assert.ok(whole.steps.every(({ state }) => state === 'done'));
-    assert.equal(harness.world.cloud.count('createDroplets'), 1);
+    assert.equal(harness.world.cloud.count('createMachines'), 1);
     second.operator.dispose();
     await harness.dispose();
   });

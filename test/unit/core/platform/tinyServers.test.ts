@@ -64,8 +64,8 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
   const [world, servers] = [new TinyWorld(), new TinyServers()];
   const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-tiny-'));
   const names = Array.from({ length: 9 }, () => '');
-  await world.provider.cloud.createDroplets({ ...SPEC, names, tags: [], sshKeyIds: [], userData: '' });
-  const power = (number: number, type: 'power_on' | 'power_off') => world.provider.cloud.actOnDroplet(number, type);
+  await world.provider.cloud.createMachines({ ...SPEC, names, tags: [], sshKeyIds: [], userData: '' });
+  const power = (number: number, type: 'power_on' | 'power_off') => world.provider.cloud.actOnMachine(number, type);
   const { clock, dialer, discovery, outside, nodes, names: nameApi } = world.provider;
   const cloud = createMachines(knownServers(folder), unused('logins'), folder);
   const provider: Provider = { clock, dialer, discovery, outside, nodes, names: nameApi, cloud, servers };

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import * as v from 'valibot';
-import type { Droplet } from '../../../../src/core/model/cloud';
+import type { Machine } from '../../../../src/core/model/cloud';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { quorumSize } from '../../../../src/core/model/quorum';
 import { leavingOf } from '../../../../src/core/maintenance/oldMachine';
@@ -28,7 +28,7 @@ const addressOf = (node: NodeConnection): string => node.endpoint.address;
 
 /** Machines, and a platform on them: a club of members, each with a router, and one process that moves when its node is off. */
 export class TinyWorld {
-  readonly machines = new Map<number, Droplet>();
+  readonly machines = new Map<number, Machine>();
   /** By address. A machine has only one. */
   readonly club = new Set<string>();
   engine = 'engine';
@@ -60,10 +60,10 @@ export class TinyWorld {
   }
 
   readonly #cloud: Machines = {
-    listDropletsByTag: () => Promise.resolve([...this.machines.values()]),
-    getDroplet: (id) => Promise.resolve(this.machines.get(id)),
-    deleteDroplet: (id) => Promise.resolve(void this.machines.delete(id)),
-    createDroplets: ({ names, tags, regionSlug, sizeSlug }) =>
+    listMachinesByTag: () => Promise.resolve([...this.machines.values()]),
+    getMachine: (id) => Promise.resolve(this.machines.get(id)),
+    deleteMachine: (id) => Promise.resolve(void this.machines.delete(id)),
+    createMachines: ({ names, tags, regionSlug, sizeSlug }) =>
       Promise.resolve(
         names.map((name) => {
           const id = ++this.#count;
@@ -73,12 +73,12 @@ export class TinyWorld {
             priceHourly: 0,
             priceMonthly: 0,
           };
-          const machine: Droplet = { id, name, tags, status: 'active', isLocked: false, ...place, ...bill };
+          const machine: Machine = { id, name, tags, status: 'active', isLocked: false, ...place, ...bill };
           this.machines.set(id, machine);
           return machine;
         }),
       ),
-    actOnDroplet: (id, type) => {
+    actOnMachine: (id, type) => {
       const machine = this.machines.get(id);
       if (machine !== undefined) this.machines.set(id, { ...machine, status: type === 'power_off' ? 'off' : 'active' });
       return Promise.resolve({ id, type, status: 'completed' });

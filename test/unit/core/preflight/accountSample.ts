@@ -14,7 +14,7 @@ export const ACCOUNT: Account = {
   status: 'active',
   statusMessage: '',
   isEmailVerified: true,
-  dropletLimit: 10,
+  machineLimit: 10,
 };
 const size = (slug: string, diskGb: number, priceMonthly: number, change: Partial<Size> = {}): Size => ({
   slug,
@@ -79,11 +79,11 @@ export function askable(change: Partial<CloudApi> = {}, world: World = {}): Aske
   };
   const cloud: Partial<CloudApi> = {
     getAccount: () => answer('getAccount', ACCOUNT),
-    countDroplets: () => answer('countDroplets', 0),
+    countMachines: () => answer('countMachines', 0),
     listRegions: () => answer('listRegions', REGIONS),
     listSizes: () => answer('listSizes', SIZES),
     getImage: (ref) => answer(`getImage ${ref}`, IMAGE),
-    listDropletNames: () => answer('listDropletNames', []),
+    listMachineNames: () => answer('listMachineNames', []),
     ...change,
   };
   const discovery = { check: world.check ?? (() => answer('check', undefined)) };

@@ -47,7 +47,7 @@ describe('Plan document', () => {
   });
 
   it('The plan begins with the problems, then the warnings', async () => {
-    const text = await render({ instances: 4, routerMeshSize: 4 }, { countDroplets: () => Promise.resolve(9) });
+    const text = await render({ instances: 4, routerMeshSize: 4 }, { countMachines: () => Promise.resolve(9) });
     assert.ok(text.indexOf('## Problems') < text.indexOf('## Warnings'));
     assert.ok(text.indexOf('## Warnings') < text.indexOf('## Resources'));
     assert.doesNotMatch(await render(), /## Problems|## Warnings/);

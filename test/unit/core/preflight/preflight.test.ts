@@ -15,8 +15,8 @@ const platform = createDeisPlatform();
 
 const GOOD: Survey = {
   account: { value: ACCOUNT },
-  dropletCount: { value: 2 },
-  dropletNames: { value: [] },
+  machineCount: { value: 2 },
+  machineNames: { value: [] },
   regions: { value: REGIONS },
   sizes: { value: SIZES },
   image: { value: IMAGE },
@@ -55,7 +55,7 @@ describe('Preflight', () => {
 
   it('All obstacles are found together, without duplicates, warnings last', () => {
     const found = find(
-      { dropletCount: { value: 9 }, image: { value: undefined }, sizes: { value: [] } },
+      { machineCount: { value: 9 }, image: { value: undefined }, sizes: { value: [] } },
       { instances: 4, domain: '1.2.3.4', routerMeshSize: 6, regionSlug: 'nowhere' },
     );
     assert.equal(found.length, 7);
@@ -79,13 +79,13 @@ describe('Preflight', () => {
     });
 
     it('Existing droplets count towards the droplet limit', () => {
-      assertOnly(find({ dropletCount: { value: 6 } }), /Droplet limit reached: 6 of 10 in use, 5 more needed/);
-      assert.deepEqual(find({ dropletCount: { value: 5 } }), []);
+      assertOnly(find({ machineCount: { value: 6 } }), /Droplet limit reached: 6 of 10 in use, 5 more needed/);
+      assert.deepEqual(find({ machineCount: { value: 5 } }), []);
     });
 
     it("A droplet limit that the token can't read is unknown", () => {
       const hidden: Account = { ...ACCOUNT };
-      Reflect.deleteProperty(hidden, 'dropletLimit');
+      Reflect.deleteProperty(hidden, 'machineLimit');
       assertOnly(
         find({ account: { value: hidden } }),
         /Not checked \(the token has no access to it\): droplet limit/,
@@ -97,8 +97,8 @@ describe('Preflight', () => {
       const rejected = failure('tokenRejected', 'DigitalOcean rejects the token.');
       const found = find({
         account: rejected,
-        dropletCount: rejected,
-        dropletNames: rejected,
+        machineCount: rejected,
+        machineNames: rejected,
         regions: rejected,
         sizes: rejected,
         image: rejected,
@@ -111,8 +111,8 @@ describe('Preflight', () => {
 
   describe('Names', () => {
     it('A droplet name in use is found in any case, and a free prefix is suggested', () => {
-      const dropletNames = { value: ['Deis-2', 'deis2-7', 'web'] };
-      assertOnly(find({ dropletNames }), /names are already in use: deis-2\. The prefix "deis3" is free/);
+      const machineNames = { value: ['Deis-2', 'deis2-7', 'web'] };
+      assertOnly(find({ machineNames }), /names are already in use: deis-2\. The prefix "deis3" is free/);
     });
 
     it("Names of clusters in this computer's journals are in use too", () => {
@@ -214,7 +214,7 @@ describe('Preflight', () => {
     it('A cluster has 3 to 9 nodes, with a warning for fewer than 5 and for even numbers', () => {
       for (const instances of [0, 1, 2, 10, 4.5, NaN]) {
         assertOnly(
-          find({ dropletCount: { value: 0 } }, { instances, routerMeshSize: 1 }).filter(
+          find({ machineCount: { value: 0 } }, { instances, routerMeshSize: 1 }).filter(
             (entry) => !entry.message.includes('routers'),
           ),
           /3 to 9 nodes/,
@@ -305,12 +305,12 @@ describe('Requests of the preflight', () => {
     assert.deepEqual(calls, asked, 'no request waits for another answer');
     assert.deepEqual(calls.filter((call) => !call.startsWith('find')).sort(), [
       'check',
-      'countDroplets',
+      'countMachines',
       'getAccount',
       'getImage coreos-stable',
       'getImage coreos-stable',
       'getImage debian-13-x64',
-      'listDropletNames',
+      'listMachineNames',
       'listRegions',
       'listSizes',
     ]);
@@ -321,7 +321,7 @@ describe('Requests of the preflight', () => {
     const fail = (): Promise<never> => Promise.reject(missing);
     const { provider } = askable({
       getAccount: fail,
-      countDroplets: fail,
+      countMachines: fail,
       listRegions: fail,
       listSizes: fail,
       getImage: fail,
@@ -337,7 +337,7 @@ describe('Requests of the preflight', () => {
     const { provider } = askable(
       {
         listSizes: () => Promise.reject(new ClusterError('The API has a problem.', { code: 'cloudUnavailable' })),
-        countDroplets: () => Promise.resolve(9),
+        countMachines: () => Promise.resolve(9),
       },
       {
         check: () =>
@@ -355,9 +355,9 @@ describe('Requests of the preflight', () => {
 
   it('The preflight ends within its time limit when no request returns', async () => {
     const silence = (): Promise<never> => new Promise(() => undefined);
-    const cloud = { getAccount: silence, countDroplets: silence, listRegions: silence, listSizes: silence };
+    const cloud = { getAccount: silence, countMachines: silence, listRegions: silence, listSizes: silence };
     const { provider } = askable(
-      { ...cloud, getImage: silence, listDropletNames: silence },
+      { ...cloud, getImage: silence, listMachineNames: silence },
       { check: silence, outside: { findImage: silence, findFile: silence } },
     );
     const survey = await takeSurvey(provider, platform.planning, SPEC, context(), 20);

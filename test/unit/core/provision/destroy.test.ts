@@ -55,7 +55,7 @@ describe('Destroy Cluster', () => {
     let lastLookAt = 0;
     cloud.onCall = (method) => {
       goneAt ??= cloud.droplets.length === 0 ? clock.now() : undefined;
-      lastLookAt = method === 'listDropletsByTag' ? clock.now() : lastLookAt;
+      lastLookAt = method === 'listMachinesByTag' ? clock.now() : lastLookAt;
     };
 
     await operator.clusters.destroy(id, context());
@@ -129,7 +129,7 @@ describe('Destroy Cluster', () => {
     const { clock, cloud } = harness.world;
     let destroyed: Promise<void> | undefined;
     cloud.onCall = (method) => {
-      if (method === 'listDropletsByTag' && cloud.droplets.length > 0 && destroyed === undefined) {
+      if (method === 'listMachinesByTag' && cloud.droplets.length > 0 && destroyed === undefined) {
         clock.holdUntil(created);
         destroyed = operator.clusters.destroy(operator.snapshots()[0]?.id ?? '', context());
       }
@@ -165,15 +165,15 @@ describe('Destroy Cluster', () => {
 
   it('A destroy waits for droplets of a create call without a reply', async () => {
     const { cloud } = harness.world;
-    cloud.fail('createDroplets', 'outcomeUnknown', { times: 5 });
+    cloud.fail('createMachines', 'outcomeUnknown', { times: 5 });
     await assert.rejects(operator.clusters.create(BARE, context(), OWN_KEY));
     const id = operator.snapshots()[0]?.id ?? '';
     let looks = 0;
     cloud.onCall = (method) => {
-      looks += method === 'listDropletsByTag' ? 1 : 0;
+      looks += method === 'listMachinesByTag' ? 1 : 0;
       if (looks === 3) {
         looks += 1;
-        void cloud.api.createDroplets({
+        void cloud.api.createMachines({
           ...BARE,
           names: ['deis-1'],
           tags: [`deis-cluster:${id}`],
@@ -185,7 +185,7 @@ describe('Destroy Cluster', () => {
 
     await operator.clusters.destroy(id, context());
 
-    assert.equal(cloud.count('deleteDroplet'), 1);
+    assert.equal(cloud.count('deleteMachine'), 1);
     await assertNothingLeft();
   });
 
@@ -234,7 +234,7 @@ describe('Destroy Cluster', () => {
     assert.deepEqual([cloud.droplets.length, existsSync(harness.fileOf(id))], [5, true]);
 
     await cloud.api.createTag(tag);
-    await cloud.api.tagDroplets(
+    await cloud.api.tagMachines(
       tag,
       cloud.droplets.map((droplet) => droplet.id),
     );
@@ -342,7 +342,7 @@ describe('Billed clusters', () => {
 
     const [billed, ...others] = await (await elsewhere.open()).operator.account.listBilled('digitalocean');
 
-    assert.deepEqual([billed?.clusterId, billed?.droplets, billed?.monthly, others], [id, 5, 25, []]);
+    assert.deepEqual([billed?.clusterId, billed?.machines, billed?.monthly, others], [id, 5, 25, []]);
     await Promise.all([harness.dispose(), elsewhere.dispose()]);
   });
 });

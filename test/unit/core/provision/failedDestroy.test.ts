@@ -26,16 +26,16 @@ describe('Failed destroy', () => {
 
   const causes: readonly (readonly [cause: string, arrange: (cancel: AbortController) => void])[] = [
     ['the token has expired', () => cloud.fail('getAccount', 'tokenRejected', ALWAYS)],
-    ['the token expires after the first request', () => cloud.fail('deleteDroplet', 'tokenRejected', ALWAYS)],
-    ['the token may not delete', () => cloud.fail('deleteDroplet', 'tokenForbidden', ALWAYS)],
-    ['the API answers 503 to every list', () => cloud.fail('listDropletsByTag', 'cloudUnavailable', ALWAYS)],
-    ['the API answers 503 to every delete', () => cloud.fail('deleteDroplet', 'cloudUnavailable', ALWAYS)],
+    ['the token expires after the first request', () => cloud.fail('deleteMachine', 'tokenRejected', ALWAYS)],
+    ['the token may not delete', () => cloud.fail('deleteMachine', 'tokenForbidden', ALWAYS)],
+    ['the API answers 503 to every list', () => cloud.fail('listMachinesByTag', 'cloudUnavailable', ALWAYS)],
+    ['the API answers 503 to every delete', () => cloud.fail('deleteMachine', 'cloudUnavailable', ALWAYS)],
     [
       'it is cancelled while the API answers 503',
       (cancel) => {
-        cloud.fail('deleteDroplet', 'cloudUnavailable', ALWAYS);
+        cloud.fail('deleteMachine', 'cloudUnavailable', ALWAYS);
         cloud.onCall = () => {
-          if (cloud.count('deleteDroplet') > 5) cancel.abort();
+          if (cloud.count('deleteMachine') > 5) cancel.abort();
         };
       },
     ],
@@ -43,7 +43,7 @@ describe('Failed destroy', () => {
       'it is cancelled at once',
       (cancel) =>
         (cloud.onCall = (method) => {
-          if (method === 'listDropletsByTag') cancel.abort();
+          if (method === 'listMachinesByTag') cancel.abort();
         }),
     ],
   ];
@@ -64,7 +64,7 @@ describe('Failed destroy', () => {
     cloud.droplets.pop();
     cloud.firewalls = [];
     const before = [shown(), await harness.journal(id)];
-    cloud.fail('deleteDroplet', 'cloudUnavailable', ALWAYS);
+    cloud.fail('deleteMachine', 'cloudUnavailable', ALWAYS);
 
     await assert.rejects(operator.clusters.destroy(id, context()));
 
@@ -72,9 +72,9 @@ describe('Failed destroy', () => {
   });
 
   it('A cluster may be partly deleted when the account does not answer after a delete call', async () => {
-    cloud.fail('deleteDroplet', 'cloudUnavailable', ALWAYS);
+    cloud.fail('deleteMachine', 'cloudUnavailable', ALWAYS);
     cloud.onCall = () => {
-      if (cloud.count('deleteDroplet') === 5) cloud.fail('getDroplet', 'cloudUnavailable', ALWAYS);
+      if (cloud.count('deleteMachine') === 5) cloud.fail('getMachine', 'cloudUnavailable', ALWAYS);
     };
 
     await assert.rejects(operator.clusters.destroy(id, context()));
@@ -96,7 +96,7 @@ describe('Failed destroy', () => {
     const cancel = new AbortController();
     cloud.undeletable.add('deis-2');
     cloud.onCall = (method) => {
-      if (method === 'listDropletsByTag' && cloud.droplets.length === 1) cancel.abort();
+      if (method === 'listMachinesByTag' && cloud.droplets.length === 1) cancel.abort();
     };
 
     await assert.rejects(operator.clusters.destroy(id, context(cancel)));
@@ -128,7 +128,7 @@ describe('Failed destroy', () => {
 
     assert.equal(left, undefined);
     assert.ok(steps.length > 5 && steps.every(({ state }) => state === 'done'));
-    assert.equal(cloud.count('createDroplets'), 1);
+    assert.equal(cloud.count('createMachines'), 1);
   });
 
   it('Repair Cluster accepts four healthy nodes that an earlier version has marked as partly deleted', async () => {

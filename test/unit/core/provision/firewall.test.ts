@@ -82,15 +82,15 @@ describe('Cloud firewall', () => {
     const { operator } = await harness.open();
     const { cloud } = harness.world;
     const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
-    const dropletIds = cloud.droplets.map((droplet) => droplet.id);
-    change((firewall) => ({ ...firewall, id: 'own', name: 'office', tags: [], dropletIds }));
+    const machineIds = cloud.droplets.map((droplet) => droplet.id);
+    change((firewall) => ({ ...firewall, id: 'own', name: 'office', tags: [], machineIds }));
 
     await assert.rejects(
       operator.members.add(id, context()),
       new RegExp(`open to the Internet.* office .*Add the tag.*`),
     );
 
-    assert.deepEqual([cloud.count('createDroplets'), cloud.firewalls.length], [1, 1]);
+    assert.deepEqual([cloud.count('createMachines'), cloud.firewalls.length], [1, 1]);
   });
 
   /** Replaces the rule for all TCP traffic between the nodes. */
@@ -123,7 +123,7 @@ describe('Cloud firewall', () => {
     const [first, ...others] = harness.world.cloud.droplets;
     narrowTcp(
       { protocol: 'tcp', ports: '2379-2380', addresses: [first?.privateAddress ?? ''] },
-      { protocol: 'tcp', ports: '0', dropletIds: others.map((droplet) => droplet.id) },
+      { protocol: 'tcp', ports: '0', machineIds: others.map((droplet) => droplet.id) },
     );
 
     assert.deepEqual((await operator.repairs.restore(id, context())).missing, []);
@@ -133,10 +133,10 @@ describe('Cloud firewall', () => {
     const { operator } = await harness.open();
     const { cloud } = harness.world;
     const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
-    narrowTcp({ protocol: 'tcp', ports: '0', dropletIds: cloud.droplets.map((droplet) => droplet.id) });
+    narrowTcp({ protocol: 'tcp', ports: '0', machineIds: cloud.droplets.map((droplet) => droplet.id) });
     const controller = new AbortController();
     cloud.onCall = (method) => {
-      if (method === 'createDroplets') controller.abort();
+      if (method === 'createMachines') controller.abort();
     };
 
     await assert.rejects(operator.members.add(id, context(controller)), { name: 'AbortError' });

@@ -33,7 +33,7 @@ describe('Power commands', () => {
     await operator.nodes.power(id, 'deis-2', 'power_off', context());
 
     assert.deepEqual([droplet('deis-2').isOn, droplet('deis-1').isOn], [false, true]);
-    assert.equal(harness.world.cloud.count('actOnDroplet'), 1);
+    assert.equal(harness.world.cloud.count('actOnMachine'), 1);
   });
 
   it('Power On ends when the node is an etcd member again and its swap is verified', async () => {
@@ -56,7 +56,7 @@ describe('Power commands', () => {
 
   it('A reboot that the API did not accept is requested again', async () => {
     const before = droplet('deis-3').bootedAt;
-    harness.world.cloud.fail('actOnDroplet', 'cloudUnavailable');
+    harness.world.cloud.fail('actOnMachine', 'cloudUnavailable');
 
     await operator.nodes.power(id, 'deis-3', 'reboot', context());
 
@@ -65,16 +65,16 @@ describe('Power commands', () => {
 
   it('A reboot without a reply is not requested twice', async () => {
     const before = droplet('deis-3').bootedAt;
-    harness.world.cloud.fail('actOnDroplet', 'outcomeUnknown', { isAfterEffect: true });
+    harness.world.cloud.fail('actOnMachine', 'outcomeUnknown', { isAfterEffect: true });
 
     await operator.nodes.power(id, 'deis-3', 'reboot', context());
 
     assert.ok(droplet('deis-3').bootedAt > before);
-    assert.equal(harness.world.cloud.count('actOnDroplet'), 1);
+    assert.equal(harness.world.cloud.count('actOnMachine'), 1);
   });
 
   it('A power-off whose request was lost is requested again', async () => {
-    harness.world.cloud.fail('actOnDroplet', 'outcomeUnknown');
+    harness.world.cloud.fail('actOnMachine', 'outcomeUnknown');
 
     await operator.nodes.power(id, 'deis-2', 'power_off', context());
 
@@ -83,7 +83,7 @@ describe('Power commands', () => {
 
   it('A reboot whose request was lost is requested again', async () => {
     const before = droplet('deis-3').bootedAt;
-    harness.world.cloud.fail('actOnDroplet', 'outcomeUnknown');
+    harness.world.cloud.fail('actOnMachine', 'outcomeUnknown');
 
     await operator.nodes.power(id, 'deis-3', 'reboot', context());
 
@@ -94,15 +94,15 @@ describe('Power commands', () => {
     const { cloud } = harness.world;
     cloud.actionMs = 10_000;
     const steps = context();
-    cloud.fail('actOnDroplet', 'outcomeUnknown', { isAfterEffect: true });
+    cloud.fail('actOnMachine', 'outcomeUnknown', { isAfterEffect: true });
     await operator.nodes.power(id, 'deis-2', 'power_off', context());
     assert.equal(droplet('deis-2').isOn, false);
 
-    cloud.fail('actOnDroplet', 'outcomeUnknown', { isAfterEffect: true });
+    cloud.fail('actOnMachine', 'outcomeUnknown', { isAfterEffect: true });
     await operator.nodes.power(id, 'deis-2', 'power_on', steps);
 
     assert.ok(droplet('deis-2').isOn);
-    assert.equal(cloud.count('actOnDroplet'), 2);
+    assert.equal(cloud.count('actOnMachine'), 2);
     assert.ok(steps.reports.some((report) => report.includes('Verify swap on deis-2')));
   });
 
@@ -132,7 +132,7 @@ describe('Power commands', () => {
     await operator.nodes.power(id, 'deis-5', 'power_off', context());
     const { clock, cloud } = harness.world;
     const asked = new Promise<void>((resolve) => {
-      cloud.onCall = (method) => (method === 'actOnDroplet' ? resolve() : undefined);
+      cloud.onCall = (method) => (method === 'actOnMachine' ? resolve() : undefined);
     });
     let powered: Promise<void> | undefined;
     const report = (message: string): void => {
@@ -233,7 +233,7 @@ describe('Power commands that would break the quorum', () => {
     cloud.actionMs = 10_000;
     const areRequested = new Promise<void>((resolve) => {
       cloud.onCall = (method) => {
-        if (method === 'getAction' && cloud.count('actOnDroplet') === 2) resolve();
+        if (method === 'getAction' && cloud.count('actOnMachine') === 2) resolve();
       };
     });
     const first = Promise.all(

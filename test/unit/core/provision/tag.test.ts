@@ -30,6 +30,6 @@ describe('Deleted tag', () => {
       cloud.firewalls.map((firewall) => firewall.tags),
       [tags],
     );
-    assert.equal(cloud.count('createDroplets'), 1);
+    assert.equal(cloud.count('createMachines'), 1);
   });
 });

@@ -5,7 +5,7 @@ import { mergeRecords } from '../../../../src/core/lifecycle/access/mergeRecords
 import { moveIfLost } from '../../../../src/core/reservedIp/moveReservedIp';
 import { routerAddresses } from '../../../../src/core/provision/dnsRecords/routerNodes';
 import { ReservedIpMove } from '../../../../src/core/faultTolerance/drill/reservedIpMove';
-import { findDroplets } from '../../../../src/core/provision/droplets';
+import { findMachines } from '../../../../src/core/provision/machines';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import type { Operator } from '../../../../src/core/operator';
 import { JournalFile } from '../../../../src/core/plan/journalFile';
@@ -89,7 +89,7 @@ describe('The reserved IP of a cluster', () => {
 
     await destroy();
     assert.deepEqual(account(), ['192.0.2.1 unassigned']);
-    assert.ok(cloud.calls.indexOf('deleteReservedIp') < cloud.calls.indexOf('deleteDroplet'));
+    assert.ok(cloud.calls.indexOf('deleteReservedIp') < cloud.calls.indexOf('deleteMachine'));
     assert.deepEqual(notes, []);
   });
 
@@ -168,7 +168,7 @@ describe('The reserved IP of a cluster', () => {
   it('does not become the address of its node', async () => {
     await create();
     const run = await openRun();
-    await findDroplets(run);
+    await findMachines(run);
     await operator.refresh(id);
 
     for (const nodes of [run.journal.data.nodes, operator.snapshots()[0]?.nodes])
@@ -214,7 +214,7 @@ describe('The reserved IP of a cluster', () => {
     cloud.fail('assignReservedIp', 'outcomeUnknown', { isAfterEffect: true });
     const atAction: string[] = [];
     cloud.onCall = (method) => {
-      if (method === 'actOnDroplet') atAction.push(account()[0] ?? '');
+      if (method === 'actOnMachine') atAction.push(account()[0] ?? '');
     };
 
     await operator.nodes.power(id, 'deis-1', 'power_off', context());

@@ -71,7 +71,7 @@ const fleet = fc.record({
 });
 const observations: fc.Arbitrary<Observation> = fc.record(
   {
-    droplets,
+    machines: droplets,
     cloudSeenAt: number,
     cloudProblem: fc.constant('No token.'),
     nodes: fc.dictionary(number.map(String), node),
@@ -81,7 +81,7 @@ const observations: fc.Arbitrary<Observation> = fc.record(
     missedLooks: number,
     isRemembered: fc.boolean(),
   },
-  { requiredKeys: ['droplets', 'nodes', 'members', 'isRemembered'] },
+  { requiredKeys: ['machines', 'nodes', 'members', 'isRemembered'] },
 );
 
 /** No two nodes have the same member. */

@@ -75,7 +75,7 @@ describe('The droplets of a cluster', () => {
 
     assert.equal(bench.node('deis-2').state, 'gone');
     assert.match(bench.cluster.problem ?? '', /Deleted droplets: deis-2/);
-    assert.equal(bench.world.count('getDroplet 2'), 1);
+    assert.equal(bench.world.count('getMachine 2'), 1);
     const rise = bench.cluster.cost.sinceCreation - costThen;
     assert.ok(rise > 4.7 && rise < 5.2, `four droplets for ten minutes, not ${rise}`);
     assert.equal(bench.cluster.cost.monthly, 20_000);
@@ -110,7 +110,7 @@ describe('The droplets of a cluster', () => {
 
     assert.equal(bench.node('deis-1').state, 'ready', 'SSH still answers');
     assert.match(bench.cluster.problem ?? '', /belongs to another account.*other@example\.com/);
-    assert.equal(bench.world.count('getDroplet'), 0);
+    assert.equal(bench.world.count('getMachine'), 0);
     assert.equal(bench.cluster.cost.monthly, 25);
   });
 

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../../src/core/model/errors';
 import { firewallSpec } from '../../../../src/core/provision/firewall';
-import type { Account, Droplet, DropletAction, Firewall, Size } from '../../../../src/core/model/cloud';
+import type { Account, Machine, MachineAction, Firewall, Size } from '../../../../src/core/model/cloud';
 import type { FleetMachine, Unit } from '../../../../src/platforms/deis/model/units';
 import type { Log } from '../../../../src/core/ports/host';
 import type { ExecResult, NodeConnection } from '../../../../src/core/ports/nodeConnection';
@@ -47,14 +47,14 @@ export class FakeWorld {
   readonly calls: string[] = [];
   /** Connections that were not released. */
   leases = 0;
-  droplets: Droplet[];
+  droplets: Machine[];
   /** Droplets that exist without the tag. */
-  untagged: Droplet[] = [];
-  actions: DropletAction[] = [];
+  untagged: Machine[] = [];
+  actions: MachineAction[] = [];
   sizes: Size[] = [];
   account: Account = { uuid: 'a', email: 'me@example.com', status: 'active', statusMessage: '', isEmailVerified: true };
   firewalls: Firewall[] = [
-    { ...firewallSpec('deis-ab12c', [80, 443, 2222]), id: 'fw-1', status: 'succeeded', dropletIds: [] },
+    { ...firewallSpec('deis-ab12c', [80, 443, 2222]), id: 'fw-1', status: 'succeeded', machineIds: [] },
   ];
   cloudFailure: ClusterError | undefined;
   isCloudMute = false;
@@ -111,7 +111,7 @@ export class FakeWorld {
     return node;
   }
 
-  setStatus(name: string, status: Droplet['status']): void {
+  setStatus(name: string, status: Machine['status']): void {
     this.droplets = this.droplets.map((droplet) => (droplet.name === name ? { ...droplet, status } : droplet));
   }
 
@@ -153,17 +153,17 @@ export class FakeWorld {
     };
     const cloud: Partial<Provider['cloud']> = {
       getAccount: () => asked('getAccount', () => this.account),
-      listDropletsByTag: (tag) => asked(`listDropletsByTag ${tag}`, () => this.droplets),
-      listDropletActions: (id) =>
-        asked(`listDropletActions ${id}`, () => this.actions.filter(({ dropletId }) => dropletId === id)),
+      listMachinesByTag: (tag) => asked(`listMachinesByTag ${tag}`, () => this.droplets),
+      listMachineActions: (id) =>
+        asked(`listMachineActions ${id}`, () => this.actions.filter(({ dropletId }) => dropletId === id)),
       listSizes: () => asked('listSizes', () => this.sizes),
-      listDropletsByName: (name) =>
-        asked(`listDropletsByName ${name}`, () =>
+      listMachinesByName: (name) =>
+        asked(`listMachinesByName ${name}`, () =>
           [...this.droplets, ...this.untagged].filter((each) => each.name === name),
         ),
       listFirewalls: () => asked('listFirewalls', () => this.firewalls),
-      getDroplet: (id) =>
-        asked(`getDroplet ${id}`, () => [...this.droplets, ...this.untagged].find((droplet) => droplet.id === id)),
+      getMachine: (id) =>
+        asked(`getMachine ${id}`, () => [...this.droplets, ...this.untagged].find((droplet) => droplet.id === id)),
     };
     return {
       names: { resolve: missing, ask: missing },
@@ -234,7 +234,7 @@ export class FakeWorld {
     return `Id=${name}\nActiveState=${active}\nActiveEnterTimestampMonotonic=${this.crashing.startedAt(now) * 1_000}\n`;
   }
 
-  #droplet(i: number): Droplet {
+  #droplet(i: number): Machine {
     return {
       id: i,
       name: `deis-${i}`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Droplet } from '../../../../src/core/model/cloud';
+import type { Machine } from '../../../../src/core/model/cloud';
 import { describeState } from '../../../../src/ui/words';
 import { Bench } from './bench';
 import { machineId } from './fakeWorld';
@@ -8,7 +8,7 @@ import { machineId } from './fakeWorld';
 const bench = new Bench();
 
 /** Deletes deis-3 and returns a new droplet with its name. */
-async function makeAgain(change: Partial<Droplet> = {}): Promise<Droplet> {
+async function makeAgain(change: Partial<Machine> = {}): Promise<Machine> {
   const { world } = bench;
   await bench.watch();
   const old = world.droplets.find(({ name }) => name === 'deis-3') ?? assert.fail();
@@ -50,7 +50,7 @@ describe("A droplet that was made again by hand under a node's name", () => {
     bench.world.untagged = [await makeAgain({ tags: [] })];
     await bench.world.time.advance(60_000);
     assertNoMember();
-    assert.ok(bench.world.count('listDropletsByName') <= 2);
+    assert.ok(bench.world.count('listMachinesByName') <= 2);
   });
 
   it("is not confused with another cluster's node", async () => {

@@ -19,11 +19,11 @@ describe('The observer', () => {
     const handle = bench.observer.watch();
     const second = bench.observer.watch();
     await bench.world.time.settle();
-    assert.equal(bench.world.count('listDropletsByTag'), 1);
+    assert.equal(bench.world.count('listMachinesByTag'), 1);
 
     handle.dispose();
     await bench.world.time.advance(5_000);
-    assert.ok(bench.world.count('listDropletsByTag') > 1, 'the second handle still watches');
+    assert.ok(bench.world.count('listMachinesByTag') > 1, 'the second handle still watches');
     second.dispose();
     await bench.world.time.settle();
     const asked = bench.world.calls.length;
@@ -67,7 +67,7 @@ describe('The observer', () => {
     bench.observer.track(bench.world.cluster());
     await bench.observer.refresh();
     assert.equal(bench.cluster.state, 'healthy');
-    assert.equal(bench.world.count('listDropletsByTag'), 1);
+    assert.equal(bench.world.count('listMachinesByTag'), 1);
   });
 
   it('a closed window watches no cluster whose journal it was still reading', async () => {
@@ -137,7 +137,7 @@ describe('The observer', () => {
     await bench.watch();
     assert.deepEqual(
       bench.world.calls.filter((call) => call.includes('roplet')),
-      ['listDropletsByTag deis-cluster:deis-ab12c'],
+      ['listMachinesByTag deis-cluster:deis-ab12c'],
     );
   });
 
@@ -172,7 +172,7 @@ describe('The observer', () => {
       await bench.world.time.advance(1_000);
     }
     assert.ok(bench.world.count('fleet deis-1') >= 100, 'fleet is read every second');
-    assert.ok(bench.world.count('listDropletsByTag') <= 31);
+    assert.ok(bench.world.count('listMachinesByTag') <= 31);
   });
 
   it('slow nodes are checked less often', async () => {
@@ -353,10 +353,10 @@ describe('The state during a setup', () => {
   it('the cluster is checked at once when a setup starts or ends', async () => {
     await bench.watch();
     await bench.world.time.advance(120_000);
-    const asked = bench.world.count('listDropletsByTag');
+    const asked = bench.world.count('listMachinesByTag');
     bench.observer.track(bench.world.cluster({ activity: 'destroying' }));
     await bench.world.time.settle();
-    assert.equal(bench.world.count('listDropletsByTag'), asked + 1);
+    assert.equal(bench.world.count('listMachinesByTag'), asked + 1);
   });
 
   it('each step is shown as soon as it starts', async () => {

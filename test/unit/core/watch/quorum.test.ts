@@ -237,7 +237,7 @@ describe('A healthy cluster', () => {
   it('memory and disk are read every 15 seconds, not in every check', async () => {
     await bench.watch();
     await bench.world.time.advance(10_000);
-    assert.ok(bench.world.count('listDropletsByTag') >= 4);
+    assert.ok(bench.world.count('listMachinesByTag') >= 4);
     assert.equal(bench.world.count('exec deis-1 cat'), 1);
   });
 });

@@ -101,7 +101,7 @@ describe('A refresh while other checks run', () => {
     await world.time.advance(60_000);
 
     assert.deepEqual(
-      world.calls.filter((call) => /^(connect|listDropletsByTag)/.test(call)),
+      world.calls.filter((call) => /^(connect|listMachinesByTag)/.test(call)),
       [],
     );
   });

@@ -27,9 +27,9 @@ function resize(size: typeof SMALL): void {
 async function costInNewWindow(): Promise<string> {
   const { world } = bench;
   const cache = new Cache(bench.cacheFolder, silentLog);
-  const before = (await cache.load('c', world.cluster().platform.watch))?.droplets ?? [];
+  const before = (await cache.load('c', world.cluster().platform.watch))?.machines ?? [];
   const droplets = await readCloud(world.provider(), world.cluster(), before, new AbortController().signal);
-  await cache.save('c', { ...NOTHING_SEEN, droplets });
+  await cache.save('c', { ...NOTHING_SEEN, machines: droplets });
   return formatCostSoFar(describeCost(droplets, world.time.now()));
 }
 
@@ -90,7 +90,7 @@ describe('The cost so far', () => {
   it('needs no further request while the size stays', async () => {
     await bench.watch();
     await bench.nextLook();
-    assert.equal(bench.world.count('listDropletActions'), 0);
+    assert.equal(bench.world.count('listMachineActions'), 0);
     assert.equal(bench.cluster.cost.isEstimate, undefined);
   });
 });

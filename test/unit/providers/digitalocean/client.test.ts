@@ -132,7 +132,7 @@ describe('Lists of DigitalOcean', () => {
         json(response, 200, { droplets, links: page < 3 ? { pages: { next } } : {}, meta: { total: 450 } });
       },
       async (lab, cloud) => {
-        const droplets = await cloud.listDropletsByTag('deis-cluster:x');
+        const droplets = await cloud.listMachinesByTag('deis-cluster:x');
 
         assert.equal(droplets.length, 450);
         assert.deepEqual(
@@ -151,7 +151,7 @@ describe('Lists of DigitalOcean', () => {
         json(response, 200, { droplets: [], links });
       },
       async (lab, cloud) => {
-        assert.equal((await rejection(cloud.listDropletsByTag('t'))).code, 'badReply');
+        assert.equal((await rejection(cloud.listMachinesByTag('t'))).code, 'badReply');
         assert.equal(lab.seen.length, 1);
       },
     );
@@ -174,8 +174,8 @@ describe('Lists of DigitalOcean', () => {
     await withLab(
       (_, response) => json(response, 200, { droplets: [] }),
       async (lab, cloud) => {
-        assert.equal((await rejection(cloud.listDropletsByTag(''))).code, 'invalidInput');
-        assert.equal((await rejection(cloud.listDropletsByName(''))).code, 'invalidInput');
+        assert.equal((await rejection(cloud.listMachinesByTag(''))).code, 'invalidInput');
+        assert.equal((await rejection(cloud.listMachinesByName(''))).code, 'invalidInput');
         assert.equal(lab.seen.length, 0);
       },
     );
@@ -209,9 +209,9 @@ describe('Failed requests to DigitalOcean', () => {
       (_, response) => json(response, 404, { id: 'not_found', message: 'not found' }),
       async (_, cloud) => {
         assert.equal((await rejection(cloud.getAccount())).code, 'tokenRejected');
-        assert.equal(await cloud.getDroplet(5), undefined);
-        await cloud.deleteDroplet(5);
-        assert.equal((await rejection(cloud.actOnDroplet(5, 'power_on'))).code, 'notFound');
+        assert.equal(await cloud.getMachine(5), undefined);
+        await cloud.deleteMachine(5);
+        assert.equal((await rejection(cloud.actOnMachine(5, 'power_on'))).code, 'notFound');
       },
     );
   });
@@ -392,7 +392,7 @@ describe('POST requests to DigitalOcean', () => {
     it(`a POST ${what} rejects with outcomeUnknown and is not repeated`, async () => {
       await withHeldTime(() =>
         withLab(answer, async (lab, cloud, clock) => {
-          assert.equal((await rejection(cloud.createDroplets(request))).code, 'outcomeUnknown');
+          assert.equal((await rejection(cloud.createMachines(request))).code, 'outcomeUnknown');
           assert.equal(lab.seen.length, 1);
           assert.deepEqual(clock.waitsMs, []);
         }),
@@ -401,7 +401,7 @@ describe('POST requests to DigitalOcean', () => {
   }
 
   it('a POST that could not be sent rejects with cloudUnavailable', async () => {
-    const error = await rejection(cloudAt('http://127.0.0.1:1', TOKEN).createDroplets(request));
+    const error = await rejection(cloudAt('http://127.0.0.1:1', TOKEN).createMachines(request));
     assert.equal(error.code, 'cloudUnavailable');
   });
 
@@ -413,7 +413,7 @@ describe('POST requests to DigitalOcean', () => {
           ? json(response, 429, { id: 'x', message: 'slow down' }, { 'retry-after': '3' })
           : json(response, 202, { droplets: [droplet(1)] }),
       async (lab, cloud, clock) => {
-        assert.equal((await cloud.createDroplets(request)).length, 1);
+        assert.equal((await cloud.createMachines(request)).length, 1);
         assert.deepEqual([lab.seen.length, clock.waitsMs], [2, [3_000]]);
       },
     );
@@ -423,7 +423,7 @@ describe('POST requests to DigitalOcean', () => {
     await withLab(
       (_, response) => json(response, 429, { id: 'x', message: 'slow down' }, { 'retry-after': '1800' }),
       async (lab, cloud) => {
-        const error = await rejection(cloud.createDroplets(request));
+        const error = await rejection(cloud.createMachines(request));
         assert.deepEqual([error.code, lab.seen.length], ['rateLimited', 1]);
         assert.match(error.message, /Try again in 1800 seconds/);
       },
@@ -433,8 +433,8 @@ describe('POST requests to DigitalOcean', () => {
   it('a POST with more than ten names or 64 KiB of user data is refused before it is sent', async () => {
     const names = Array.from({ length: 11 }, (_, index) => `deis-${index}`);
     const cloud = cloudAt('http://127.0.0.1:1', TOKEN);
-    assert.equal((await rejection(cloud.createDroplets({ ...request, names }))).code, 'invalidInput');
+    assert.equal((await rejection(cloud.createMachines({ ...request, names }))).code, 'invalidInput');
     const userData = 'é'.repeat(33_000);
-    assert.equal((await rejection(cloud.createDroplets({ ...request, userData }))).code, 'invalidInput');
+    assert.equal((await rejection(cloud.createMachines({ ...request, userData }))).code, 'invalidInput');
   });
 });

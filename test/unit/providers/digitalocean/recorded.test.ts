@@ -52,7 +52,7 @@ describe('Recorded replies of DigitalOcean', () => {
         status: 'active',
         statusMessage: '',
         isEmailVerified: true,
-        dropletLimit: 10,
+        machineLimit: 10,
         team: { uuid: 'x', name: 'Lab' },
       });
       const regions = await cloud.listRegions();
@@ -91,7 +91,7 @@ describe('Recorded replies of DigitalOcean', () => {
         name: 'deis-demo',
         status: 'succeeded',
         tags: ['deis-cluster:demo'],
-        dropletIds: [],
+        machineIds: [],
         inbound: [{ protocol: 'tcp', ports: '22', addresses: ['0.0.0.0/0'] }],
         outbound: [{ protocol: 'tcp', ports: '0', addresses: ['0.0.0.0/0'] }],
       });
@@ -102,16 +102,16 @@ describe('Recorded replies of DigitalOcean', () => {
     await withRecording(async (cloud) => {
       const created = exchanges.find(({ method, url }) => method === 'GET' && /^\/v2\/droplets\/3\d+$/.test(url));
       const id = Number(created?.url.split('/').at(-1));
-      const droplet = await cloud.getDroplet(id);
+      const droplet = await cloud.getMachine(id);
       assert.deepEqual(
         [droplet?.id, droplet?.regionSlug, droplet?.sizeSlug, droplet?.priceHourly],
         [id, 'nyc3', '512mb', 0.00744],
       );
       assert.match(droplet?.publicAddress ?? '', /^203\.0\.113\./);
-      assert.deepEqual(await cloud.listDropletsByName('deis-1'), []);
-      assert.equal((await cloud.actOnDroplet(300000001, 'power_off')).status, 'in-progress');
+      assert.deepEqual(await cloud.listMachinesByName('deis-1'), []);
+      assert.equal((await cloud.actOnMachine(300000001, 'power_off')).status, 'in-progress');
       assert.equal((await cloud.getAction(300000007))?.type, 'power_off');
-      assert.equal(await cloud.getDroplet(1), undefined);
+      assert.equal(await cloud.getMachine(1), undefined);
     });
   });
 });
@@ -129,7 +129,7 @@ describe('Requests to DigitalOcean', () => {
         userData: '#cloud-config\n',
       };
 
-      await cloud.createDroplets(request).catch(() => undefined); // The recording has single droplets only.
+      await cloud.createMachines(request).catch(() => undefined); // The recording has single droplets only.
 
       assert.deepEqual(JSON.parse(lab.seen[0]?.body ?? ''), {
         names: ['a-1', 'a-2'],
@@ -170,14 +170,14 @@ describe('Requests to DigitalOcean', () => {
       assert.equal(lab.seen[0]?.url.href, 'http://lab/v2/images/..%2Faccount%3Fx%3D');
       await assert.rejects(cloud.getImage('..'), { code: 'invalidInput' });
       await assert.rejects(cloud.deleteFirewall(''), { code: 'invalidInput' });
-      await assert.rejects(cloud.deleteDroplet(Number.NaN), { code: 'invalidInput' });
+      await assert.rejects(cloud.deleteMachine(Number.NaN), { code: 'invalidInput' });
       await assert.rejects(cloud.deleteTag('a/b'), { code: 'invalidInput' });
     });
   });
 
   it('droplets are counted from the total of a page with one item', async () => {
     await withRecording(async (cloud, lab) => {
-      assert.equal(typeof (await cloud.countDroplets()), 'number');
+      assert.equal(typeof (await cloud.countMachines()), 'number');
       assert.equal(lab.seen[0]?.url.search, '?per_page=1');
     });
   });

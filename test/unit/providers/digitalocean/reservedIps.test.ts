@@ -28,6 +28,6 @@ describe("DigitalOcean's reserved IPs", () => {
       ...{ size_slug: 's', size: { price_hourly: 0, price_monthly: 0 } },
       networks: { v4: addresses.map((ip_address) => ({ ip_address, type: 'public' })) },
     };
-    assert.deepEqual((await (await answering(t, { droplet })).getDroplet(1))?.publicAddresses, addresses);
+    assert.deepEqual((await (await answering(t, { droplet })).getMachine(1))?.publicAddresses, addresses);
   });
 });

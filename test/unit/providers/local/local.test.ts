@@ -156,10 +156,10 @@ describe('Nodes as containers', () => {
     };
     const machines = createMachines(containersOf(docker));
     assert.deepEqual(
-      (await machines.listDropletsByTag('tag')).map(({ status }) => status),
+      (await machines.listMachinesByTag('tag')).map(({ status }) => status),
       ['active', 'off'],
     );
-    await assert.rejects(machines.actOnDroplet(2, 'power_on'), /port is allocated/);
+    await assert.rejects(machines.actOnMachine(2, 'power_on'), /port is allocated/);
   });
 
   it('refuse an empty tag, and failures other than a lasting split of one cluster', async () => {

@@ -1,6 +1,6 @@
 import type { UnitOption } from '../../model/units';
 
-/** Clusters of larger droplets may have no swap. */
+/** Clusters of larger machines may have no swap. */
 export const hasSwapUnit = ({ swapSizeMb }: { readonly swapSizeMb: number }): boolean => swapSizeMb > 0;
 
 /** The space that must stay free for Ceph's journal and the images. */

@@ -63,7 +63,7 @@ describe('A fault drill whose window was killed', () => {
     assert.ok(droplet !== undefined);
     let looks = 0;
     cloud.onCall = (method) => {
-      if (method === 'getDroplet' && ++looks === 3) droplet.isOn = false;
+      if (method === 'getMachine' && ++looks === 3) droplet.isOn = false;
     };
 
     await openNextWindow();
@@ -88,7 +88,7 @@ describe('A fault drill whose window was killed', () => {
     const { cloud } = harness.world;
     await operator.nodes.power(id, 'deis-4', 'power_off', context());
     await records.write(id, { nodes: ['deis-2', 'deis-4'], requestedAt: cloud.clock.now() });
-    cloud.fail('actOnDroplet', 'cloudRefused', { times: 2 });
+    cloud.fail('actOnMachine', 'cloudRefused', { times: 2 });
     const next = (await harness.open()).operator;
     while ((await records.read(id))?.nodes.length !== 1) await new Promise((resolve) => setImmediate(resolve));
     await lookAgain(next);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Fault } from '../../../../../practice/src/protocol';
-import type { DropletAction } from '../../../../../src/core/model/cloud';
+import type { MachineAction } from '../../../../../src/core/model/cloud';
 import { readMoment, type Moment } from '../../../../../src/core/faultTolerance/quorum/moments';
 import { toScene } from '../../../../../src/core/faultTolerance/quorum/scene';
 import { FakeTime } from '../../watch/fakeTime';
@@ -13,13 +13,13 @@ const clock = new FakeTime();
 const NOW = clock.now();
 
 /** Deis-2 was powered off 8 minutes ago and on again 6 minutes ago. The timeline has told both. */
-const actions: readonly DropletAction[] = [
+const actions: readonly MachineAction[] = [
   { id: 2, type: 'power_on', status: 'completed', dropletId: 2, completedAt: NOW - 6 * MINUTE },
   { id: 1, type: 'power_off', status: 'completed', dropletId: 2, completedAt: NOW - 8 * MINUTE },
 ];
 
 /** When deis-2 went off now, as far as the provider knows it. */
-async function readOff(news: { actions?: readonly DropletAction[]; fault?: Fault }): Promise<Moment> {
+async function readOff(news: { actions?: readonly MachineAction[]; fault?: Fault }): Promise<Moment> {
   const scene = toScene(clusterOf({ 2: OFF }));
   assert.ok(scene !== undefined);
   const faults = news.fault === undefined ? [] : [{ id: 'a', fault: news.fault, since: NOW - MINUTE }];

@@ -44,7 +44,7 @@ describe('Access to a cluster', () => {
     for (const key of clusterSecrets(id)) assert.equal(secrets.values.get(key), first.world.secrets.values.get(key));
     (await there.nodes.connect(id, 'deis-3')).dispose();
     await there.clusters.resume(id, context());
-    assert.equal(first.world.cloud.count('createDroplets'), 1);
+    assert.equal(first.world.cloud.count('createMachines'), 1);
     await there.clusters.destroy(id, context());
     assert.deepEqual([first.world.cloud.droplets, there.snapshots()], [[], []]);
   });

@@ -33,7 +33,7 @@ describe('Clusters of other computers', () => {
     await operator.refresh();
 
     const [cluster, ...others] = operator.account.unknownClusters();
-    assert.deepEqual([cluster?.clusterId, cluster?.droplets, cluster?.monthly, others], [id, 5, 25, []]);
+    assert.deepEqual([cluster?.clusterId, cluster?.machines, cluster?.monthly, others], [id, 5, 25, []]);
     assert.deepEqual([cluster?.foundIn, cluster?.isWithinReach], ['the account someone@example.com', true]);
     assert.deepEqual([operator.snapshots(), changes], [[], 1]);
 
@@ -77,7 +77,7 @@ describe('Clusters of other computers', () => {
       operator.clusters.destroy(id, context()),
       /is in the account someone@example.com, but the stored token/,
     );
-    assert.ok(first.world.cloud.count('deleteDroplet') === 0);
+    assert.ok(first.world.cloud.count('deleteMachine') === 0);
 
     back();
     await operator.clusters.destroy(id, context());
@@ -132,7 +132,7 @@ describe('Clusters of other computers', () => {
     const seen: unknown[] = [];
     const looks: Promise<unknown>[] = [];
     cloud.onCall = (method) => {
-      if (['createTag', 'createDroplets', 'deleteDroplet', 'deleteTag'].includes(method)) {
+      if (['createTag', 'createMachines', 'deleteMachine', 'deleteTag'].includes(method)) {
         looks.push(window.operator.refresh().then(() => seen.push(...window.operator.account.unknownClusters())));
       }
     };
@@ -156,7 +156,7 @@ describe('The list of billed clusters', () => {
     const billed = await operator.account.listBilled('digitalocean');
 
     assert.deepEqual(
-      billed.map(({ clusterId, droplets, monthly }) => [clusterId, droplets, monthly]),
+      billed.map(({ clusterId, machines, monthly }) => [clusterId, machines, monthly]),
       [[id, 5, 25]],
     );
     await harness.dispose();

@@ -54,9 +54,9 @@ describe('Changing the nodes of a cluster', () => {
     const before = names();
     etcd.memberCount = before.length; // The new node has not joined etcd.
     const controller = new AbortController();
-    cloud.fail('createDroplets', 'outcomeUnknown', { isAfterEffect: true });
+    cloud.fail('createMachines', 'outcomeUnknown', { isAfterEffect: true });
     cloud.onCall = (method) => {
-      if (method === 'createDroplets') controller.abort();
+      if (method === 'createMachines') controller.abort();
     };
     await assert.rejects(operator.members.add(id, context(controller)), { name: 'AbortError' });
     assert.deepEqual(names(), [...before, 'deis-6']);
@@ -92,7 +92,7 @@ describe('Changing the nodes of a cluster', () => {
 
   it('At the droplet limit, Add Node is refused, and Replace Node still works', async () => {
     const { cloud } = harness.world;
-    cloud.api.countDroplets = () => Promise.resolve(25);
+    cloud.api.countMachines = () => Promise.resolve(25);
 
     await assert.rejects(
       operator.members.add(id, context()),
@@ -119,7 +119,7 @@ describe('Changing the nodes of a cluster', () => {
 
   it('An Add Node whose droplet DigitalOcean refuses leaves nothing to finish', async () => {
     const before = (await harness.journal(id)).nodes;
-    harness.world.cloud.fail('createDroplets', 'cloudRefused');
+    harness.world.cloud.fail('createMachines', 'cloudRefused');
 
     await assert.rejects(operator.members.add(id, context()), code('cloudRefused'));
 
@@ -150,7 +150,7 @@ describe('Changing the nodes of a cluster', () => {
     });
 
     it('Resume Setup continues an Add Node that was cancelled before it requested a droplet', async () => {
-      await cancelAt('createDroplets', (each) => operator.clusters.resume(id, each));
+      await cancelAt('createMachines', (each) => operator.clusters.resume(id, each));
 
       assert.equal(names().at(-1), 'deis-6');
     });

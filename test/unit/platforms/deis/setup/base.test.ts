@@ -50,7 +50,7 @@ describe('Setup of Debian nodes', () => {
   it('All nodes get the same checksum of the fleet archive, also after Resume Setup', async () => {
     const { operator } = await harness.open();
     const { cloud } = harness.world;
-    cloud.fail('createDroplets', 'cloudRefused');
+    cloud.fail('createMachines', 'cloudRefused');
     await assert.rejects(operator.clusters.create(DEBIAN, context(), OWN_KEY));
     const id = operator.snapshots()[0]?.id ?? '';
     const { fleetSha256 = '' } = await harness.journal(id);

@@ -33,7 +33,7 @@ describe('Create Cluster', () => {
     ({ operator } = window);
     assertWhole();
     const { cloud, cluster: inside } = harness.world;
-    assert.equal(cloud.count('createDroplets'), 1);
+    assert.equal(cloud.count('createMachines'), 1);
     assert.deepEqual(inside.started, ['install platform --router-mesh-size=5', 'start platform']);
     const open = (port: number): boolean =>
       cloud.firewalls[0]?.inbound.some(({ ports, addresses }) => ports === String(port) && addresses !== undefined) ===
@@ -115,11 +115,11 @@ describe('Create Cluster', () => {
   });
 
   it('Droplets whose create call had no reply are adopted, not created twice', async () => {
-    harness.world.cloud.fail('createDroplets', 'outcomeUnknown', { isAfterEffect: true });
+    harness.world.cloud.fail('createMachines', 'outcomeUnknown', { isAfterEffect: true });
 
     await operator.clusters.create(SPEC, context(), OWN_KEY);
 
-    assert.equal(harness.world.cloud.count('createDroplets'), 1);
+    assert.equal(harness.world.cloud.count('createMachines'), 1);
     assertWhole();
   });
 
@@ -127,11 +127,11 @@ describe('Create Cluster', () => {
     const { cloud, clock } = harness.world;
     const askedAt: number[] = [];
     cloud.onCall = (method) => {
-      if (method !== 'createDroplets') return;
+      if (method !== 'createMachines') return;
       if (askedAt.length === 0) clock.jump(120_000); // The rate limit delays the first call.
       askedAt.push(clock.now());
     };
-    cloud.fail('createDroplets', 'outcomeUnknown');
+    cloud.fail('createMachines', 'outcomeUnknown');
 
     await operator.clusters.create(SPEC, context(), OWN_KEY);
 
@@ -147,7 +147,7 @@ describe('Create Cluster', () => {
       if (cloud.droplets.length === 0) return;
       cloud.onCall = () => undefined;
       const others = { names: ['bastion', 'deis-1'], tags: [...cloud.tags], sshKeyIds: [], userData: '' };
-      void cloud.api.createDroplets({ ...SPEC, ...others });
+      void cloud.api.createMachines({ ...SPEC, ...others });
     };
 
     await operator.clusters.create({ ...SPEC, installPlatform: false }, context(), OWN_KEY);
@@ -216,7 +216,7 @@ describe('Create Cluster', () => {
 
   it('Transient errors are retried automatically', async () => {
     const { cloud } = harness.world;
-    cloud.fail('listDropletsByTag', 'cloudUnavailable', { times: 3 });
+    cloud.fail('listMachinesByTag', 'cloudUnavailable', { times: 3 });
     cloud.fail('hasTag', 'rateLimited');
     harness.world.discoveryFailures = 2;
 
@@ -269,7 +269,7 @@ describe('Create Cluster', () => {
     await operator.members.forecast(idOf(), 'replace', 'deis-3');
     cloud.droplets = cloud.droplets.filter(({ name }) => name !== 'deis-3');
     await assert.rejects(operator.clusters.resume(idOf(), context()), isAdvised);
-    assert.equal(cloud.count('createDroplets'), 1);
+    assert.equal(cloud.count('createMachines'), 1);
   });
 
   it('The error names the node on which swap is not active', async () => {

@@ -1,4 +1,4 @@
-import type { Droplet } from '../model/cloud';
+import type { Machine } from '../model/cloud';
 import { clusterTag, isOnComputer, isPublic, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { nodesInScope } from '../ssh/nodes';
@@ -7,24 +7,24 @@ import type { PlatformSetup } from '../ports/platform';
 import { record, type Run, type Step } from '../ports/step';
 import { effect } from './account';
 import { REFUSED } from './deletions';
-import { adoptDroplets, deleteDuplicates, findDroplets, mayStillAppear } from './droplets';
+import { adoptMachines, deleteDuplicates, findMachines, mayStillAppear } from './machines';
 
 const POLL_MS = 2_000;
 
-/** Creates all missing droplets in one call. Existing ones are adopted. */
-export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
+/** Creates all missing machines in one call. Existing ones are adopted. */
+export const machinesStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
   id: 'droplets',
   title: 'Create the droplets',
 
-  observe: async (run) => missing(run, await findDroplets(run)).length === 0,
+  observe: async (run) => missing(run, await findMachines(run)).length === 0,
 
   async apply(run) {
-    let names = missing(run, await findDroplets(run));
-    // After a create call without a reply, its droplets may still appear.
+    let names = missing(run, await findMachines(run));
+    // After a create call without a reply, its machines may still appear.
     while (names.length > 0 && mayStillAppear(run)) {
       run.report(`Checking whether an earlier request created the ${machineWord(run.journal.data.spec)}s`);
       await run.provider.clock.sleep(POLL_MS, run.signal);
-      names = missing(run, await findDroplets(run));
+      names = missing(run, await findMachines(run));
     }
     if (names.length > 0) {
       refuseInFormedCluster(run, names);
@@ -33,7 +33,7 @@ export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
   },
 
   async verify(run) {
-    const names = missing(run, await findDroplets(run));
+    const names = missing(run, await findMachines(run));
     if (names.length > 0) {
       const { spec } = run.journal.data;
       throw new ClusterError(
@@ -44,13 +44,13 @@ export const dropletsStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
         },
       );
     }
-    // Only once all droplets are visible: until then, a missing one must not be created again.
+    // Only once all machines are visible: until then, a missing one must not be created again.
     await forgetRequest(run);
     await deleteDuplicates(run);
   },
 });
 
-const missing = (run: Run, found: ReadonlyMap<string, Droplet>): string[] =>
+const missing = (run: Run, found: ReadonlyMap<string, Machine>): string[] =>
   nodesInScope(run)
     .map(({ name }) => name)
     .filter((name) => !found.has(name));
@@ -72,11 +72,11 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     ...(vpcUuid === undefined ? {} : { vpcUuid }),
   };
   await noteRequest(run);
-  let created: Droplet[];
+  let created: Machine[];
   try {
-    created = await effect(run, (signal) => run.provider.cloud.createDroplets(request, signal));
+    created = await effect(run, (signal) => run.provider.cloud.createMachines(request, signal));
   } catch (error) {
-    // The API refused the call, so no droplets will appear. After a cancel or a lost reply they may.
+    // The API refused the call, so no machines will appear. After a cancel or a lost reply they may.
     if (ClusterError.is(error, ...REFUSED)) {
       await forgetRequest(run);
     } else {
@@ -86,17 +86,17 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     throw error;
   }
   // By name, because the reply may have another order than the request.
-  await adoptDroplets(run, new Map(created.map((droplet) => [droplet.name, droplet])));
+  await adoptMachines(run, new Map(created.map((machine) => [machine.name, machine])));
 }
 
-/** The private network of the other droplets. The region's default may have changed since they were created. */
+/** The private network of the other machines. The region's default may have changed since they were created. */
 async function findNetwork(run: Run): Promise<string | undefined> {
   const ids = run.journal.data.nodes.map(({ dropletId }) => dropletId);
-  // The owner may have given the tag to another droplet.
-  const droplets = (await run.provider.cloud.listDropletsByTag(clusterTag(run.clusterId), run.signal)).filter(
+  // The owner may have given the tag to another machine.
+  const machines = (await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal)).filter(
     ({ id }) => ids.includes(id),
   );
-  return droplets.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
+  return machines.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
 }
 
 const noteRequest = (run: Run): Promise<void> => record(run, { dropletsRequestedAt: run.provider.clock.now() });
@@ -106,7 +106,7 @@ const forgetRequest = (run: Run): Promise<void> =>
     delete journal.dropletsRequestedAt;
   });
 
-/** In a formed cluster, the dead member must leave before a new droplet can join. Replace Node does both. */
+/** In a formed cluster, the dead member must leave before a new machine can join. Replace Node does both. */
 function refuseInFormedCluster(run: Run, names: readonly string[]): void {
   const { isFormed, nodeChange, spec } = run.journal.data;
   if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {

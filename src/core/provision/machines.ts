@@ -1,0 +1,121 @@
+import { clusterTag } from '../model/cluster';
+import type { Machine } from '../model/cloud';
+import type { JournalNode } from '../model/journal';
+import type { Run } from '../ports/step';
+import { effect } from './account';
+import { withOwnAddress } from './ownAddress';
+import { nodesInScope } from '../ssh/nodes';
+
+/** For this long after its creation, the API may answer 404 for a machine and leave it out of lists. */
+const INVISIBLE_MS = 60_000;
+/** A `docker run` outlives its window only for seconds, and Docker refuses a second container with the same name. */
+const INVISIBLE_ON_COMPUTER_MS = 15_000;
+
+/**
+ * Finds the cluster's machines by tag and stores them in the journal. Machines that the list does not show yet are read
+ * by id. A machine that is being removed from the cluster is left out.
+ */
+export async function findMachines(run: Run): Promise<Map<string, Machine>> {
+  const leavingId = run.journal.data.nodeChange?.leaving?.dropletId;
+  const all = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
+  const listed = all.filter((machine) => machine.id !== leavingId && !isNamesake(run, machine));
+  const byName = new Map<string, Machine>();
+  for (const machine of listed.toSorted((a, b) => a.id - b.id)) {
+    if (!byName.has(machine.name)) {
+      byName.set(machine.name, machine);
+    }
+  }
+  await Promise.all(
+    run.journal.data.nodes.map(async ({ name, dropletId }) => {
+      const seen = byName.get(name);
+      if (dropletId !== undefined && dropletId !== leavingId && seen?.id !== dropletId) {
+        const machine =
+          listed.find(({ id }) => id === dropletId) ?? (await run.provider.cloud.getMachine(dropletId, run.signal));
+        if (machine !== undefined) {
+          byName.set(name, machine);
+        }
+      }
+    }),
+  );
+  for (const [name, machine] of byName) byName.set(name, withOwnAddress(machine, run.journal.data.nodes));
+  await adoptMachines(run, byName);
+  return byName;
+}
+
+/**
+ * A machine that was made by hand under the name of a node. It is no member of the cluster, so the node's records must not follow it:
+ * Replace Node needs the old address to remove the member.
+ */
+function isNamesake({ journal }: Run, { id, name }: Machine): boolean {
+  const { isFormed, nodes, nodeChange, dropletsRequestedAt } = journal.data;
+  if (nodeChange?.leaving?.namesakeIds?.includes(id) === true) return true;
+  const isRequested = nodeChange?.node === name && dropletsRequestedAt !== undefined;
+  const machineId = nodes.find((node) => node.name === name)?.dropletId ?? id;
+  return isFormed === true && machineId !== id && !isRequested;
+}
+
+/** The ids of the other machines with the node's name and the cluster's tag. */
+export async function findNamesakes(run: Run, node: Pick<JournalNode, 'name' | 'dropletId'>): Promise<number[]> {
+  const all = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
+  return all.filter(({ id, name }) => name === node.name && id !== node.dropletId).map(({ id }) => id);
+}
+
+/** Stores the ids and addresses of the machines in the journal, if they have changed. */
+export async function adoptMachines(run: Run, byName: ReadonlyMap<string, Machine>): Promise<void> {
+  const isNew = run.journal.data.nodes.some(({ name, dropletId, publicAddress, privateAddress }) => {
+    const machine = byName.get(name);
+    return (
+      machine !== undefined &&
+      (machine.id !== dropletId ||
+        (machine.publicAddress !== undefined && machine.publicAddress !== publicAddress) ||
+        (machine.privateAddress !== undefined && machine.privateAddress !== privateAddress))
+    );
+  });
+  if (!isNew) {
+    return;
+  }
+  await run.journal.change((journal) => {
+    journal.nodes = journal.nodes.map((node) => {
+      const machine = byName.get(node.name);
+      if (machine === undefined) {
+        return node;
+      }
+      // A new machine has other host keys and addresses.
+      const isSame = node.dropletId === undefined || node.dropletId === machine.id;
+      const known: JournalNode = isSame ? node : { name: node.name, hostKeys: [] };
+      const { publicAddress = known.publicAddress, privateAddress = known.privateAddress } = machine;
+      return {
+        ...known,
+        dropletId: machine.id,
+        ...(publicAddress === undefined ? {} : { publicAddress }),
+        ...(privateAddress === undefined ? {} : { privateAddress }),
+      };
+    });
+  });
+}
+
+/**
+ * Deletes duplicates: a second machine with the name of a node, created because the reply to the first call was lost. The user, or
+ * another computer, may have given the tag to other machines.
+ */
+export async function deleteDuplicates(run: Run): Promise<void> {
+  const listed = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
+  const kept = new Set(run.journal.data.nodes.map(({ dropletId }) => dropletId));
+  const names = new Set(nodesInScope(run).map(({ name }) => name));
+  for (const { id, name } of listed) {
+    if (!kept.has(id) && names.has(name)) {
+      run.log.warn(`${run.clusterId}: droplet ${id} (${name}) is a duplicate and is deleted`);
+      await effect(run, (signal) => run.provider.cloud.deleteMachine(id, signal));
+    }
+  }
+}
+
+/** Whether machines of a create call without a reply may still appear. */
+export function mayStillAppear(run: Run): boolean {
+  const { dropletsRequestedAt } = run.journal.data;
+  if (dropletsRequestedAt === undefined) {
+    return false;
+  }
+  const ageMs = run.provider.clock.now() - dropletsRequestedAt;
+  return ageMs >= 0 && ageMs < (run.provider.computer === undefined ? INVISIBLE_MS : INVISIBLE_ON_COMPUTER_MS);
+}

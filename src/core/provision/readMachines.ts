@@ -1,0 +1,28 @@
+import type { Machine } from '../model/cloud';
+import { clusterTag } from '../model/cluster';
+import type { Journal } from '../model/journal';
+import type { Machines } from '../ports/cloud';
+import type { Run } from '../ports/step';
+
+export const machineIds = (journal: Pick<Journal, 'nodes'> | undefined): number[] =>
+  journal?.nodes.flatMap(({ dropletId }) => dropletId ?? []) ?? [];
+
+/** Those of the machines that exist. */
+const readByIds = async (cloud: Machines, ids: readonly number[], signal?: AbortSignal): Promise<Machine[]> =>
+  (await Promise.all(ids.map((id) => cloud.getMachine(id, signal)))).filter((machine) => machine !== undefined);
+
+/** The machines of the journal that exist. */
+export const readMachines = ({ provider, journal, signal }: Run): Promise<Machine[]> =>
+  readByIds(provider.cloud, machineIds(journal.data), signal);
+
+/** The machines with the cluster's tag, and the `others` among `ids`: a deleted tag is removed from every machine. */
+export async function readByTagAndIds(
+  cloud: Machines,
+  clusterId: string,
+  ids: readonly number[],
+  signal?: AbortSignal,
+): Promise<{ tagged: Machine[]; others: Machine[] }> {
+  const tagged = await cloud.listMachinesByTag(clusterTag(clusterId), signal);
+  const unlisted = ids.filter((id) => !tagged.some((machine) => machine.id === id));
+  return { tagged, others: await readByIds(cloud, unlisted, signal) };
+}

@@ -1,8 +1,12 @@
+import { ABILITIES, hasAbility, type Ability } from '../core/model/abilities';
 import { isAppUnit, type ClusterApps } from '../core/model/apps';
-import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic } from '../core/model/cluster';
-import { ABILITIES, type ClusterSnapshot, type NodeSnapshot } from '../core/model/snapshot';
+import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic, isSimulated } from '../core/model/cluster';
+import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 
-/** What commands need of a cluster. The palette hides a command with `!deis.lacks.NAME` if no cluster has it. */
+/**
+ * What commands need of a cluster. In package.json, `!deis.lacks.NAME` hides a command from the palette if no cluster meets the need,
+ * and `!(viewItem =~ /\.no-NAME/)` hides it from the menu of a row.
+ */
 
 export const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
   isNoMember === true || state === 'gone' || state === 'unreachable' || state === 'off';
@@ -11,13 +15,32 @@ export const isLost = ({ state, isNoMember }: NodeSnapshot): boolean =>
 export const isResumable = ({ steps, problem }: ClusterSnapshot): boolean =>
   problem !== undefined || steps.some(({ state }) => state !== 'done');
 
-export const canHaveHttps = (cluster: ClusterSnapshot): boolean =>
-  cluster.software.hasHttps === true && isPublic(cluster);
+type Condition = (cluster: ClusterSnapshot) => boolean;
 
-export const hasAppSettings = ({ software }: ClusterSnapshot): boolean => software.hasAppSettings === true;
+/** What a cluster needs to use an ability, besides a platform that has it. */
+const CONDITIONS: Partial<Record<Ability, Condition>> = {
+  https: isPublic,
+  reservedIpMover: ({ reservedIp }) => reservedIp !== undefined,
+};
 
-export const takesReservedIpToken = ({ software, reservedIp }: ClusterSnapshot): boolean =>
-  software.hasAddressMover === true && reservedIp !== undefined;
+export const canUse = (cluster: ClusterSnapshot, ability: Ability): boolean =>
+  hasAbility(cluster, ability) && (CONDITIONS[ability]?.(cluster) ?? true);
+
+/** The needs that depend on the platform and the provider. */
+const FIXED_NEEDS = Object.entries<Condition>({
+  ...Object.fromEntries(ABILITIES.map((name): [string, Condition] => [name, (cluster) => canUse(cluster, name)])),
+  controlPanel: hasControlPanel,
+  droplets: hasDroplets,
+  network: (cluster) => !isOnComputer(cluster),
+  power: canPowerOn,
+  public: isPublic,
+});
+
+/** The end of a row's `contextValue`, such as `.no-git.no-public.practice`. */
+export function menuSuffix(cluster: ClusterSnapshot): string {
+  const unmet = FIXED_NEEDS.flatMap(([name, isMet]) => (isMet(cluster) ? [] : `.no-${name}`));
+  return `${unmet.join('')}${isSimulated(cluster) ? '.practice' : ''}`;
+}
 
 export interface KnownCluster {
   readonly cluster: ClusterSnapshot;
@@ -36,18 +59,7 @@ const inState =
 const hasOffNode = inState(({ cluster }) => cluster.nodes.some(({ state }) => state === 'off'));
 
 const NEEDS: Readonly<Record<string, Need>> = {
-  ...Object.fromEntries(
-    ABILITIES.map((name): [string, Need] => [name, ({ cluster }) => !cluster.software.lacks.includes(name)]),
-  ),
-  controlPanel: ({ cluster }) => hasControlPanel(cluster),
-  droplets: ({ cluster }) => hasDroplets(cluster),
-  https: ({ cluster }) => canHaveHttps(cluster),
-  network: ({ cluster }) => !isOnComputer(cluster),
-  power: ({ cluster }) => canPowerOn(cluster),
-  public: ({ cluster }) => isPublic(cluster),
-  updates: ({ cluster }) => cluster.software.hasUpdates === true,
-  reservedIpMover: ({ cluster }) => takesReservedIpToken(cluster),
-  appSettings: ({ cluster }) => hasAppSettings(cluster),
+  ...Object.fromEntries(FIXED_NEEDS.map(([name, isMet]): [string, Need] => [name, ({ cluster }) => isMet(cluster)])),
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),

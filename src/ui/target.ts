@@ -1,11 +1,13 @@
 import * as vscode from 'vscode';
+import type { Ability } from '../core/model/abilities';
 import type { AppSettings } from '../core/model/appSettings';
 import { ClusterError, invalidInput } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
-import type { ABILITIES, ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { readArguments, type Arguments } from './arguments';
 import { choose, showInfo } from './dialogs';
 import type { LazyOperator } from './lazyOperator';
+import { canUse } from './needs';
 import { withProgress } from './progress';
 import { describeState, lastSeen, NODE_STATES, PROVIDER_NAMES } from './words';
 
@@ -93,8 +95,8 @@ export interface TargetOptions {
   readonly needsState?: boolean;
   /** The command calls the Deis controller: it is refused if the platform is stopped or not installed. Absent: false. */
   readonly needsController?: boolean;
-  /** The part of a platform that the command needs. A program that names another cluster is refused by the operator. */
-  readonly needs?: (typeof ABILITIES)[number];
+  /** The ability that the command needs. A program that names another cluster is refused by the operator. */
+  readonly needs?: Ability;
   /** The message when there is nothing to choose from. */
   readonly none?: string;
 }
@@ -189,8 +191,7 @@ async function refreshChoices(
 }
 
 const matchesCluster = (cluster: ClusterSnapshot, options: TargetOptions): boolean =>
-  (options.needs === undefined || !cluster.software.lacks.includes(options.needs)) &&
-  (options.cluster?.(cluster) ?? true);
+  (options.needs === undefined || canUse(cluster, options.needs)) && (options.cluster?.(cluster) ?? true);
 
 const hasChoice = ({ nodes }: ClusterSnapshot, { node }: TargetOptions): boolean =>
   node === undefined || nodes.some(node);

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { hasAbility } from '../model/abilities';
 import { addressOfHost } from '../model/certificates';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
@@ -62,7 +63,7 @@ export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
       }
     }
     if (lastError !== undefined) throw lastError;
-    throw cluster.software.lacks.includes('installation')
+    throw !hasAbility(cluster, 'installation')
       ? new ClusterError('No router is running. Power on a node.', { code: 'unitFailed', remedy: 'powerOnNode' })
       : new ClusterError('No router is running. Run Start Platform.', { code: 'unitFailed', remedy: 'startPlatform' });
   },

@@ -1,7 +1,7 @@
+import { required } from '../model/abilities';
 import { ClusterError, isCancelled, type ErrorCode } from '../model/errors';
 import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appRules';
 import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/appSettings';
-import { required } from '../jobs/required';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { joinNames } from '../model/format';

@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/isPortOpen';
-import { required } from '../jobs/required';
 import { refuse } from '../model/appRules';
 import { isOnServers, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';

@@ -1,4 +1,5 @@
 import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
@@ -92,8 +93,8 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
   };
 }
 
-function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, { title, updates }: Platform): NodeUpdates {
-  if (updates === undefined) throw invalidInput(`${title} gets no updates. Its nodes can't be updated.`);
+function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
+  const updates = required(platform, 'updates');
   const unfinished = { code: 'invalidInput', remedy: 'resumeSetup' } as const;
   if (isFormed !== true)
     throw new ClusterError(`The setup of cluster ${id} is not finished. Run Resume Setup.`, unfinished);

@@ -1,4 +1,5 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
+import type { AbilityFields } from './abilities';
 import type { PlatformName, ProviderName } from './cluster';
 import type { Exposure } from './exposure';
 
@@ -166,22 +167,12 @@ export interface UnitNames {
   readonly nodeParts?: Readonly<Record<string, string>>;
 }
 
-/** The optional members of `Platform` that menus depend on. */
-export const ABILITIES = ['settings', 'installation', 'units', 'users', 'git'] as const;
-
 /** The platform that a cluster runs: its words, and what it can do. */
-export interface Software extends UnitNames {
+export interface Software extends UnitNames, AbilityFields {
   readonly name: PlatformName;
   readonly title: string;
   /** The program whose members vote. */
   readonly consensus: string;
-  readonly lacks: readonly (typeof ABILITIES)[number][];
-  readonly hasHttps?: true;
-  /** Present if Update Nodes works. */
-  readonly hasUpdates?: true;
-  /** Present if its nodes can move a reserved IP. */
-  readonly hasAddressMover?: true;
-  readonly hasAppSettings?: true;
   /** The ports of its routers. */
   readonly publicPorts: readonly number[];
 }

@@ -1,4 +1,5 @@
 import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
 import { reopenPortsStep } from '../provision/firewallStep';
 import { parsePassword, parseUsername, type RegistrationMode } from '../model/credentials';
 import { ClusterError, type RetryCommand } from '../model/errors';
@@ -7,7 +8,6 @@ import type { Disposable } from '../ports/host';
 import type { Platform } from '../ports/platform';
 import type { Step } from '../ports/step';
 import type { Invitation, Login, UserRequest } from '../ports/platformAdmin';
-import { required } from '../jobs/required';
 import { SecurityWatch, type SecuritySeen } from './securityWatch';
 
 /** The administrator of the platform, its users, and what protects the cluster. */

@@ -1,10 +1,10 @@
 import type { Job } from '../jobs/jobs';
 import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
 import type { OperationContext, PlatformVerb } from '../model/requests';
 import { PLATFORM_COMMANDS, SWAP_COMMAND } from '../plan/tryAgain';
 import type { InstalledParts } from '../ports/platformAdmin';
 import type { Run } from '../ports/step';
-import { required } from '../jobs/required';
 
 export interface InstallationOperations {
   registerSwap(clusterId: string, context: OperationContext): Promise<void>;

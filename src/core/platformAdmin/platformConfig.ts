@@ -1,3 +1,4 @@
+import { required } from '../model/abilities';
 import { placeReservedIpStep, renameStep, reservedIpStep } from '../reservedIp/reservedIpSteps';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { dnsChoiceOf, isAutomaticDomain } from '../dns/dnsChoice';
@@ -13,7 +14,6 @@ import { PLATFORM_COMMANDS } from '../plan/tryAgain';
 import { offers } from '../ports/cloud';
 import type { Settings } from '../ports/platformAdmin';
 import type { Run, Step } from '../ports/step';
-import { required } from '../jobs/required';
 
 export interface PlatformSettings {
   /** If the cluster has none, the one that Configure Platform would set. */

@@ -1,8 +1,8 @@
 import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
 import { ClusterError } from '../model/errors';
 import { explained } from '../provision/explain';
 import type { UnitVerb } from '../ports/platformAdmin';
-import { required } from '../jobs/required';
 import type { OperationContext } from '../model/requests';
 
 /** Operations on one unit. `nodeName` limits a restart to one node. */

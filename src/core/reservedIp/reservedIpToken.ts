@@ -1,4 +1,5 @@
 /** The second token, with which a cluster moves its reserved IP. Only the nodes keep it: this computer has no use for it. */
+import { required } from '../model/abilities';
 import { readSettled } from './readReservedIp';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
@@ -8,7 +9,7 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import { RESERVED_IP_TOKEN_CHOICES } from '../model/scopes';
 import type { ReservedIpMover, MoverState } from '../ports/maintenance';
 import type { CloudApi } from '../ports/cloud';
-import type { Platform, PlatformRun } from '../ports/platform';
+import type { PlatformRun } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';
 import type { OperatorParts } from '../jobs/operatorParts';
 
@@ -75,12 +76,6 @@ const recordSteps = (state: MoverState): Step[] => [
 
 const COMMAND = { title: 'the same command', remedy: 'refresh' } as const;
 
-function moverOf({ title, reservedIpMover }: Platform): ReservedIpMover {
-  if (reservedIpMover === undefined)
-    throw invalidInput(`${title} can't move its reserved IP. The extension does that.`);
-  return reservedIpMover;
-}
-
 export function createReservedIpTokenOperations(parts: OperatorParts): ReservedIpTokenOperations {
   const { jobs, deps } = parts;
   const change = async (
@@ -92,7 +87,7 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
     await jobs.run({
       ...{ clusterId, context, activity: 'working', command: COMMAND, needsQuorum: true, changesNodes: hasToken },
       steps({ data }, platform) {
-        const mover = moverOf(platform);
+        const mover = required(platform, 'reservedIpMover');
         if (data.reservedIp === undefined) {
           const message = `Cluster ${clusterId} has no reserved IP. Run Configure Platform to get one.`;
           throw new ClusterError(message, { code: 'invalidInput', remedy: 'configurePlatform' });

@@ -1,10 +1,10 @@
+import { describeAbilities } from '../model/abilities';
 import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import { UNASSIGNED_COST, UNASSIGNED_PRICE } from '../model/reservedIp';
 import {
-  ABILITIES,
   voteOf,
   withVote,
   type ClusterSnapshot,
@@ -182,11 +182,7 @@ export function describeSoftware(platform: Platform): Software {
     consensus,
     ...unitNames,
     publicPorts: ports.public,
-    ...(platform.updates !== undefined && { hasUpdates: true }),
-    ...(platform.appSettings !== undefined && { hasAppSettings: true }),
-    ...(platform.reservedIpMover !== undefined && { hasAddressMover: true }),
-    ...(platform.https && { hasHttps: true }),
-    lacks: ABILITIES.filter((ability) => !(ability in platform)),
+    ...describeAbilities(platform),
   };
 }
 

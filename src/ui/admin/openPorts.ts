@@ -2,6 +2,7 @@ import { hasControlPanel, hasDroplets, reachedFrom } from '../../core/model/clus
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
+import { platformWords } from '../platformWords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { list } from '../words';
@@ -36,9 +37,6 @@ async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const closing = hasControlPanel(cluster)
     ? ' To close the ports again, delete their rules from the cloud firewall in the control panel.'
     : '';
-  const what = cluster.software.lacks.includes('users')
-    ? 'Apps and git push'
-    : 'Apps, the Deis controller and git push';
-  const detail = `${what} are then reachable from ${where}.${closing}`;
+  const detail = `${platformWords(cluster).publicServices} are then reachable from ${where}.${closing}`;
   return await confirm(`Open ports ${portsOf(cluster)} of ${cluster.name} to ${where}?`, detail, BUTTON);
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/appRules';
 import { SHARED_QUOTA } from '../../core/model/certificates';
-import { canHaveHttps } from '../needs';
+import { canUse } from '../needs';
 import type { Command } from '../calls/services';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -21,7 +21,7 @@ export const addDomain: Command = async (services, call) => {
     core.apps.addDomain(cluster.id, app, domain, context),
   );
   const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
-  if (call.by === 'user' && canHaveHttps(cluster)) void offerHttps(found, cleanDomain(domain), message);
+  if (call.by === 'user' && canUse(cluster, 'https')) void offerHttps(found, cleanDomain(domain), message);
   else tell(call, message);
 };
 

@@ -6,7 +6,6 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
-import { canHaveHttps } from '../needs';
 import type { Command } from '../calls/services';
 import { describeCertificate } from '../describeCertificate';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
@@ -16,7 +15,8 @@ import { resolveTarget } from '../target';
 import { findApp } from './findApp';
 
 const CHOICE = {
-  cluster: (cluster: ClusterSnapshot) => canHaveHttps(cluster) && hasPlatform(cluster),
+  cluster: hasPlatform,
+  needs: 'https' as const,
   none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
 };
 

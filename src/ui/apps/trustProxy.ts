@@ -1,7 +1,6 @@
 import { hasPlatform } from '../../core/model/apps';
 import type { Command } from '../calls/services';
 import { showInputBox, tell } from '../dialogs';
-import { hasAppSettings } from '../needs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
@@ -13,7 +12,8 @@ export const trustProxy: Command = async ({ operator }, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'networks');
   const found = await resolveTarget(operator, call, {
     question: 'Which cluster is behind a proxy?',
-    cluster: (cluster) => hasAppSettings(cluster) && hasPlatform(cluster),
+    cluster: hasPlatform,
+    needs: 'appSettings',
     none: 'Only a Docker Swarm cluster can trust a proxy.',
   });
   if (found === undefined) return undefined;

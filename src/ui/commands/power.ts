@@ -1,3 +1,4 @@
+import { hasAbility } from '../../core/model/abilities';
 import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
@@ -62,7 +63,7 @@ function describePowerOff(cluster: ClusterSnapshot, { sentence, breaksQuorum }: 
       ? 'This droplet is simulated and free. Real droplets are still billed while powered off.'
       : 'Its container is killed. Its disk is kept.';
   const platform =
-    !cluster.software.lacks.includes('installation') && isPlatformInstalled(cluster)
+    hasAbility(cluster, 'installation') && isPlatformInstalled(cluster)
       ? ' The database and the controller may be down for up to 5 minutes.'
       : '';
   const units = breaksQuorum ? [] : [`Its ${unitWords(cluster).many} start on other nodes.${platform}`];

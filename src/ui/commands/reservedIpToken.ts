@@ -3,7 +3,6 @@ import { RESERVED_IP_TOKEN_CHOICES } from '../../core/model/scopes';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { parseToken } from '../../core/parse/token';
 import { breakLinks } from '../breakLinks';
-import { takesReservedIpToken } from '../needs';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
@@ -13,7 +12,8 @@ import { createTokenBox } from './tokenBox';
 
 const choice = (question: string) => ({
   question,
-  cluster: (cluster: ClusterSnapshot) => canBeChanged(cluster) && takesReservedIpToken(cluster),
+  cluster: canBeChanged,
+  needs: 'reservedIpMover' as const,
   none: 'No Docker Swarm cluster has a reserved IP. Configure Platform adds one.',
 });
 

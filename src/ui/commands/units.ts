@@ -1,4 +1,5 @@
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { hasAbility, missingAbility } from '../../core/model/abilities';
+import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withoutSuffix } from '../../core/model/units';
 import { followJournal } from '../../core/ssh/journalctl';
@@ -30,10 +31,7 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
   });
   if (found === undefined) return undefined;
   const { cluster } = found;
-  if (cluster.software.lacks.includes('units')) {
-    const message = `${cluster.software.title} has no commands for single units. Run Show App Logs, or open a terminal on the node.`;
-    throw invalidInput(message);
-  }
+  if (!hasAbility(cluster, 'units')) throw missingAbility(cluster.software, 'units');
   if (call.by === 'program') {
     const unit = call.args.string('unit');
     if (!cluster.units.some(({ name }) => name === unit) && !cluster.missingUnits.includes(unit)) {

@@ -38,7 +38,8 @@ export const updateNodes: Command = async ({ operator }, call) => {
   const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
   const found = await resolveTarget(operator, call, {
     question: "Which cluster's nodes do you want to update?",
-    cluster: (cluster) => canBeChanged(cluster) && cluster.software.hasUpdates === true,
+    cluster: canBeChanged,
+    needs: 'updates',
     none: 'No cluster runs Docker Swarm.',
   });
   if (found === undefined) return undefined;

@@ -1,18 +1,20 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model/errors';
 import { hasFinished } from '../../core/jobs/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
 import { RESERVED_IP_TOKEN_CHOICES } from '../../core/model/scopes';
-import { takesReservedIpToken } from '../needs';
+import { canUse } from '../needs';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
+import { platformWords } from '../platformWords';
 import { MAX_BUTTONS, reportError } from '../reportError';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
-import { isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
+import { isBilled, isOnComputer } from '../../core/model/cluster';
 import { isPlatformInstalled } from '../../core/model/units';
 
 export interface Setup {
@@ -104,7 +106,13 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
   const isOwnDomain = !isOnComputer(cluster) && (await operator.get()).dns.choiceOf(cluster.id)?.kind === 'own';
   const needsRecords = isOwnDomain && isInstalled(cluster);
   const records = needsRecords ? `Create the DNS records for ${cluster.domain ?? 'your domain'}.` : undefined;
-  const sentences = [describeResult(cluster), builder, cluster.problem, records, describeNext(cluster)];
+  const sentences = [
+    describeResult(cluster),
+    builder,
+    cluster.problem,
+    records,
+    platformWords(cluster).afterSetup(cluster),
+  ];
   const buttons = [...(needsRecords ? [COPY_RECORDS] : []), ...(isInstalled(cluster) ? [DEPLOY] : []), TERMINAL];
   const message = sentences.filter((sentence) => sentence !== undefined).join(' ');
   const chosen = await show(message, ...buttons.slice(0, MAX_BUTTONS));
@@ -118,7 +126,7 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
 
 /** It has a notification of its own, because it is also needed when the caller goes on with a deploy. */
 async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
-  if (!takesReservedIpToken(cluster) || cluster.reservedIp?.movesByItself === true) return;
+  if (!canUse(cluster, 'reservedIpMover') || cluster.reservedIp?.movesByItself === true) return;
   const message =
     `The reserved IP of ${cluster.name} leaves a failed node only while VS Code is open. To let the cluster move it at any time, ` +
     `give it a second token with ${RESERVED_IP_TOKEN_CHOICES}.`;
@@ -134,14 +142,7 @@ function describeResult(cluster: ClusterSnapshot): string {
 
 /** A platform without an installation of its own is there when its nodes are. */
 const isInstalled = (cluster: ClusterSnapshot): boolean =>
-  cluster.software.lacks.includes('installation') || isPlatformInstalled(cluster);
-
-function describeNext(cluster: ClusterSnapshot): string {
-  if (cluster.software.lacks.includes('users')) return 'Next: run Deploy App on a folder with a Dockerfile.';
-  return !isSimulated(cluster) && isPlatformInstalled(cluster)
-    ? 'You are the administrator of its platform. Next: run Deploy App, or run Add User to add a colleague.'
-    : 'Next: open a terminal and run fleetctl list-machines, or power off a node and watch its units move.';
-}
+  !hasAbility(cluster, 'installation') || isPlatformInstalled(cluster);
 
 async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   const { id } = cluster;

@@ -1,7 +1,10 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
+import { menuSuffix } from '../needs';
+import { platformWords } from '../platformWords';
 import { appTarget, Target } from '../target';
 import { age, count, lastSeen, READING } from '../words';
 import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
@@ -10,7 +13,6 @@ import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from './domainsRow';
 import { groupIcon, UNIT_ICONS } from './icons';
 import { Row } from './row';
-import { platformSuffix } from './rowContext';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';
 
@@ -45,12 +47,12 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
   });
 }
 
-function describeApps({ software }: ClusterSnapshot, known: ClusterApps | undefined, number: number): string {
+function describeApps(cluster: ClusterSnapshot, known: ClusterApps | undefined, number: number): string {
   if (known === undefined) return READING;
   const apps = number === 0 ? 'none' : String(number);
   if (known.needsLogin === true) return 'not logged in';
   if (known.problem === undefined) return apps;
-  if (known.seenAt === undefined) return software.lacks.includes('users') ? 'no answer' : 'controller unavailable';
+  if (known.seenAt === undefined) return platformWords(cluster).appsUnavailable;
   const seen = lastSeen(known);
   return seen === undefined ? apps : `${apps} · seen ${seen}`;
 }
@@ -88,7 +90,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ' · ',
     ),
     icon: groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
-    context: cluster.software.lacks.includes('git') ? 'app' : 'app.git',
+    context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
@@ -144,13 +146,13 @@ function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
     // A problem comes first, because a narrow sidebar cuts off the end.
     description: (health === 'running' ? place : [state, ...place]).join(' · '),
     icon: UNIT_ICONS[health],
-    context: `appProcess${platformSuffix(cluster)}`,
+    context: `appProcess${menuSuffix(cluster)}`,
     target: new Target(cluster.id, node, unitName, { name: app, processType: type }),
     tooltip: tooltip(`${app} ${type}.${number}`, [
       ['State', state],
       ['Node', node],
       ['Release', release],
-      ['Unit', cluster.software.lacks.includes('units') ? undefined : unitName],
+      ['Unit', hasAbility(cluster, 'units') ? unitName : undefined],
     ]),
     screenReaderText: `Process, ${state}`,
   });

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -10,7 +11,7 @@ import { tooltip } from './tooltip';
 
 /** The keys that may push. None if the platform has no such keys. */
 export function gitKeysRows(cluster: ClusterSnapshot, operator: Operator): Row[] {
-  if (cluster.software.lacks.includes('git') || !hasPlatform(cluster)) return [];
+  if (!hasAbility(cluster, 'git') || !hasPlatform(cluster)) return [];
   const keys = operator.git.keysOf(cluster.id);
   const row = new Row({
     id: `${cluster.id}/security/gitKeys`,

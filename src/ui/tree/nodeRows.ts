@@ -3,6 +3,7 @@ import { isAppUnit } from '../../core/model/apps';
 import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix } from '../../core/model/units';
+import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
 import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
@@ -34,7 +35,7 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
     label: 'Nodes',
     description: [summary, ...summarizeUpkeep(cluster)].join(' · '),
     icon: groupIcon('server', ready === nodes.length || cluster.state === 'creating' ? 'running' : 'starting'),
-    context: cluster.software.hasUpdates === true ? 'nodes.updates' : 'nodes',
+    context: `nodes${menuSuffix(cluster)}`,
     target: new Target(cluster.id),
     tooltip: tooltip('Nodes', [['State', summary]], cluster.summary),
     isExpanded: true,

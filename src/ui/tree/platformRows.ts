@@ -1,3 +1,4 @@
+import { hasAbility } from '../../core/model/abilities';
 import { isAppUnit } from '../../core/model/apps';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
@@ -56,7 +57,7 @@ const HINTS: Readonly<Record<PlatformSnapshot['state'], string | undefined>> = {
 
 function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]): string {
   if (groups.length === 0) {
-    return cluster.software.lacks.includes('installation') ? 'not checked yet' : 'not installed';
+    return hasAbility(cluster, 'installation') ? 'not installed' : 'not checked yet';
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;
   return isStopped ? 'stopped' : summarizeKnownUnits(cluster, groups);

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { describeMoving, UNASSIGNED_COST } from '../../core/model/reservedIp';
 import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
@@ -22,7 +23,7 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
   const trouble = isDown ? `at ${holder.name}, which is ${holder.state}` : TROUBLES[state];
   const place = trouble ?? (state === 'moving' ? 'moving' : node);
   const target = new Target(id);
-  const needsToken = software.hasAddressMover === true && !movesByItself;
+  const needsToken = hasAbility({ software }, 'reservedIpMover') && !movesByItself;
   const tokenState = tokenProblem === undefined ? '.noToken' : '.badToken';
   const facts: RowFacts = {
     id: `${id}/reservedIp`,

@@ -1,26 +1,13 @@
-import { canPowerOn, hasControlPanel, isPublic, isSimulated } from '../../core/model/cluster';
+import { hasAbility } from '../../core/model/abilities';
 import type { ClusterSnapshot, NodeSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
-
-const PROVIDER_ABILITIES = { controlPanel: hasControlPanel, powerOn: canPowerOn, public: isPublic };
-
-/** `.no-units.no-users`: what the platform lacks. */
-export const platformSuffix = ({ software }: ClusterSnapshot): string =>
-  software.lacks.map((ability) => `.no-${ability}`).join('');
-
-/** The end of the `contextValue` of a cluster or a node: what platform and provider lack, or `.practice` for the provider. */
-export function menuSuffix(cluster: ClusterSnapshot): string {
-  const lacks = Object.entries(PROVIDER_ABILITIES).flatMap(([name, has]) => (has(cluster) ? [] : `.no-${name}`));
-  return `${platformSuffix(cluster)}${isSimulated(cluster) ? '.practice' : lacks.join('')}`;
-}
+import { menuSuffix } from '../needs';
 
 function platformState(cluster: ClusterSnapshot): PlatformSnapshot['state'] | 'unknown' {
-  const { platform, state, software } = cluster;
+  const { platform, state } = cluster;
   if (platform !== undefined) return platform.state;
   const isRead = state === 'healthy' || state === 'degraded' || state === 'atRisk';
-  return isRead && !software.lacks.includes('installation') && !isPlatformInstalled(cluster)
-    ? 'notInstalled'
-    : 'unknown';
+  return isRead && hasAbility(cluster, 'installation') && !isPlatformInstalled(cluster) ? 'notInstalled' : 'unknown';
 }
 
 /** `.problem`: Resume Setup may solve it. `.damaged`: Repair Cluster may. `.idle`: the platform has to be started. */
@@ -42,4 +29,4 @@ export const nodeContext = (cluster: ClusterSnapshot, { state, isNoMember }: Nod
 export const platformContext = (cluster: ClusterSnapshot): string =>
   cluster.state === 'creating' || cluster.state === 'destroying'
     ? 'platform'
-    : `platform.${platformState(cluster)}${platformSuffix(cluster)}`;
+    : `platform.${platformState(cluster)}${menuSuffix(cluster)}`;

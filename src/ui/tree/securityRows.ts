@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/dnsChoice';
+import { hasAbility } from '../../core/model/abilities';
 import type { SecuritySeen } from '../../core/platformAdmin/securityWatch';
 import { hasControlPanel, isOnComputer, isOnServers, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
@@ -9,6 +10,7 @@ import { describeMoving } from '../../core/model/reservedIp';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
+import { platformWords } from '../platformWords';
 import { Target } from '../target';
 import { age, count, list } from '../words';
 import { gitKeysRows } from './gitKeyRows';
@@ -65,10 +67,8 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
 
 function contextOf(cluster: ClusterSnapshot): string {
   if (!isPlatformInstalled(cluster) || isOnComputer(cluster)) return 'security.bare';
-  return hasUsers(cluster) ? 'security' : 'security.no-users';
+  return hasAbility(cluster, 'users') ? 'security' : 'security.no-users';
 }
-
-const hasUsers = ({ software }: ClusterSnapshot): boolean => !software.lacks.includes('users');
 
 function factRow({ id }: ClusterSnapshot, fact: Fact): Row {
   const { remedy } = fact;
@@ -117,7 +117,8 @@ function cloudFacts(cluster: ClusterSnapshot): Fact[] {
   const { exposure } = cluster;
   const firewall = { id: 'firewall', label: 'Cloud firewall' };
   const ports = { id: 'ports', label: 'Open ports' };
-  const protects = `It blocks ${cluster.software.consensus}${hasUsers(cluster) ? ', the database' : ''} and other services that need no password.`;
+  const blocked = [cluster.software.consensus, ...platformWords(cluster).privateServices];
+  const protects = `It blocks ${blocked.join(', ')} and other services that need no password.`;
   if (exposure?.publicPorts === undefined) {
     return [
       unread(firewall.id, firewall.label, protects),
@@ -194,7 +195,7 @@ function explainPorts(
 }
 
 function platformFacts(cluster: ClusterSnapshot, seen: SecuritySeen | undefined): Fact[] {
-  return isPlatformInstalled(cluster) && hasUsers(cluster) ? [adminFact(seen), registrationFact(seen)] : [];
+  return isPlatformInstalled(cluster) && hasAbility(cluster, 'users') ? [adminFact(seen), registrationFact(seen)] : [];
 }
 
 function adminFact(seen: SecuritySeen | undefined): Fact {

@@ -1,3 +1,4 @@
+import { hasAbility } from '../../core/model/abilities';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { nodeTarget, Target } from '../target';
@@ -113,7 +114,7 @@ export function instanceRow(cluster: ClusterSnapshot, instance: Instance, label:
 
 /** Menus offer Stop Unit for `up` and Start Unit for `down`. */
 function contextOf({ software }: ClusterSnapshot, healths: readonly UnitHealth[]): string {
-  if (software.lacks.includes('units')) return 'part';
+  if (!hasAbility({ software }, 'units')) return 'part';
   return healths.every((health) => health === 'stopped' || health === 'missing') ? 'unit.down' : 'unit.up';
 }
 

@@ -5,11 +5,11 @@ import { PROVIDER_NAMES } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot, ClusterState, NodeSnapshot, NodeState } from '../../../src/core/model/snapshot';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
-import { findLacks } from '../../../src/ui/needs';
+import { findLacks, menuSuffix } from '../../../src/ui/needs';
 import { clusterContext, nodeContext, platformContext } from '../../../src/ui/tree/rowContext';
 import { CLUSTER_STATES, NODE_STATES } from '../../../src/ui/words';
 import { DEIS } from '../../software';
-import { menuOf, paletteOf, submenus } from './menus';
+import { menuOf, menus, paletteOf, submenus } from './menus';
 
 type Changes = Partial<ClusterSnapshot>;
 
@@ -115,6 +115,39 @@ describe('Context menus', () => {
       assert.equal(menuOf(nodeContext(each, node('off')))[0], 'Power on node');
       assert.equal(menuOf(nodeContext(each, node('gone')))[0], 'Replace Node');
     }
+  });
+});
+
+describe('Abilities', () => {
+  it('package.json names only needs that are declared', () => {
+    const named = [...JSON.stringify(menus).matchAll(/(?:deis\.lacks\.|\.no-)(\w+)/g)].map(([, name]) => name);
+
+    assert.ok(named.includes('https'));
+    assert.deepEqual(
+      named.filter((name) => !(`deis.lacks.${name}` in findLacks([]))),
+      [],
+    );
+  });
+
+  it('a row offers a command only if its platform has the ability', () => {
+    const menu = (row: string, changes?: Changes): string => menuOf(`${row}${menuSuffix(cluster(changes))}`).join();
+
+    assert.match(menu('nodes', LOCAL), /Update Nodes/);
+    assert.doesNotMatch(menu('nodes'), /Update Nodes/);
+    assert.match(menu('app', LOCAL), /Git Remote/);
+    assert.doesNotMatch(menu('app'), /Git Remote/);
+  });
+
+  it('the snapshot keeps its released fields', () => {
+    const fields = ({ lacks, hasHttps, hasUpdates, hasAddressMover }: typeof DEIS) => [
+      lacks,
+      hasHttps,
+      hasUpdates,
+      hasAddressMover,
+    ];
+
+    assert.deepEqual(fields(DEIS), [['git'], undefined, undefined, undefined]);
+    assert.deepEqual(fields(SWARM), [['installation', 'units', 'users'], true, true, true]);
   });
 });
 

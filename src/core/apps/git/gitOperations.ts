@@ -1,9 +1,10 @@
 import type { OperatorParts } from '../../jobs/operatorParts';
+import { hasAbility, required } from '../../model/abilities';
 import { isPortOpen } from '../../provision/isPortOpen';
 import type { PublicKey } from '../../model/publicKey';
 import { refuse } from '../../model/appRules';
 import { hasPlatform } from '../../model/apps';
-import { ClusterError, invalidInput } from '../../model/errors';
+import { ClusterError } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { OperationContext } from '../../model/requests';
 import type { Disposable } from '../../ports/host';
@@ -73,9 +74,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
   const withServer = <T>(id: string, signal: AbortSignal, work: (server: GitServer, run: PlatformRun) => Promise<T>) =>
     operations.beside(id, signal, async (until) => {
       const run = await jobs.open(id, until);
-      const { git, title } = run.platform;
-      if (git === undefined) throw invalidInput(`${title} has no git keys. Deploy App pushes with a key of its own.`);
-      return await work(git, run);
+      return await work(required(run.platform, 'git'), run);
     });
 
   function remember(id: string, { keys }: GitAccess): readonly GitKey[] {
@@ -100,7 +99,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
     clusters: () => deps.observer.snapshots(),
     time: realTime,
     intervalMs: INTERVAL_MS,
-    markOf: (cluster) => (hasPlatform(cluster) && !cluster.software.lacks.includes('git') ? cluster.state : undefined),
+    markOf: (cluster) => (hasPlatform(cluster) && hasAbility(cluster, 'git') ? cluster.state : undefined),
     async read({ id }, signal) {
       try {
         const run = await jobs.open(id, signal);

@@ -91,8 +91,8 @@ export const UPKEEP_CALLS = {
   endTurn: { input: v.object({ ...OfTurn, isWell: v.optional(v.boolean()) }), result: Nothing },
 
   /** From now on the leader moves the reserved IP. Fails unless this node can read the address with the token, which is a secret. */
-  giveReservedIpToken: { input: MoverSettings, result: Nothing },
-  withdrawReservedIpToken: { input: Nothing, result: Nothing },
+  giveAddressToken: { input: MoverSettings, result: Nothing },
+  withdrawAddressToken: { input: Nothing, result: Nothing },
   /** Does nothing without a token. */
   setDroplets: { input: v.pick(MoverSettings, ['ip', 'droplets']), result: Nothing },
 } as const;

@@ -24,7 +24,7 @@ import type { Job } from '../job';
 import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type JobName, type Result } from '../protocol';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
-import { giveReservedIpToken, setDroplets, withdrawReservedIpToken } from '../reservedIp/moverCalls';
+import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -51,8 +51,8 @@ const HANDLERS: Handlers = {
   removeGitKey: (agent, _, input) => removeGitKey(agent, input),
   takeTurn: (agent, _, input) => takeTurn(agent, input),
   endTurn: (_agent, _job, input) => endTurn(input),
-  giveReservedIpToken: (agent, _, input) => giveReservedIpToken(agent, input),
-  withdrawReservedIpToken,
+  giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
+  withdrawAddressToken,
   setDroplets: (agent, _, input) => setDroplets(agent, input),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),

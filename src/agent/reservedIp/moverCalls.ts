@@ -11,14 +11,14 @@ async function change({ view }: Agent, write: () => Promise<unknown>): Promise<v
   await view.refresh();
 }
 
-export async function giveReservedIpToken(agent: Agent, settings: Input<'giveReservedIpToken'>): Promise<void> {
+export async function giveAddressToken(agent: Agent, settings: Input<'giveAddressToken'>): Promise<void> {
   await reservedIpApi.read(settings).catch((error: unknown) => {
     throw new AgentError('failed', `${messageOf(error)}. The token was not given to the cluster.`);
   });
   await change(agent, () => storeMover(settings));
 }
 
-export const withdrawReservedIpToken = (agent: Agent): Promise<void> => change(agent, removeMover);
+export const withdrawAddressToken = (agent: Agent): Promise<void> => change(agent, removeMover);
 
 export const setDroplets = (agent: Agent, { ip, droplets }: Input<'setDroplets'>): Promise<void> =>
   change(agent, () => updateMover((mover) => ({ ...mover, ip, droplets })));

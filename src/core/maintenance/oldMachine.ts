@@ -14,7 +14,7 @@ export const hasLeft = (run: Run, name: string): boolean =>
   leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
 
 export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
-  id: `${name}.deleteMachine`,
+  id: `${name}.deleteDroplet`,
   title: `Delete the old ${machineWord(spec)} of ${name}`,
   observe: async (run) => (await findLeft(run)).length === 0,
   async apply(run) {

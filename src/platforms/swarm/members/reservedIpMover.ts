@@ -18,10 +18,10 @@ const machinesOf = ({ journal: { data } }: Run) => ({
 
 export const swarmReservedIpMover: ReservedIpMover = {
   async give(run, access) {
-    await callCluster(run, 'giveReservedIpToken', { ...machinesOf(run), ...access });
+    await callCluster(run, 'giveAddressToken', { ...machinesOf(run), ...access });
   },
   async withdraw(run) {
-    await callCluster(run, 'withdrawReservedIpToken', {});
+    await callCluster(run, 'withdrawAddressToken', {});
   },
   read: (run) =>
     onAnyNode(run, async (node, name) => {

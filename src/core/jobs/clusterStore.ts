@@ -38,6 +38,7 @@ export class ClusterStore {
   readonly #details = new Map<string, string>();
   /** Destroyed in this window. A read that is still running must not bring them back. */
   readonly #removed = new Set<string>();
+  readonly #cleanUps: ((id: string) => Promise<void>)[] = [];
   #watcher: FSWatcher | undefined;
   #loading: Promise<void> | undefined;
   #isStale = false;
@@ -160,6 +161,12 @@ export class ClusterStore {
     this.#removed.add(id);
     await rm(this.folder.fileOf(id), { force: true });
     this.#forget(id);
+    await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp(id)));
+  }
+
+  /** Registers work that deletes other files of a destroyed cluster. A failure of that work does not fail the destroy. */
+  onRemove(cleanUp: (id: string) => Promise<void>): void {
+    this.#cleanUps.push(cleanUp);
   }
 
   /** Shows the progress of the running step. It is not saved. */

@@ -1,6 +1,6 @@
 import pLimit, { type LimitFunction } from 'p-limit';
 import { moveAway } from '../reservedIp/moveReservedIp';
-import { readMemberStatus } from '../provision/memberStatus';
+import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { nodeNamed } from '../ssh/nodes';
 import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { powerPlan } from '../provision/powerSteps';
@@ -10,6 +10,7 @@ import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } fro
 import type { Run } from '../ports/step';
 import { canPowerOn } from '../model/cluster';
 import { invalidInput } from '../model/errors';
+import { quorumSize } from '../model/quorum';
 
 const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];
 const JUST_NOW_MS = 60_000;
@@ -30,7 +31,7 @@ export class Power {
   async forecast(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast> {
     const run = await this.jobs.open(clusterId, signal ?? new AbortController().signal);
     nodeNamed(run, nodeName);
-    const status = await readMemberStatus(run);
+    const status = await readMembers(run, [nodeName, ...this.#stateOf(clusterId).nodes]);
     return forecastPowerOff(status, nodeName, [...this.#stateOf(clusterId).nodes, ...(await findLeaving(run))]);
   }
 
@@ -76,8 +77,15 @@ function refuseWithoutPower({ journal }: Run, nodeName: string, verb: PowerVerb)
   );
 }
 
+/** Does not wait for an election if too few members would remain, whichever of them wins it. */
+const readMembers = (run: Run, leaving: readonly string[]): Promise<MemberStatus> =>
+  readMemberStatus(
+    run,
+    ({ answering, members }) => answering.filter((name) => !leaving.includes(name)).length < quorumSize(members),
+  );
+
 async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readonly string[]): Promise<void> {
-  const status = await readMemberStatus(run);
+  const status = await readMembers(run, [nodeName, ...poweringOff]);
   const elsewhere = await findLeaving(run);
   const forecast = forecastPowerOff(status, nodeName, [...poweringOff, ...elsewhere]);
   if (forecast.breaksQuorum) {

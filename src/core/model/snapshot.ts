@@ -65,6 +65,8 @@ export interface NodeSnapshot {
   readonly lacksQuorum?: boolean;
   /** The machine has the name of a member, but is another machine. Replace Node makes it a member. */
   readonly isNoMember?: boolean;
+  /** The name of the scheduler that the node has left. The node still votes, but runs nothing. */
+  readonly notIn?: string;
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
   /** Absent: nothing, or the node does not answer. */

@@ -54,12 +54,10 @@ export class SecurityWatch extends ClusterPoller {
       intervalMs: INTERVAL_MS,
       markOf,
       read: (cluster, signal) => this.#update(cluster, signal),
-      forget: (id) => {
-        this.#seen.delete(id);
-        void this.#files.remove(id).catch(() => undefined);
-      },
+      forget: (id) => void this.#forget(id),
     });
     this.#files = new SecurityFiles(storageFolder);
+    parts.clusterStore.onRemove((id) => this.#forget(id));
     this.#subscription = observer.onDidChange(() => this.noticeChange());
   }
 
@@ -70,6 +68,11 @@ export class SecurityWatch extends ClusterPoller {
   override dispose(): void {
     this.#subscription.dispose();
     super.dispose();
+  }
+
+  async #forget(clusterId: string): Promise<void> {
+    this.#seen.delete(clusterId);
+    await this.#files.remove(clusterId).catch(() => undefined);
   }
 
   async #update(cluster: ClusterSnapshot, lifetime: AbortSignal): Promise<void> {
@@ -102,7 +105,9 @@ export class SecurityWatch extends ClusterPoller {
     await this.#files.write(cluster.id, after).catch((error: unknown) => {
       this.parts.deps.log.debug(`${cluster.id}: can't save what is known of its security: ${String(error)}`);
     });
-    if (differ(before, after)) this.parts.changed();
+    // The cluster may have been destroyed during the read.
+    if (this.parts.clusterStore.get(cluster.id) === undefined) await this.#forget(cluster.id);
+    else if (differ(before, after)) this.parts.changed();
   }
 
   /** Shows the state of the last session until the platform has answered. */

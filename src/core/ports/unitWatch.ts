@@ -52,6 +52,8 @@ export interface Units extends Required<Pick<ClusterSnapshot, 'units' | 'missing
   readonly trouble?: string | undefined;
   /** By machine id. */
   readonly upkeep?: ReadonlyMap<number, NodeUpkeep>;
+  /** The value of `NodeSnapshot.notIn` for each node that has one, with the same keys as `upkeep`. */
+  readonly outsiders?: ReadonlyMap<number, string>;
   /** What Repair Cluster would restore. Each text begins with the name of a node or a unit. */
   readonly losses: readonly string[];
 }

@@ -22,6 +22,8 @@ export interface MemberStatus {
   readonly answering: readonly string[];
   /** Those of them whose member has quorum. */
   readonly inQuorum: readonly string[];
+  /** Enough members answer, but the caller did not wait for them to elect a leader. */
+  readonly mayBeElecting?: boolean;
   /** Nodes that have left the members or have not joined them yet. */
   readonly outside?: readonly string[];
   /** A single member waits for the second one to start. Until then it has no quorum. */
@@ -36,9 +38,9 @@ export interface MemberStatus {
 
 /**
  * Asks every member itself, because the state in the tree may be older than the failure of a node. Asks again while a
- * leader is being elected.
+ * leader is being elected, unless `isDecided` says that the outcome of the election does not matter.
  */
-export async function readMemberStatus(run: Run): Promise<MemberStatus> {
+export async function readMemberStatus(run: Run, isDecided?: (status: MemberStatus) => boolean): Promise<MemberStatus> {
   const stopwatch = new Stopwatch(run.provider.clock);
   const electionMs = Math.max(MIN_ELECTION_MS, run.platform.votes.electionMs(run.journal.data.spec));
   for (;;) {
@@ -46,6 +48,8 @@ export async function readMemberStatus(run: Run): Promise<MemberStatus> {
     // The members learn of a new leader one after the other.
     const hasLeader = status.inQuorum.length >= Math.min(status.answering.length, quorumSize(status.members));
     if (hasLeader || stopwatch.elapsedMs >= electionMs) return status;
+    if (isDecided?.(status) === true)
+      return { ...status, mayBeElecting: status.answering.length >= quorumSize(status.members) };
     await run.provider.clock.sleep(PAUSE_MS, run.signal);
   }
 }

@@ -12,9 +12,9 @@ export function forecastPowerOff(
   nodeName: string,
   leaving: readonly string[] = [],
 ): PowerOffForecast {
-  const { consensus, members, answering, inQuorum } = status;
-  const hasQuorum = inQuorum.length > 0;
-  const up = hasQuorum ? inQuorum : answering;
+  const { consensus, members, answering, inQuorum, mayBeElecting = false } = status;
+  const hasQuorum = inQuorum.length > 0 || mayBeElecting;
+  const up = hasQuorum && !mayBeElecting ? inQuorum : answering;
   const membersUpAfter = up.filter((name) => name !== nodeName && !leaving.includes(name)).length;
   const tolerance = remainingTolerance(members, membersUpAfter);
   const after = `After this ${membersUpAfter} of ${members} ${consensus} members are up`;
@@ -49,7 +49,10 @@ export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, fore
       { code: 'breaksQuorum', remedy: 'refresh' },
     );
   }
-  const state = status.inQuorum.length === 0 ? 'Quorum is already lost' : 'This would break the quorum';
+  const state =
+    status.inQuorum.length === 0 && status.mayBeElecting !== true
+      ? 'Quorum is already lost'
+      : 'This would break the quorum';
   return new ClusterError(
     `${state}: without ${nodeName}, ${membersUpAfter} of ${members} ${status.consensus} members are up, ${quorumSize(members)} needed. ` +
       'Power on or repair another node first.',

@@ -63,7 +63,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.dropletId);
-      return upkeep === undefined ? node : { ...node, upkeep };
+      const notIn = units.outsiders?.get(node.dropletId);
+      return { ...node, ...(upkeep && { upkeep }), ...(notIn !== undefined && { notIn }) };
     }),
     units: units.units,
     missingUnits: units.missingUnits,

@@ -115,7 +115,7 @@ function evaluateState({ cluster, nodes, quorum, firewall, unitTrouble }: Findin
   if (!quorum.isProven) {
     const isElecting = quorum.up >= needed;
     return isElecting
-      ? { state: 'degraded', summary: `${membersUp}; electing a leader` }
+      ? { state: quorum.up === needed ? 'atRisk' : 'degraded', summary: `${membersUp}; electing a leader` }
       : {
           state: quorum.isImpossible ? 'noQuorum' : 'unreachable',
           summary: `${consensus} does not answer on any of the ${ready} reachable nodes`,

@@ -14,6 +14,7 @@ export interface QuorumOperations extends Disposable {
 export function createQuorumOperations(parts: OperatorParts): QuorumOperations {
   const files = new QuorumFiles(parts.deps.storageFolder);
   const recorders = new Map<string, Recorder>();
+  parts.clusterStore.onRemove((id) => files.remove(id));
   return {
     record(clusterId) {
       recorders.get(clusterId)?.dispose();

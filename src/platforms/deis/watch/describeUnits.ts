@@ -10,6 +10,7 @@ import { isRecovering, restartingSince } from './crashes';
 import { describePlatform, describePlatformTrouble } from './describePlatform';
 import type { FleetSeen } from './fleetSeen';
 import { fits } from './unitSeen';
+import { describeAbsent, findAbsent } from './absences';
 
 const NOTHING: FleetSeen = { machines: [], units: [], instances: [] };
 
@@ -46,6 +47,7 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
       units.get(row.name)?.desiredState === 'launched' &&
       !isAppUnit(row.name),
   );
+  const absent = findAbsent(fleet, view);
   const found = {
     units: rows,
     ...findMissing(fleet, nodeOf),
@@ -55,7 +57,8 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
   return {
     ...found,
     isInstalled: seen?.units.some(({ name }) => isDeisUnit(name)) ?? view.spec.installPlatform,
-    trouble: describeTrouble(nodes, found, wanted),
+    outsiders: new Map(absent.map(({ dropletId }) => [dropletId, 'fleet'])),
+    trouble: describeAbsent(absent) ?? describeTrouble(nodes, found, wanted),
     ...describeLosses(view, fleet, found.platform, wanted),
   };
 }
@@ -97,6 +100,7 @@ function describeLosses(
     (row) => isPlatformUnit(row.name) && row.node !== undefined && healthOf(row) === 'stopped',
   );
   const losses = [
+    describeAbsent(findAbsent(fleet, view).filter(({ machineId = '' }) => fleet.absences?.[machineId]?.isLong)),
     isSwapLost ? `${SWAP_UNIT} is missing from fleet` : isSwapStopped ? `${SWAP_UNIT} is stopped` : undefined,
     ...(hasSwapUnit(view.spec) ? findSwapLosses(view, wanted) : []),
     // A platform that is completely stopped was stopped on purpose.

@@ -39,4 +39,6 @@ export const fleetSeen = v.object({
 export interface FleetSeen extends v.InferOutput<typeof fleetSeen> {
   /** Since when fleet is bringing a unit to a machine, in the provider's time, by unit and machine. Not cached. */
   readonly arrivals?: Readonly<Record<string, number>>;
+  /** Since when a reachable node has been missing from `machines`, in the provider's time, by machine id. Not cached. */
+  readonly absences?: Readonly<Record<string, { readonly since: number; readonly isLong: boolean }>>;
 }

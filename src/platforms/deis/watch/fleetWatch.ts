@@ -8,11 +8,15 @@ import { describeUnits } from './describeUnits';
 import { fleetSeen, type FleetSeen } from './fleetSeen';
 import { toUnitSeen } from './unitSeen';
 import { readUnitStart, readUpTimes } from '../../../core/ssh/systemctl';
+import { keepAbsences, noteAbsence } from './absences';
 
 export const createFleetWatch = (clients: Clients): UnitWatch<FleetSeen> => ({
   schema: fleetSeen,
   readCluster: (look) => readFleet(clients, look),
-  readNode: readCrashedUnits,
+  async readNode(look) {
+    noteAbsence(look);
+    await readCrashedUnits(look);
+  },
   readStart: readUnitStart,
   describe: describeUnits,
 });
@@ -37,6 +41,7 @@ async function readFleet({ fleet, etcd }: Clients, look: Look<FleetSeen>): Promi
     units: units.map(toUnitSeen),
     instances,
     crashes: rememberCrashes(before, instances, arrival),
+    absences: keepAbsences(before, machines, arrival.away),
     arrivals: findArrivals(before, { units, instances, ...arrival }),
     ...(routerCount === undefined ? {} : { routerCount }),
   }));

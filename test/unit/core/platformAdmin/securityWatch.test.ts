@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { SecuritySeen } from '../../../../src/core/platformAdmin/securityWatch';
 import type { Operator } from '../../../../src/core/operator';
@@ -49,5 +51,16 @@ describe('What the Security section knows of a platform', () => {
     const { isLoginValid } = await read((await harness.open()).operator);
 
     assert.equal(isLoginValid, false);
+  });
+
+  it('Destroy Cluster deletes what was stored, also while the tree is hidden', async () => {
+    const { operator } = await harness.open();
+    await read(operator);
+    const folder = path.join(harness.folder, 'security');
+    assert.deepEqual(await readdir(folder), [`${id}.json`]);
+
+    await operator.clusters.destroy(id, context());
+
+    assert.deepEqual(await readdir(folder), []);
   });
 });

@@ -180,6 +180,14 @@ describe('Power commands', () => {
 
     assert.ok(operator.snapshots()[0]?.steps.every(({ state }) => state === 'done'));
   });
+
+  it('An election does not delay the refusal of a third power-off', async (t) => {
+    for (const name of ['deis-1', 'deis-2']) await operator.nodes.power(id, name, 'power_off', context());
+    const asked = t.mock.method(harness.world.platform.clients.etcd, 'isHealthy', () => Promise.resolve(false));
+
+    await assert.rejects(operator.nodes.power(id, 'deis-3', 'power_off', context()), /would break the quorum.* 2 of 5/);
+    assert.equal(asked.mock.callCount(), 3, 'each surviving member is asked once');
+  });
 });
 
 describe('Power commands that would break the quorum', () => {

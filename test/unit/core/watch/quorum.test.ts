@@ -189,6 +189,17 @@ describe('The quorum of a cluster', () => {
     assert.equal(bench.node('deis-5').state, 'gone');
     assert.match(bench.cluster.summary, /^4 of 5 etcd members are up; 1 more may fail/);
   });
+
+  it('three of five members stay at risk while they elect a leader', async () => {
+    ['deis-1', 'deis-2'].forEach((name) => bench.world.powerOff(name));
+    bench.world.nodes.forEach((node) => (node.etcd = 'noQuorum'));
+    await bench.watch();
+
+    assert.deepEqual(
+      [bench.cluster.state, bench.cluster.summary],
+      ['atRisk', '3 of 5 etcd members are up; electing a leader'],
+    );
+  });
 });
 
 describe('A healthy cluster', () => {

@@ -101,17 +101,18 @@ export interface DrillProbe {
 export interface StoredDataState {
   /** Why another failure may lose data. */
   readonly weakness?: string;
-  /** Whether the drill must set `noout`. Not if the user has set it. */
-  readonly needsNoout: boolean;
+  /** If so, the drill pauses it. A pause that the user has set is left alone. */
+  readonly isRebalancingOn: boolean;
 }
 
-/** Where a platform keeps data in several copies. Its flag `noout` keeps it from giving up nodes that are off. */
+/** Where a platform keeps data in several copies. */
 export interface DrillStorage {
   readonly name: string;
   check(run: Run): Promise<StoredDataState>;
-  setNoout(run: Run): Promise<void>;
-  /** Resolves with whether the flag is gone. */
-  unsetNoout(run: Run): Promise<boolean>;
+  /** Keeps the storage from copying the data of nodes that are off to the others. */
+  pauseRebalancing(run: Run): Promise<void>;
+  /** Resolves with whether it succeeded. */
+  resumeRebalancing(run: Run): Promise<boolean>;
   /** How much of the data has all its copies. Null: no answer. Undefined: this cluster has no storage. */
   readPercent(run: Run): Promise<number | null | undefined>;
 }

@@ -4,7 +4,7 @@ import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
-import { DRILL_TIMER } from '../model/drillWords';
+import { DRILL_TIMER } from '../model/outage';
 
 /** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;

@@ -15,7 +15,7 @@ import { reportError } from '../reportError';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
-import { DRILL_TIMER, inDrillWords } from '../../core/model/drillWords';
+import { DRILL_TIMER, outageWords } from '../../core/model/outage';
 
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
   const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
@@ -86,8 +86,8 @@ async function askForRequest(
   const isWorst = nodes === worst.nodes;
   const plan = isWorst ? worst : await preview({ ...chosen, nodes });
   const button = plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway';
-  const options = { modal: true, detail: inDrillWords(cluster, describePlan(cluster, plan, speed())) };
-  const message = inDrillWords(cluster, `Power off ${list(plan.nodes)} for a fault drill?`);
+  const options = { modal: true, detail: describePlan(cluster, plan, speed()) };
+  const message = `${outageWords(cluster).stopNodes} ${list(plan.nodes)} for a fault drill?`;
   if ((await showWarning(message, options, button)) !== button) return undefined;
   return { ...chosen, nodes: plan.nodes, allowDegraded: plan.weakness !== undefined };
 }
@@ -131,7 +131,7 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     `${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
-    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are powered on again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
+    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),
     ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
     ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),

@@ -7,7 +7,7 @@ import { partsOf } from './parts';
 import { lostUnits } from './moves';
 import { formatGap, renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
-import { inDrillWords } from '../../model/drillWords';
+import { outageWords, type OutageWords } from '../../model/outage';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 /** A gap is never rounded to nothing. */
@@ -26,6 +26,7 @@ export function createReport(
   const [web, livingRouters] = [describe('web'), describe('livingRouters')];
   const { unmeasuredMs } = availability('web');
   const moved = describeMoves(measured);
+  const words = outageWords(spec);
   const { stopping } = plan;
   const facts: Omit<DrillReport, 'markdown'> = {
     cluster,
@@ -33,7 +34,7 @@ export function createReport(
     ...(plan.app === undefined ? {} : { app: plan.app }),
     keptAnswering: web.requests > 0 && web.failed === 0,
     summary: [
-      inDrillWords(spec, summarize(measured, web, livingRouters)),
+      summarize(measured, web, livingRouters, words),
       ...(measured.reservedIp === undefined ? [] : [describeReservedIpMove(measured.reservedIp)]),
       ...(unmeasuredMs === 0 || web.requests === 0
         ? []
@@ -56,6 +57,7 @@ export function createReport(
     isBilled: isBilled(spec),
     isSimulated: isSimulated(spec),
     provider: spec.provider,
+    words,
     speed,
   });
   return { ...facts, markdown };
@@ -95,8 +97,13 @@ function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveRepor
 }
 
 /** The beginning of the report: what a visitor got, and then whether the cluster could have answered. */
-function summarize({ plan, visited }: DrillMeasurement, web: PartReport, livingRouters: PartReport): string {
-  const during = `while ${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} powered off and on`;
+function summarize(
+  { plan, visited }: DrillMeasurement,
+  web: PartReport,
+  livingRouters: PartReport,
+  words: OutageWords,
+): string {
+  const during = `while ${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} ${words.stoppedAndStarted}`;
   if (web.requests === 0) return `Nothing was measured ${during}, because this computer was asleep or offline.`;
   const isNeverAnswered = web.failed === web.requests;
   const verdict = web.failed === 0 ? 'kept answering' : isNeverAnswered ? 'did not answer' : 'did not always answer';

@@ -8,7 +8,6 @@ import { DrillRecords } from './recordDrill';
 import { createReport } from './createReport';
 import { createNodeRestorer } from './interruptedDrills';
 import { runDrill } from './runDrill';
-import { inDrillWords } from '../../model/drillWords';
 
 /** Fault drills. */
 export interface DrillOperations extends Disposable {
@@ -49,7 +48,7 @@ export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperati
           ensureAllowed(prepared.plan, request);
           let last = '';
           const report: OperationContext['report'] = (message, fraction) => {
-            if (message !== last) context.report(inDrillWords(run.journal.data.spec, (last = message)), fraction);
+            if (message !== last) context.report((last = message), fraction);
           };
           const measured = await dns.followDuring(run, () => runDrill({ run, prepared, records, report }));
           const { spec } = run.journal.data;

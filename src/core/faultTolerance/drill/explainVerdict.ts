@@ -1,16 +1,18 @@
+import { isOnServers, type ProviderName } from '../../model/cluster';
 import { formatDuration, joinNames } from '../../model/format';
+import type { OutageWords } from '../../model/outage';
 import { findApps } from './drillUnit';
 import type { DrillMeasurement } from './measurement';
 import { lostUnits, type Placement } from './moves';
 import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
-export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement): string {
+export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement, words: OutageWords): string {
   if (visited.port !== undefined || visitedReservedIp(visited) !== undefined) return `${describeAddresses(visited)}.`;
   const names = namesOf(visited, visited.addresses);
   const off = names.filter((name) => plan.nodes.includes(name));
   const changes = nameChanges.map(({ at, addresses }) => {
-    const when = at < offAt ? 'Before the power-off' : `${formatDuration(at - offAt)} after the power-off`;
+    const when = at < offAt ? `Before the ${words.stop}` : `${formatDuration(at - offAt)} after the ${words.stop}`;
     const now = addresses.length === 0 ? 'did not resolve' : `pointed to ${joinNames(namesOf(visited, addresses))}`;
     return `${when}, the name ${now}.`;
   });
@@ -30,18 +32,21 @@ const isOneNode = ({ addresses, nodes }: VisitedName): boolean =>
   addresses.length === 1 && nodes.has(addresses[0] ?? '');
 
 /** What the owner can change so that fewer requests fail. Empty: nothing is known. */
-export function findAdvice(measured: DrillMeasurement): string[] {
-  return [adviseOnName(measured), adviseOnProcesses(measured)].filter((advice) => advice !== undefined);
+export function findAdvice(measured: DrillMeasurement, provider: ProviderName): string[] {
+  return [adviseOnName(measured, provider), adviseOnProcesses(measured)].filter((advice) => advice !== undefined);
 }
 
-function adviseOnName({ visited, plan }: DrillMeasurement): string | undefined {
+function adviseOnName({ visited, plan }: DrillMeasurement, provider: ProviderName): string | undefined {
   const { addresses, nodes, isManaged, port } = visited;
   if (port !== undefined || visitedReservedIp(visited) !== undefined) return undefined;
   if (addresses.length === 0 || addresses.some((address) => !nodes.has(address))) {
     return 'Run Check DNS to see whether the name leads to the routers.';
   }
   if (isOneNode(visited) && !isManaged) {
-    return 'Run Configure Platform and choose DNS records at DigitalOcean. Then a lost node fails only its share of the requests, until its address is removed. Or get a reserved IP there, which moves to a living node.';
+    const effect = 'Then a lost node fails only its share of the requests, until its address is removed.';
+    return isOnServers({ provider })
+      ? `Run Configure Platform and choose a domain with a record for each node. ${effect}`
+      : `Run Configure Platform and choose DNS records at DigitalOcean. ${effect} Or get a reserved IP there, which moves to a living node.`;
   }
   if (!namesOf(visited, addresses).some((name) => plan.nodes.includes(name))) return undefined;
   return isManaged

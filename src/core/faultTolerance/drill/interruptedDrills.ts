@@ -4,7 +4,7 @@ import type { Disposable } from '../../ports/host';
 import { realTime } from '../../watch/pollInterval';
 import { recordDrillEnd, type DrillRecord, type DrillRecords } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower } from './restorePower';
-import { inDrillWords } from '../../model/drillWords';
+import { outageWords } from '../../model/outage';
 
 /** Another window may be killed while this one is open. */
 const CHECK_INTERVAL_MS = 15_000;
@@ -20,7 +20,7 @@ interface Restorer extends Disposable {
 }
 
 /**
- * Powers on the nodes of drills whose window was killed, and unsets the storage's flag `noout`. It does not ask: the nodes were on before the
+ * Powers on the nodes of drills whose window was killed, and lets the storage rebalance again. It does not ask: the nodes were on before the
  * drill, a cluster without them may not survive another failure, and powered-off machines are billed anyway.
  */
 export function createNodeRestorer(parts: OperatorParts, records: DrillRecords): Restorer {
@@ -58,7 +58,7 @@ export function createNodeRestorer(parts: OperatorParts, records: DrillRecords):
         const left = await restorePower(run, nodes);
         signal.throwIfAborted();
         if (nodes.length > 0) {
-          const restored = inDrillWords(run.journal.data.spec, describeRestoredPower(nodes, left));
+          const restored = describeRestoredPower(nodes, left, outageWords(run.journal.data.spec));
           notify(`A fault drill on ${clusterId} was interrupted. ${restored}`);
         }
         const isSlow =

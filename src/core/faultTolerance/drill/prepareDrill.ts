@@ -95,7 +95,7 @@ export async function prepareDrill(
   const routers = findRouterSites(cluster, choice.nodes);
   const visited = await findVisitedName(run, cluster, app?.name);
   const target = { ...findRouters(cluster, routers), ...(app === undefined ? {} : { host: visited.name }) };
-  const dataBefore = (await drill.storage?.check(run)) ?? { needsNoout: false };
+  const dataBefore = (await drill.storage?.check(run)) ?? { isRebalancingOn: false };
   const weaknesses = [
     ...(cluster.state === 'healthy' ? [] : [cluster.summary]),
     ...(dataBefore.weakness === undefined ? [] : [dataBefore.weakness]),

@@ -11,7 +11,7 @@ const schema = v.object({
   nodes: v.pipe(v.array(v.string()), v.readonly()),
   /** When the power-off was first requested, by the provider's clock. Earlier versions read it. */
   requestedAt: v.number(),
-  /** The drill has set the storage's flag `noout`, which must be unset afterwards. */
+  /** The drill has paused the storage's rebalancing and must resume it. Released versions store it under this name. */
   hasNoout: v.exactOptional(v.boolean()),
 });
 
@@ -27,7 +27,7 @@ export class DrillRecords extends ClusterFiles<DrillRecord> {
   }
 }
 
-/** Notes what the next window must undo if this one is killed, and sets `noout`. Called right before the power-off. */
+/** Notes what the next window must undo if this one is killed, and pauses rebalancing. Called right before the power-off. */
 export async function recordDrillStart(
   run: PlatformRun,
   records: DrillRecords,
@@ -37,16 +37,16 @@ export async function recordDrillStart(
   const record = {
     nodes: plan.nodes,
     requestedAt: run.provider.clock.now(),
-    // A flag that an earlier drill has left is not the user's.
-    hasNoout: dataBefore.needsNoout || earlier?.hasNoout === true,
+    // A pause that an earlier drill has left is not the user's.
+    hasNoout: dataBefore.isRebalancingOn || earlier?.hasNoout === true,
   };
   if (record.hasNoout) {
     const beforePowerOff = { ...record, nodes: earlier?.nodes ?? [] };
     await records.write(run.clusterId, beforePowerOff);
     const lasting = untilDestroyed(run);
     try {
-      // A command that is cancelled may still take effect on its node, even after the flag was unset.
-      await run.platform.drill.storage?.setNoout(lasting);
+      // A command that is cancelled may still take effect on its node, even after rebalancing was resumed.
+      await run.platform.drill.storage?.pauseRebalancing(lasting);
       run.signal.throwIfAborted();
     } catch (error) {
       await recordDrillEnd(lasting, records, beforePowerOff);
@@ -57,9 +57,9 @@ export async function recordDrillStart(
   return record;
 }
 
-/** Unsets `noout`. The record stays while `nodes` are off or the storage does not answer, and a window tries again later. */
+/** Resumes rebalancing. The record stays while `nodes` are off or the storage does not answer, and a window tries again later. */
 export async function recordDrillEnd(run: PlatformRun, records: DrillRecords, record: DrillRecord): Promise<void> {
-  const hasNoout = record.hasNoout === true && (await run.platform.drill.storage?.unsetNoout(run)) === false;
-  if (hasNoout || record.nodes.length > 0) await records.write(run.clusterId, { ...record, hasNoout });
+  const isPaused = record.hasNoout === true && (await run.platform.drill.storage?.resumeRebalancing(run)) === false;
+  if (isPaused || record.nodes.length > 0) await records.write(run.clusterId, { ...record, hasNoout: isPaused });
   else await records.remove(run.clusterId);
 }

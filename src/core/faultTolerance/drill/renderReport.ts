@@ -10,7 +10,7 @@ import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS } from './visitor';
 import { unitWords } from '../../model/units';
 import { hostOf } from './visitedName';
-import { inDrillWords } from '../../model/drillWords';
+import type { OutageWords } from '../../model/outage';
 import { canPowerOn, type ProviderName } from '../../model/cluster';
 
 interface Input {
@@ -20,28 +20,29 @@ interface Input {
   readonly isBilled: boolean;
   readonly isSimulated: boolean;
   readonly provider: ProviderName;
+  readonly words: OutageWords;
   /** Of a practice cloud. */
   readonly speed: Speed | undefined;
 }
 
 export function renderReport(input: Input): string {
-  const { facts, measured, isSimulated, speed } = input;
+  const { facts, measured, isSimulated, speed, words } = input;
   const { one } = unitWords(measured.cluster);
   const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
-  const advice = findAdvice(measured);
+  const advice = findAdvice(measured, input.provider);
   return [
     `# Fault drill on ${measured.cluster.name}`,
     isSimulated
       ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
       : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
-    explainName(measured),
+    explainName(measured, words),
     advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
     describeNodes(input),
-    `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(inDrillWords(input, drawTimeline(input)))})`,
+    `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(drawTimeline(input))})`,
     '## What answered',
     table(
-      ['Part', 'Requests', 'Failed', 'Longest gap', 'Answered again after the power-off'],
+      ['Part', 'Requests', 'Failed', 'Longest gap', `Answered again after the ${words.stop}`],
       facts.parts
         .toSpliced(1, 0, facts.livingRouters)
         .map((part) => [
@@ -49,7 +50,7 @@ export function renderReport(input: Input): string {
           String(part.requests),
           String(part.failed),
           part.failed === 0 ? 'none' : formatGap(part.longestGapSeconds),
-          describeRecovery(part, facts.offSeconds),
+          describeRecovery(part, facts.offSeconds, words),
         ]),
     ),
     '## What moved',
@@ -69,28 +70,27 @@ export function renderReport(input: Input): string {
     describeMethod(input),
   ]
     .filter((part) => part !== undefined)
-    .map((part) => inDrillWords(input, part))
     .join('\n\n')
     .concat('\n');
 }
 
 export const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
 
-function describeNodes({ facts, measured }: Input): string {
+function describeNodes({ facts, measured, words }: Input): string {
   const { nodes, offSeconds, notBack } = facts;
   const isOne = nodes.length === 1;
   const back =
     notBack.length === 0
-      ? `Everything that ran before runs again, ${formatDuration(measured.endedAt - measured.onAt)} after the power-on.`
+      ? `Everything that ran before runs again, ${formatDuration(measured.endedAt - measured.onAt)} after the ${words.start}.`
       : `These ${unitWords(measured.cluster).many} ran before and do not run now: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
-  return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured)}`;
+  return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured, words)}`;
 }
 
-function describeData({ data, support }: DrillMeasurement): string {
+function describeData({ data, support }: DrillMeasurement, words: OutageWords): string {
   const storage = support.storage?.name;
   if (data === undefined || storage === undefined) return '';
   const { replicatedPercent: percent, afterSeconds } = data;
-  const after = `${formatDuration(afterSeconds * 1000)} after the power-on`;
+  const after = `${formatDuration(afterSeconds * 1000)} after the ${words.start}`;
   if (percent === 100) return " All of the platform's data is fully replicated.";
   if (percent === null) {
     return ` ${storage}, the platform's storage, did not answer ${after}, so its data may not be fully replicated.`;
@@ -101,14 +101,14 @@ function describeData({ data, support }: DrillMeasurement): string {
   );
 }
 
-function describeRecovery(part: PartReport, offSeconds: number): string {
+function describeRecovery(part: PartReport, offSeconds: number, words: OutageWords): string {
   const { requests, failed, gaps, recoveredAfterSeconds: after } = part;
   if (requests === 0) return 'not measured';
   if (failed === 0) return 'did not stop';
-  if (after === null) return 'not before the power-on';
-  if (after === 0) return 'failed only after the power-on';
+  if (after === null) return `not before the ${words.start}`;
+  if (after === 0) return `failed only after the ${words.start}`;
   const failsAgain = gaps.some(({ from }) => from >= offSeconds && from > after);
-  return `${formatGap(after)}${failsAgain ? '; failed again after the power-on' : ''}`;
+  return `${formatGap(after)}${failsAgain ? `; failed again after the ${words.start}` : ''}`;
 }
 
 function describeRest({ facts: { notMoved }, measured }: Input): string | undefined {
@@ -117,15 +117,15 @@ function describeRest({ facts: { notMoved }, measured }: Input): string | undefi
   return `Not moved: ${notMoved.map(code).join(', ')}.${measured.placement.before.some(({ isRouter }) => isRouter) ? rule : ''}`;
 }
 
-function describeMethod({ facts, measured, availability, isBilled, provider }: Input): string {
+function describeMethod({ facts, measured, availability, isBilled, provider, words }: Input): string {
   const { target, visited, offAt, endedAt } = measured;
   const page = code(`http://${hostOf(visited)}${pageOf(visited.name, target.host).path}`);
   const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
   const { before, unmeasuredMs } = availability('web');
   const { status = 200 } = target;
-  const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the power-off too`;
+  const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the ${words.stop} too`;
   return [
-    `- Requests count for ${formatDuration(endedAt - offAt)}, from the power-off until the nodes were back. At most one a second was sent to each part, from this computer.`,
+    `- Requests count for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. At most one a second was sent to each part, from this computer.`,
     `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
     `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.`,
     `- An error page counted as a failure${exception}.`,
@@ -135,8 +135,8 @@ function describeMethod({ facts, measured, availability, isBilled, provider }: I
           '- The health check of each router was requested too. The routers count as answering when as many do as before, or one on each node that is on.',
         ]),
     `- ${measured.support.method}`,
-    `- Times count from the moment at which the provider reported the first node as off. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
-    `- Before the power-off, ${before.failed} of ${before.sent} requests to ${page} failed.`,
+    `- Times count from the moment at which ${words.beginning}. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
+    `- Before the ${words.stop}, ${before.failed} of ${before.sent} requests to ${page} failed.`,
     ...(unmeasuredMs === 0
       ? []
       : [

@@ -1,3 +1,4 @@
+import type { OutageWords } from '../../model/outage';
 import { ensureSameAccount } from '../../provision/account';
 import { actionStep } from '../../provision/powerSteps';
 import { ClusterError, messageOf } from '../../model/errors';
@@ -74,13 +75,13 @@ async function waitForPendingPowerOff(run: Run, name: string): Promise<void> {
 }
 
 /** `deis-2 and deis-4 are powered on again.`, with the nodes that are not. */
-export function describeRestoredPower(nodes: readonly string[], left: readonly LeftOff[]): string {
+export function describeRestoredPower(nodes: readonly string[], left: readonly LeftOff[], words: OutageWords): string {
   const on = nodes.filter((name) => !left.some((each) => each.name === name));
   return [
-    ...(on.length === 0 ? [] : [`${on.join(' and ')} ${on.length === 1 ? 'is' : 'are'} powered on again.`]),
+    ...(on.length === 0 ? [] : [`${on.join(' and ')} ${on.length === 1 ? 'is' : 'are'} ${words.started} again.`]),
     ...left.map((each) => {
       const reason = messageOf(each.error);
-      return isGone(each) ? reason : `${each.name} is still powered off: ${reason} Run Power on node.`;
+      return isGone(each) ? reason : `${each.name} is still ${words.stopped}: ${reason} ${words.advice}`;
     }),
   ].join(' ');
 }

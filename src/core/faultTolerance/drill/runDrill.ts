@@ -17,7 +17,7 @@ import { forecastDrill, type PreparedDrill } from './prepareDrill';
 import { recordDrillEnd, recordDrillStart, type DrillRecords } from './recordDrill';
 import { describeRestoredPower, findStillOff, restorePower, runQuietly, type LeftOff } from './restorePower';
 import { waitForData } from './waitForData';
-import { inDrillWords } from '../../model/drillWords';
+import { outageWords } from '../../model/outage';
 import { canPowerOn } from '../../model/cluster';
 import { DRILL_TIMER_MINUTES } from '../../model/servers';
 import { isKnownToRouter } from '../../model/routers';
@@ -52,16 +52,17 @@ interface Drill {
 export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
   const { run, prepared, records } = drill;
   const { nodes } = prepared.plan;
+  const words = outageWords(run.journal.data.spec);
   const probe = { ...run, target: prepared.target, timeout: new AdaptiveTimeout(run.provider.clock) };
   const target = await checkTarget(probe);
   const monitor = new Monitor({ ...prepared, run, target });
   try {
     const startedAt = await readExactTime(run.provider.clock, run.signal);
-    drill.report(`Measuring before the power-off`, 0);
+    drill.report(`Measuring before the ${words.stop}`, 0);
     await run.provider.clock.sleep(BASELINE_MS, run.signal);
     await waitForRecovery(run, { maxMs: MAX_BASELINE_MS, isDone: () => monitor.silentParts().length === 0 });
     ensureAnswering(prepared, monitor.silentParts());
-    drill.report('Preparing the power-off', 0.1);
+    drill.report(`Preparing the ${words.stop}`, 0.1);
     const hadVisitors = monitor.isAnswering('web');
     const address = new ReservedIpMove(run, nodes);
     await address.beforePowerOff();
@@ -92,14 +93,14 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       };
       return data === undefined ? measured : { ...measured, data };
     } catch (error) {
-      drill.report(`Stopping: powering on ${nodes.join(' and ')}`);
+      drill.report(`Stopping: ${words.startingNodes.toLowerCase()} ${nodes.join(' and ')}`);
       const lasting = untilDestroyed(run);
       const left = await restorePower(lasting, nodes, off);
       // The record stays for the case that the destroy fails.
       lasting.signal.throwIfAborted();
       // If the storage begins to copy the data of nodes that still boot, it stops when they are up.
       await recordDrillEnd(lasting, records, { ...record, nodes: findStillOff(left) });
-      throw stopped(error, inDrillWords(run.journal.data.spec, describeRestoredPower(nodes, left)), left);
+      throw stopped(error, describeRestoredPower(nodes, left, words), left);
     }
   } finally {
     await monitor.stop();
@@ -136,7 +137,8 @@ async function powerOffAndOn(
   const { run, prepared, address, hadVisitors } = drill;
   const { placement, plan } = prepared;
   const names = plan.nodes.join(' and ');
-  drill.report(`Powering off ${names}`, 0.1);
+  const words = outageWords(run.journal.data.spec);
+  drill.report(`${words.stoppingNodes} ${names}`, 0.1);
   const powerOffs = plan.nodes.map(async (name) => {
     const at = await powerOff(run, name);
     off.add(name);
@@ -156,7 +158,7 @@ async function powerOffAndOn(
   });
   const notMoved = waiting();
 
-  drill.report(`Powering on ${names}`, 0.6);
+  drill.report(`${words.startingNodes} ${names}`, 0.6);
   const onAt = await readExactTime(run.provider.clock, run.signal);
   await Promise.all(plan.nodes.map((name) => runNodePlan(run, name, 'power_on')));
   const missing = (): string[] => findMissing(placement, monitor.units);

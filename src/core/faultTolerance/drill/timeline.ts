@@ -1,3 +1,4 @@
+import type { OutageWords } from '../../model/outage';
 import type { DrillMeasurement } from './measurement';
 import { partsOf } from './parts';
 import type { DrillReport } from './drillReport';
@@ -9,6 +10,7 @@ interface Input {
   readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;
   readonly measured: Pick<DrillMeasurement, 'startedAt' | 'offAt' | 'onAt' | 'endedAt' | 'support'>;
   readonly availability: (part: string) => Availability;
+  readonly words: OutageWords;
 }
 
 interface Span {
@@ -35,7 +37,7 @@ const MAX_UNITS = 12;
  * The drill as an SVG image with a lane for each part and each unit that moved. An image can't use the colors of the editor, so it has
  * its own background.
  */
-export function drawTimeline({ facts, measured, availability }: Input): string {
+export function drawTimeline({ facts, measured, availability, words }: Input): string {
   const { startedAt, offAt, onAt, endedAt } = measured;
   const scale = (WIDTH - LEFT - RIGHT) / Math.max(1, endedAt - startedAt);
   const x = (at: number): number =>
@@ -60,8 +62,8 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
   const foot = height - 12;
   const bar = (from: number, to: number, y: number, fill: string): string =>
     `<rect x="${x(from)}" y="${y}" width="${Math.max(2, x(to) - x(from)).toFixed(1)}" height="12" fill="${fill}"/>`;
-  const text = (left: number, y: number, words: string, extra = ''): string =>
-    `<text x="${left}" y="${y}"${extra}>${escape(words)}</text>`;
+  const text = (left: number, y: number, content: string, extra = ''): string =>
+    `<text x="${left}" y="${y}"${extra}>${escape(content)}</text>`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" font-family="system-ui,sans-serif" font-size="12" fill="#1f2328">`,
     `<rect width="${WIDTH}" height="${height}" rx="6" fill="#ffffff"/>`,
@@ -78,8 +80,8 @@ export function drawTimeline({ facts, measured, availability }: Input): string {
       ];
     }),
     text(12, foot, 'Red: no answer'),
-    text(x(offAt), foot, 'power-off', ' text-anchor="middle"'),
-    text(x(onAt), foot, 'power-on', ' text-anchor="middle"'),
+    text(x(offAt), foot, words.stop, ' text-anchor="middle"'),
+    text(x(onAt), foot, words.start, ' text-anchor="middle"'),
     text(WIDTH - RIGHT + 8, foot, formatDuration(endedAt - offAt)),
     '</svg>',
   ].join('');

@@ -4,19 +4,28 @@ import { clientsOf } from '../clients/clients';
 import { cephHealth } from '../members/ceph';
 import { ceph, hasCeph } from '../members/cephClient';
 
-const storage: DrillStorage = { name: 'Ceph', check: checkStoredData, setNoout, unsetNoout, readPercent };
+const storage: DrillStorage = {
+  name: 'Ceph',
+  check: checkStoredData,
+  pauseRebalancing,
+  resumeRebalancing,
+  readPercent,
+};
 
 export async function checkStoredData(run: Run): Promise<StoredDataState> {
   try {
     const health = await cephHealth(run);
-    if (health === undefined) return { needsNoout: false };
-    const needsNoout = !health.reasons.some((reason) => reason.includes('noout'));
-    if (health.clean === 1) return { needsNoout };
-    return { needsNoout, weakness: `only ${percentOf(health.clean)} % of the platform's data is fully replicated` };
+    if (health === undefined) return { isRebalancingOn: false };
+    const isRebalancingOn = !health.reasons.some((reason) => reason.includes('noout'));
+    if (health.clean === 1) return { isRebalancingOn };
+    return {
+      isRebalancingOn,
+      weakness: `only ${percentOf(health.clean)} % of the platform's data is fully replicated`,
+    };
   } catch (error) {
     run.signal.throwIfAborted();
     run.log.warn(`Fault drill: ${String(error)}`);
-    return { needsNoout: false, weakness: "Ceph, the platform's storage, does not answer" };
+    return { isRebalancingOn: false, weakness: "Ceph, the platform's storage, does not answer" };
   }
 }
 
@@ -24,11 +33,11 @@ export async function checkStoredData(run: Run): Promise<StoredDataState> {
 const percentOf = (clean: number): number => Math.floor(100 * clean);
 
 /** Without `noout`, Ceph gives up the data of a node that is off for five minutes, and copies it to the others. */
-async function setNoout(run: Run): Promise<void> {
+async function pauseRebalancing(run: Run): Promise<void> {
   await ceph(run, ['osd', 'set', 'noout']);
 }
 
-async function unsetNoout(run: Run): Promise<boolean> {
+async function resumeRebalancing(run: Run): Promise<boolean> {
   try {
     if (await hasCeph(run)) await ceph(run, ['osd', 'unset', 'noout']);
     return true;

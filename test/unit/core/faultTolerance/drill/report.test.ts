@@ -69,6 +69,16 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
 }
 
 describe('The report of a fault drill', () => {
+  it('On own servers it says that services were stopped, also in the timeline', () => {
+    const measured = measure(probe((second) => second < 150));
+    const { summary, markdown } = createReport(measured, 'deis', { ...SPEC, provider: 'servers' });
+    const timeline = Buffer.from(/base64,([^)]+)/.exec(markdown)?.[1] ?? '', 'base64').toString();
+
+    assert.match(summary, /stopped and started/);
+    assert.match(timeline, />stop<.*>start</);
+    assert.doesNotMatch(markdown, /power(ed |-)o|DigitalOcean|reserved IP/i);
+  });
+
   it('The drill report says first that a visitor got every answer, and that the one node of the name stayed on', () => {
     const report = createReport(
       measure(

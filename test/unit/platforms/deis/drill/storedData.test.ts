@@ -52,7 +52,7 @@ describe("The platform's data in a fault drill", () => {
     waitForData(nodes.run, { onAt: store.simulation.timeline.now(), maxMs, onProgress: () => undefined });
 
   it('A fault drill warns while Ceph has not copied all data, and reports how much it has after the limit', async () => {
-    assert.deepEqual(await checkStoredData(nodes.run), { needsNoout: true });
+    assert.deepEqual(await checkStoredData(nodes.run), { isRebalancingOn: true });
     store.last.cutPower();
     await store.simulation.timeline.sleep(MINUTE);
 
@@ -142,7 +142,7 @@ describe("The platform's data in a fault drill", () => {
   it('A fault drill leaves noout set if the user had set it', async () => {
     await ceph(store.first, 'osd set noout');
     const dataBefore = await checkStoredData(nodes.run);
-    assert.deepEqual(dataBefore, { needsNoout: false });
+    assert.deepEqual(dataBefore, { isRebalancingOn: false });
     await recordDrillEnd(
       nodes.run,
       records,
@@ -166,7 +166,7 @@ describe("The platform's data in a fault drill", () => {
       fleet: { getUnit: () => Promise.resolve(undefined) },
     });
     const dataBefore = await checkStoredData(run);
-    assert.deepEqual(dataBefore, { needsNoout: false });
+    assert.deepEqual(dataBefore, { isRebalancingOn: false });
     await recordDrillEnd(run, records, { ...(await recordDrillStart(run, records, { plan, dataBefore })), nodes: [] });
     assert.equal(await waitForData(run, { onAt: 0, maxMs: MINUTE, onProgress: () => undefined }), undefined);
     assert.deepEqual(commands, []);

@@ -41,6 +41,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   const operations = new RunningOperations(
     (id) => clusterStore.lockFileOf(id),
     (id) => clusterStore.touch(id),
+    (id) => deps.observer.snapshots().find((cluster) => cluster.id === id)?.name ?? id,
   );
   const clusterStore: ClusterStore = new ClusterStore({ ...deps, activityOf: (id) => operations.activityOf(id) });
   await clusterStore.folder.make();

@@ -12,7 +12,7 @@ export type Activity = Owner['activity'];
 const DESCRIPTIONS: Record<Activity, string> = {
   creating: 'it is being set up',
   destroying: 'it is being destroyed',
-  working: 'another command is running',
+  working: 'a command is running',
 };
 
 export interface Lock {
@@ -23,7 +23,7 @@ export interface Lock {
  * Allows one operation at a time on a cluster, across windows and processes, by the file `<id>.lock` beside the
  * journal. The lock of a dead process is taken over. @throws ClusterError locked
  */
-export async function acquireLock(file: string, clusterId: string, activity: Activity): Promise<Lock> {
+export async function acquireLock(file: string, name: string, activity: Activity): Promise<Lock> {
   await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
   const birth = await readProcessStart(process.pid);
   const nonce = randomBytes(8).toString('hex');
@@ -39,7 +39,7 @@ export async function acquireLock(file: string, clusterId: string, activity: Act
   await writeFile(ownFile, JSON.stringify(owner), { mode: 0o600 });
   held.add(nonce);
   try {
-    await createLockFile(ownFile, file, clusterId);
+    await createLockFile(ownFile, file, name);
   } catch (error) {
     held.delete(nonce);
     throw error;
@@ -65,7 +65,7 @@ export async function lockedFor(file: string): Promise<Activity | undefined> {
   return owner !== undefined && (await seemsAlive(owner, file)) ? owner.activity : undefined;
 }
 
-async function createLockFile(ownFile: string, file: string, clusterId: string): Promise<void> {
+async function createLockFile(ownFile: string, file: string, name: string): Promise<void> {
   for (let tries = 0; tries < 5; tries++) {
     try {
       await createFrom(ownFile, file);
@@ -78,15 +78,15 @@ async function createLockFile(ownFile: string, file: string, clusterId: string):
     const text = await readText(file);
     const owner = parseOwner(text);
     if (owner !== undefined && (await isAlive(owner, file))) {
-      throw busy(clusterId, owner.activity, owner.pid);
+      throw busy(name, owner.activity, held.has(owner.nonce));
     }
     if (owner === undefined && (await isBeingWritten(file))) {
       await new Promise((resolve) => setTimeout(resolve, 100));
     } else if (text !== undefined) {
-      await removeStale(ownFile, { file, text }, clusterId);
+      await removeStale(ownFile, { file, text }, name);
     }
   }
-  throw busy(clusterId);
+  throw busy(name, 'working', false);
 }
 
 /** Fails with EEXIST when the lock exists. Some file systems, such as that of a USB stick, have no hard links. */
@@ -103,9 +103,9 @@ async function createFrom(ownFile: string, file: string): Promise<void> {
  * Removes a stale lock under a second lock, and only if its text has not changed: another process may have replaced it
  * with a valid one.
  */
-async function removeStale(ownFile: string, dead: { file: string; text: string }, clusterId: string): Promise<void> {
+async function removeStale(ownFile: string, dead: { file: string; text: string }, name: string): Promise<void> {
   const guard = `${dead.file}.stale`;
-  await createLockFile(ownFile, guard, clusterId);
+  await createLockFile(ownFile, guard, name);
   try {
     if ((await readText(dead.file)) === dead.text) {
       await rm(dead.file, { force: true });
@@ -115,12 +115,17 @@ async function removeStale(ownFile: string, dead: { file: string; text: string }
   }
 }
 
-export const busy = (clusterId: string, activity?: Activity, pid?: number): ClusterError =>
-  new ClusterError(
-    `Cluster ${clusterId} is busy: ${activity === undefined ? 'another window is using it' : DESCRIPTIONS[activity]}` +
-      `${pid === undefined ? '' : ` (process ${pid})`}. Wait until it ends or cancel it in its window, then try again.`,
-    { code: 'locked', remedy: 'refresh' },
+/** `name` is the cluster's name in the tree. */
+export function busy(name: string, activity: Activity, isInThisWindow: boolean): ClusterError {
+  const where = isInThisWindow ? 'this window' : 'another window';
+  return new ClusterError(
+    `Cluster ${name} is busy: ${DESCRIPTIONS[activity]} in ${where}. Wait for that to finish or cancel it, then try again.`,
+    {
+      code: 'locked',
+      remedy: 'refresh',
+    },
   );
+}
 
 const readOwner = async (file: string): Promise<Owner | undefined> => parseOwner(await readText(file));
 

@@ -18,6 +18,7 @@ export class RunningOperations {
   constructor(
     readonly lockFileOf: (clusterId: string) => string,
     readonly onChange: (clusterId: string) => void,
+    readonly nameOf: (clusterId: string) => string,
   ) {}
 
   activityOf(clusterId: string): Activity | undefined {
@@ -53,7 +54,7 @@ export class RunningOperations {
     work: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     options.signal.throwIfAborted();
-    const lock = await acquireLock(this.lockFileOf(clusterId), clusterId, options.activity);
+    const lock = await acquireLock(this.lockFileOf(clusterId), this.nameOf(clusterId), options.activity);
     const controller = new AbortController();
     let settle: () => void = () => undefined;
     const settled = new Promise<void>((resolve) => (settle = resolve));
@@ -80,7 +81,7 @@ export class RunningOperations {
     signal.throwIfAborted();
     const file = this.lockFileOf(clusterId);
     if ((this.activityOf(clusterId) ?? (await lockedFor(file))) === 'destroying') {
-      throw busy(clusterId, 'destroying');
+      throw busy(this.nameOf(clusterId), 'destroying', this.#running.has(clusterId));
     }
     const controller = new AbortController();
     const controllers = this.#beside.get(clusterId) ?? new Set();

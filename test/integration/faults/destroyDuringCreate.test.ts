@@ -46,7 +46,7 @@ describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
     await fails(
       second.clusters.destroy(id, context()),
       'locked',
-      new RegExp(`${id} is busy: it is being set up.*cancel it`),
+      new RegExp(`^Cluster ${SMALL.prefix} is busy: it is being set up.*cancel it`),
     );
 
     world.computer.close(first);

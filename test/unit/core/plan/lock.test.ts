@@ -20,12 +20,12 @@ describe('Lock of a cluster', () => {
   const owner = async (): Promise<Record<string, unknown>> =>
     JSON.parse(await readFile(file, 'utf8')) as Record<string, unknown>;
 
-  it('A second operation is refused with the activity and the process of the first one', async () => {
+  it('A second operation is refused with the activity and the window of the first one', async () => {
     const lock = await acquireLock(file, 'deis-abcde', 'creating');
 
     await assert.rejects(acquireLock(file, 'deis-abcde', 'destroying'), (error: unknown) => {
       assert.ok(code('locked')(error) && error instanceof Error);
-      assert.match(error.message, new RegExp(`being set up \\(process ${process.pid}\\)`));
+      assert.match(error.message, /being set up in this window\. Wait/);
       return true;
     });
 
@@ -42,7 +42,10 @@ describe('Lock of a cluster', () => {
     await once(other, 'spawn');
     await writeFile(file, JSON.stringify({ ...mine, birth: undefined, pid: other.pid, nonce: 'other' }));
 
-    await assert.rejects(acquireLock(file, 'deis-abcde', 'working'), code('locked'));
+    await assert.rejects(acquireLock(file, 'deis-abcde', 'working'), {
+      code: 'locked',
+      message: /running in another window/,
+    });
 
     other.kill('SIGKILL');
     await once(other, 'exit');

@@ -43,29 +43,35 @@ export function parseServerName(typed: string): ServerName {
 
 /**
  * Reads names that are separated by spaces, commas or semicolons. The options `-p`, `-l`, `-i` and `-J` of ssh apply to all
- * names up to the next comma or `ssh`. @throws ClusterError invalidInput
+ * names up to the next comma or `ssh`. An `-i` after the last name also applies to every server without a key of its own,
+ * unless it is part of a pasted ssh command. @throws ClusterError invalidInput
  */
 export function parseServerList(text: string): NamedServer[] {
   if (text.length > MAX_LIST_LENGTH) throw invalidInput(`The list has at most ${MAX_LIST_LENGTH} characters.`);
   const words = [...text.matchAll(/"[^"]*"|'[^']*'|[^\s;]+|;/g)].map(([word]) => word);
   const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
-  let group: { hosts: string[]; options: Options } = { hosts: [], options: {} };
+  let group: { hosts: string[]; options: Options; isCommand?: boolean } = { hosts: [], options: {} };
   const groups = [group];
-  const endGroup = (): void => void groups.push((group = { hosts: [], options: {} }));
+  const endGroup = (isCommand = false): void => void groups.push((group = { hosts: [], options: {}, isCommand }));
+  let trailingKey: Options = {};
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    if (word === 'ssh' || word === ';') endGroup();
+    if (word === 'ssh' || word === ';') endGroup(word === 'ssh');
     else if (word.startsWith('-')) {
       const value = word.length > 2 ? word.slice(2) : (words.shift() ?? '');
-      Object.assign(group.options, readOption(word.slice(0, 2), unquoted(value.replace(/,$/, ''))));
+      const option = readOption(word.slice(0, 2), unquoted(value.replace(/,$/, '')));
+      Object.assign(group.options, option);
+      if ('keyFile' in option && group.isCommand !== true) trailingKey = option;
       if (value.endsWith(',')) endGroup();
     } else {
       for (const [index, host] of unquoted(word).split(',').entries()) {
         if (index > 0) endGroup();
-        if (host !== '') group.hosts.push(host);
+        if (host === '') continue;
+        group.hosts.push(host);
+        trailingKey = {};
       }
     }
   }
-  const servers = groups.flatMap(({ hosts, options }) => hosts.map((host) => ({ host, ...options })));
+  const servers = groups.flatMap(({ hosts, options }) => hosts.map((host) => ({ host, ...trailingKey, ...options })));
   for (const { host } of servers) parseServerName(host);
   return servers;
 }
@@ -88,8 +94,10 @@ function readOption(option: string, value: string): Options {
 export function formatServerList(servers: readonly NamedServer[]): string {
   const quoted = (word: string): string => (/[\s;]|^ssh$/.test(word) ? `"${word}"` : word);
   const format = ({ host, user, port, keyFile, jump }: NamedServer): string[] => [
+    // After the last name, a key would apply to the other servers too.
+    ...(keyFile === undefined ? [] : ['-i', quoted(keyFile)]),
     quoted(host),
-    ...Object.entries({ l: user, p: port, i: keyFile, J: jump }).flatMap(([letter, value]) =>
+    ...Object.entries({ l: user, p: port, J: jump }).flatMap(([letter, value]) =>
       value === undefined ? [] : [`-${letter}`, quoted(String(value))],
     ),
   ];

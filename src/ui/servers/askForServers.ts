@@ -121,7 +121,7 @@ function typeNames(
     ...info,
     value: [formatServerList(before), begun].filter((text) => text !== '').join(', '),
     ...(problem !== undefined && { problem }),
-    prompt: `${max === 1 ? 'A server' : `${min} to ${max} servers`} with Debian 13, as user@host:port. Add -i KEY or -J JUMP_HOST as with ssh.`,
+    prompt: `${max === 1 ? 'A server' : `${min} to ${max} servers`} with Debian 13, as user@host:port. Add -i KEY or -J JUMP_HOST as with ssh.${max === 1 ? '' : ' A key at the end applies to all servers.'}`,
     placeholder: max === 1 ? 'root@203.0.113.7' : 'root@203.0.113.7, root@203.0.113.8, ada@example.com:2200',
     read(text) {
       try {

@@ -43,4 +43,17 @@ describe('Typed servers', () => {
     assert.deepEqual(parseServerList(formatServerList(servers)), servers);
     assert.throws(() => parseServerList('a -o Port=1'), /-o is not supported/);
   });
+
+  it('A key after the last server applies to all servers that have none', () => {
+    const keysOf = (text: string): string =>
+      parseServerList(text)
+        .map(({ keyFile = '-' }) => keyFile)
+        .join(' ');
+    for (const text of ['a, b, c -i k', 'a,b,c, -ik', 'a; b; c -i "k" -p 22,', 'ssh a, b, c -i k'])
+      assert.equal(keysOf(text), 'k k k', text);
+    assert.equal(keysOf('a -i own, b, c -i k'), 'own k k');
+    assert.equal(keysOf('a, b -i k, c'), '- k -');
+    assert.equal(keysOf('ssh a ssh b -i k'), '- k');
+    assert.equal(keysOf(formatServerList([{ host: 'a' }, { host: 'b', keyFile: 'k' }])), '- k');
+  });
 });

@@ -1,13 +1,18 @@
 import * as vscode from 'vscode';
-import { breakLinks } from './breakLinks';
+import { breakLinks, linkAddresses } from './breakLinks';
 
 type Show = typeof vscode.window.showInformationMessage;
 
+/** A modal dialog can't show links: it would show their brackets. */
+const isModal = (options: string | vscode.MessageOptions | undefined): boolean =>
+  typeof options === 'object' && options.modal === true;
+
 const showWith = (name: `show${'Information' | 'Warning' | 'Error'}Message`): Show =>
   // The other arguments are passed on unchanged, so all of VS Code's overloads work.
-  ((message: string, ...rest: string[]) => vscode.window[name](breakLinks(message), ...rest)) as Show;
+  ((message: string, ...rest: string[]) =>
+    vscode.window[name](isModal(rest[0]) ? breakLinks(message) : linkAddresses(message), ...rest)) as Show;
 
-/** All notifications and dialogs are shown through these three, so that no quoted text becomes a link. */
+/** All notifications and dialogs are shown through these three, so that only web addresses become links. */
 export const showInfo = showWith('showInformationMessage');
 export const showWarning = showWith('showWarningMessage');
 export const showError = showWith('showErrorMessage');
@@ -20,7 +25,7 @@ interface InputOptions extends Omit<vscode.InputBoxOptions, 'validateInput'> {
 export const showInputBox = ({ prompt, validateInput, ...options }: InputOptions): Thenable<string | undefined> =>
   vscode.window.showInputBox({
     ...options,
-    ...(prompt !== undefined && { prompt: breakLinks(prompt) }),
+    ...(prompt !== undefined && { prompt: linkAddresses(prompt) }),
     ...(validateInput !== undefined && { validateInput: (text: string) => breakLinks(validateInput(text)) }),
   });
 

@@ -135,7 +135,7 @@ describe('The DNS commands', () => {
       await run('deis.dns.check', byUser());
       const [shown] = boxes.shown;
       assert.deepEqual(shown?.buttons, ['Open in Browser', 'Copy DNS Records']);
-      assert.match(shown.text, /does not exist in DNS\. .* use http:\/\/deis\.localhost:8080/);
+      assert.match(shown.text, /does not exist in DNS\. .* use \[http:\/\/deis\.localhost:8080/);
     } finally {
       boxes.restore();
     }

@@ -21,7 +21,11 @@ describe('The notification of an error', () => {
     const boxes = answerBoxes();
     const message = '[a](command:b) [https://c](COMMAND:b) [d](file:///e) [f](https://g) [https://h](https://h)';
     await reportError(new ClusterError(message, { code: 'buildFailed' }), log).finally(() => boxes.restore());
-    assert.deepEqual(boxes.shown[0]?.text.match(/\[[^\]]+\]\(\S+/g), ['[https://h](https://h)']);
+    assert.deepEqual(boxes.shown[0]?.text.match(/\[[^\]]+\]\([^\s)]+\)/g), [
+      '[[https://c](https://c)',
+      '[https://g](https://g)',
+      '[https://h](https://h)',
+    ]);
   });
 
   it('the error of a command with arguments, as from a key binding, makes no link', async () => {

@@ -30,7 +30,7 @@ export const trustProxy: Command = async ({ operator }, call) => {
   const answer = await showInputBox({
     title: `Trust a Proxy in Front of ${name}`,
     prompt:
-      "Paste the proxy's networks, such as Cloudflare's from [https://www.cloudflare.com/ips/](https://www.cloudflare.com/ips/), so that apps see each visitor's own address. Leave it empty to trust no proxy.",
+      "Paste the proxy's networks, such as Cloudflare's from https://www.cloudflare.com/ips/, so that apps see each visitor's own address. Leave it empty to trust no proxy.",
     placeHolder: '203.0.113.0/24 2001:db8::/32',
     value: (await read()).join(' '),
     ignoreFocusOut: true,

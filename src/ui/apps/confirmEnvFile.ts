@@ -2,6 +2,7 @@ import { readFile, readlink, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { parseConfigLines } from '../../core/apps/configLines';
+import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
@@ -50,7 +51,13 @@ export async function confirmEnvFile(
     if (comparison !== undefined) {
       const { added, changed, kept } = comparison;
       const names = [...added, ...changed];
-      const lists = [...linkNote, line('Added', added), line('Changed', changed), line('Kept', kept)];
+      const lists = [
+        ...linkNote,
+        line('Added', added),
+        line('Changed', changed),
+        line('Kept', kept),
+        localhostWarning(values) ?? [],
+      ].flat();
       const chosen = await showInfo(
         names.length === 0
           ? `${app} on ${cluster.name} has all values of ${name} already.`

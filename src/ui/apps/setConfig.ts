@@ -1,3 +1,4 @@
+import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
@@ -37,11 +38,12 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
   const problem = await withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.setConfig(found.cluster.id, found.app, values, context),
   );
-  if (call.by === 'program') return problem === undefined ? undefined : { warning: problem };
+  const warning = [problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
+  if (call.by === 'program') return warning === '' ? undefined : { warning };
   const changed = `Changed ${names} in ${found.app}.`;
   // Without a button, VS Code shows only the first words of the warning.
-  if (problem === undefined) void showInfo(changed);
-  else void showWarning(`${changed} ${problem}`, 'OK');
+  if (warning === '') void showInfo(changed);
+  else void showWarning(`${changed} ${warning}`, 'OK');
   return undefined;
 }
 

@@ -30,7 +30,7 @@ import { setToken } from './ui/commands/setToken';
 import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/commands/units';
 import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
-import { deployApp, deployAppTo } from './ui/deploy/deploy';
+import { deployApp, deployAppTo, deployFolder } from './ui/deploy/deploy';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
 import { addGitRemote } from './ui/git/addGitRemote';
@@ -97,6 +97,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.admin.openPorts': openPorts,
   'deis.app.deploy': deployApp,
   'deis.app.deployTo': deployAppTo,
+  'deis.app.deployFolder': deployFolder,
   ...appCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
@@ -110,6 +111,8 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.guide.open': openGuide,
   'deis.practice.startOver': startOver,
 };
+
+export { offerToRepeat } from './ui/deploy/deploy';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
 export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {

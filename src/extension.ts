@@ -3,6 +3,7 @@ import { messageOf } from './core/model/errors';
 import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
 import { showDeployTo } from './ui/deploy/lastDeploys';
+import { takeInterruptedDeploys } from './ui/deploy/unfinishedDeploys';
 import type { Services } from './ui/calls/services';
 import { showError, showInfo } from './ui/dialogs';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
@@ -45,6 +46,7 @@ function start(context: vscode.ExtensionContext): Api {
     statusBar,
   );
   showDeployTo(services);
+  reportInterruptedDeploys(services);
   // Not awaited: reading the journals must not delay the activation.
   void statusBar.remind().catch((error: unknown) => log.error('Could not read the clusters', error));
   void openGuideOnce(services).catch((error: unknown) => log.error('Could not open the guide', error));
@@ -59,6 +61,14 @@ function start(context: vscode.ExtensionContext): Api {
 /** Tells the user what happened while no window was open, such as the end of an interrupted fault drill. */
 function showNotices({ operator }: Services): void {
   for (const notice of operator.loaded?.drills.takeNotices() ?? []) void showInfo(notice);
+}
+
+function reportInterruptedDeploys(services: Services): void {
+  for (const deploy of takeInterruptedDeploys(services)) {
+    import('./commands.js')
+      .then(({ offerToRepeat }) => offerToRepeat(services, deploy))
+      .catch((error: unknown) => services.log.error('Could not report an interrupted deploy', error));
+  }
 }
 
 /** Registers every command in package.json. Their code is loaded when the first one runs. */

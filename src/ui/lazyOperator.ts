@@ -83,6 +83,11 @@ export class LazyOperator implements vscode.Disposable {
     return this.#operator;
   }
 
+  /** True once the window has begun to close. */
+  get isDisposed(): boolean {
+    return this.#isDisposed;
+  }
+
   snapshots(): readonly ClusterSnapshot[] {
     return this.#operator?.snapshots() ?? [];
   }

@@ -55,6 +55,7 @@ class FakeApps {
 
   /** What the controller answers. */
   current = details;
+  building: string[] = [];
   clusters: readonly ClusterSnapshot[] = [{ ...cluster, domain: undefined } as unknown as ClusterSnapshot];
   connect: (() => Duplex) | undefined;
   runCommand: AppOperations['run'] = () => Promise.resolve({ exitCode: 3, output: 'oops\n' });
@@ -90,6 +91,7 @@ class FakeApps {
     // Only the methods that these commands use.
     return {
       apps,
+      deploys: { building: () => this.building },
       snapshots: () => this.clusters,
       onDidChange: () => ({ dispose: () => undefined }),
     } as unknown as Operator;
@@ -169,6 +171,14 @@ describe('Apps in the window', () => {
     assert.equal(rows().at(-1)?.facts.command?.command, 'deis.app.deploy');
     apps.known = { apps: [], problem: 'Log in.', needsLogin: true };
     assert.equal(rows()[1]?.facts.command?.command, 'deis.admin.logIn');
+  });
+
+  it('an app says "building" during its deploy, even before the platform lists it', () => {
+    apps.building = ['shop', 'blog'];
+    assert.deepEqual(
+      ['Apps', 'shop', 'blog'].map((label) => row(label).facts.description),
+      ['2', 'building · 2 of 2 running', 'building'],
+    );
   });
 
   it('Scale App on a row asks only for the number', async () => {

@@ -21,7 +21,7 @@ function servicesWith(apps: readonly string[]): Services {
   };
   const context = {
     asAbsolutePath: (name: string) => path.join(path.sep, 'extension', name),
-    workspaceState: { get: () => undefined },
+    workspaceState: { get: () => undefined, update: () => Promise.resolve() },
   };
   const listed = { list: () => Promise.resolve(apps.map((id) => ({ id }))), rulesOf: () => deisApps.rules };
   return { operator: { get: () => Promise.resolve({ deploys, apps: listed }) }, context } as unknown as Services;

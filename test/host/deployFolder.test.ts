@@ -12,6 +12,7 @@ import { ClusterError } from '../../src/core/model/errors';
 import type { DeploySource } from '../../src/core/ports/apps';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import { deployApp, deployAppTo } from '../../src/ui/deploy/deploy';
+import { takeInterruptedDeploys } from '../../src/ui/deploy/unfinishedDeploys';
 import { setConfig } from '../../src/ui/apps/setConfig';
 import type { Command, Services } from '../../src/ui/calls/services';
 import { readCall, Target } from '../../src/ui/target';
@@ -270,5 +271,30 @@ describe('From the Explorer', () => {
     write('.env', 'A=1\nsecret-6\n');
     await assert.rejects(click(setConfig, '.env'), /^ClusterError: Nothing of \.env was set\. Line 2 has no "="/);
     assert.equal(done.length, 2);
+  });
+
+  it('only a deploy that the closing window cancels is left for the next window, and without its password', async () => {
+    write('Dockerfile', DOCKERFILE);
+    for (failure of [undefined, new BuildFailure('Failed'), new vscode.CancellationError()]) {
+      await click(deployApp, '.', [], ['shop']).catch(() => []);
+      assert.deepEqual(takeInterruptedDeploys(services), []);
+    }
+    Object.assign(services.operator, { isDisposed: true });
+    const login = { username: 'ada', password: 'secret' };
+    await assert.rejects(deployApp(services, readCall({ cluster: 'one', app: 'shop', image: 'nginx', login })));
+    assert.deepEqual(takeInterruptedDeploys(services), [
+      { clusterId: 'one', app: 'shop', source: { kind: 'image', image: 'nginx' } },
+    ]);
+    assert.deepEqual(takeInterruptedDeploys(services), []);
+  });
+
+  it('a value that points to localhost gets a warning, and can still be set', async () => {
+    clusters = { one: ['shop'] };
+    const values = { DATABASE_URL: 'postgres://ada:secret@localhost/shop' };
+    write('.env', `DATABASE_URL=${values.DATABASE_URL}`);
+    assert.match((await click(setConfig, '.env')).join(), /DATABASE_URL points to localhost/);
+    const result = await setConfig(services, readCall({ cluster: 'one', app: 'shop', values }));
+    assert.match(JSON.stringify(result), /"warning":"DATABASE_URL points to localhost/);
+    assert.deepEqual(done, [['shop', values]]);
   });
 });

@@ -40,6 +40,8 @@ export interface DeployOperations {
   findContext(folder: string, name?: string, known?: string): Promise<NeededContext | undefined>;
   convertLineEnds(scripts: WindowsScripts): Promise<void>;
   readGit(folder: string, signal: AbortSignal): Promise<GitState>;
+  /** The apps that this window is deploying and has not released yet. A new app may not exist in the cluster yet. */
+  building(clusterId: string): string[];
   /**
    * Creates the app if it does not exist. Runs beside other operations on the cluster.
    * @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known
@@ -50,9 +52,13 @@ export interface DeployOperations {
 export function createDeployOperations(parts: OperatorParts): DeployOperations {
   const { deps, jobs, operations } = parts;
   const tools = deps.deployTools;
-  const running = new Set<string>();
+  const running = new Map<string, { readonly clusterId: string; readonly app: string; isReleased: boolean }>();
 
   return {
+    building: (id) =>
+      [...running.values()]
+        .filter(({ clusterId, isReleased }) => clusterId === id && !isReleased)
+        .map(({ app }) => app),
     async canPush(clusterId, signal) {
       const run = await jobs.open(clusterId, signal);
       return await run.platform.deployer.canPush?.(run);
@@ -78,8 +84,10 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           code: 'locked',
         });
       }
-      running.add(key);
+      const state = { clusterId, app, isReleased: false };
+      running.set(key, state);
       try {
+        parts.changed();
         return await operations.beside(clusterId, context.signal, async (signal) => {
           const run = await jobs.open(clusterId, signal);
           const { apps, deployer } = run.platform;
@@ -90,12 +98,13 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
             throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;
           });
-          const deployed = await findAnswer(run, app, released, context);
+          state.isReleased = true;
           parts.changed();
-          return deployed;
+          return await findAnswer(run, app, released, context);
         });
       } finally {
         running.delete(key);
+        parts.changed();
       }
     },
   };

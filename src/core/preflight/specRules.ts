@@ -42,11 +42,7 @@ function checkInstances(instances: number, consensus: string): Obstacle[] {
     ];
   }
   if (instances < GUIDE_NODES) {
-    return [
-      warning(
-        `${explanation}. With ${GUIDE_NODES}, 2 may fail. The guide reports "strange failures" after the loss of one of three nodes.`,
-      ),
-    ];
+    return [warning(`${explanation}. With ${GUIDE_NODES} nodes, 2 may fail.`)];
   }
   return [];
 }

@@ -18,12 +18,17 @@ export interface Site {
 }
 
 /**
- * Asks where, and for the platform if there is a choice. `before` is preselected. With `isGiven`, it is taken without a question,
- * unless Docker is missing for it. Undefined: the user cancelled.
+ * Asks where, and for the platform if there is a choice. `before` is preselected, and for another provider the platform of `preferred`.
+ * With `isGiven`, `before` is taken without a question, unless Docker is missing for it. Undefined: the user cancelled.
  */
-export async function askForPlace(operator: Operator, before: Place, isGiven = false): Promise<Site | undefined> {
+export async function askForPlace(
+  operator: Operator,
+  before: Place,
+  preferred: Place,
+  isGiven = false,
+): Promise<Site | undefined> {
   let dockerProblem: string | undefined;
-  let place = isGiven ? before : await askWhere(before);
+  let place = isGiven ? before : await askWhere(before, preferred);
   while (place !== undefined) {
     try {
       const choices = await findChoices(operator, place);
@@ -35,12 +40,12 @@ export async function askForPlace(operator: Operator, before: Place, isGiven = f
     // The list cuts off a long text. The user may start Docker and choose it again.
     const options = { modal: true, detail: dockerProblem };
     await showWarning("Can't create a cluster on this computer", options);
-    place = await askWhere(place, dockerProblem);
+    place = await askWhere(place, preferred, dockerProblem);
   }
   return undefined;
 }
 
-async function askWhere(before: Place, dockerProblem?: string): Promise<Place | undefined> {
+async function askWhere(before: Place, preferred: Place, dockerProblem?: string): Promise<Place | undefined> {
   for (let { provider } = before; ;) {
     const where: Outcome<ProviderName> = await pick({
       title: TITLE,
@@ -52,7 +57,7 @@ async function askWhere(before: Place, dockerProblem?: string): Promise<Place | 
     provider = where.value;
     const platforms = platformsOf(provider);
     if (platforms.length === 1) return toPlace(provider, platforms[0]);
-    const preselected = provider === before.provider ? platformNameOf(before) : platforms[0];
+    const preselected = provider === before.provider ? platformNameOf(before) : (preferred.platform ?? platforms[0]);
     const platform = await pick<PlatformName>({
       title: `${TITLE}: Platform`,
       isFollowUp: true,

@@ -17,6 +17,8 @@ export interface Answers {
 export interface Start {
   /** Absent: the user is asked. */
   readonly place?: Place;
+  /** Preselected in the questions. Its platform is preselected for every provider that offers it. */
+  readonly preferred?: Place;
   /** Takes the defaults of `place` without showing them as a list. The plan shows them. */
   readonly skipsList?: boolean;
 }
@@ -24,15 +26,15 @@ export interface Start {
 /** Asks where, for the platform, and then shows the other answers as one list. Enter accepts the guide's answers. */
 export async function askForSpec(
   operator: Operator,
-  { place, skipsList = false }: Start = {},
+  { place, preferred = { provider: 'practice' }, skipsList = false }: Start = {},
 ): Promise<Answers | undefined> {
-  let site = await askForPlace(operator, place ?? { provider: 'practice' }, place !== undefined);
+  let site = await askForPlace(operator, place ?? preferred, preferred, place !== undefined);
   const state: ListState = { changes: {}, isSkipped: skipsList && site?.place === place };
   while (site !== undefined) {
     const answers = await askForEntries(operator, site, state);
     if (answers !== 'back') return answers?.value;
     const before = site.place;
-    site = await askForPlace(operator, before);
+    site = await askForPlace(operator, before, preferred);
     state.isSkipped = false;
     // Regions, sizes and domains differ between places.
     if (site?.place.provider !== before.provider || site.place.platform !== before.platform) {

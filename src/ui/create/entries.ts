@@ -116,7 +116,7 @@ const REGION: Entry = {
     const outcome = await pick<string>({
       ...info,
       placeholder: 'Which region do you want to use? All nodes share its private network.',
-      items: regionItems(draft.choices),
+      items: regionItems(draft.choices, draft.spec),
       active: (slug) => slug === draft.spec.regionSlug,
     });
     const size = sizeOf(draft);

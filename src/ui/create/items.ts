@@ -9,12 +9,12 @@ import type { Choice } from '../wizard';
 
 /** The quick pick items for the questions of Create Cheap Cluster. */
 
-export function regionItems(choices: Choices | undefined): Choice<string>[] {
+export function regionItems(choices: Choices | undefined, place: Pick<ClusterSpec, 'platform'> = {}): Choice<string>[] {
   const regions = [...(choices?.regions ?? [])].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return regions.map(({ slug, name }) => ({
     label: name,
     description: slug,
-    ...(slug === 'nyc3' ? { detail: 'Used in the guide.' } : {}),
+    ...(slug === 'nyc3' && platformNameOf(place) === 'deis' ? { detail: 'Used in the guide.' } : {}),
     value: slug,
   }));
 }

@@ -84,13 +84,13 @@ function createItems(spec: ClusterSpec, { ports }: PlanPreview): Item[] {
   }
   const open: Item = {
     label: '$(check) Create Cluster',
-    description: `ports ${ports.list} are open to ${reachedFrom(spec)}`,
+    description: `opens ${ports.list} to ${reachedFrom(spec)}`,
     detail: ports.purpose,
     answer: 'open',
   };
   const closed: Item = {
     label: '$(lock) Create Cluster with Closed Ports',
-    description: `only SSH is open${isPublic(spec) ? ' to the Internet' : ''}`,
+    description: `opens only SSH${isPublic(spec) ? ' to the Internet' : ''}`,
     detail: 'Run Open Router Ports when you want to use apps in a browser.',
     answer: 'closed',
   };

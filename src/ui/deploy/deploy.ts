@@ -12,8 +12,8 @@ import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { appTarget, type Target } from '../target';
 import { findDockerfile, withBuildProblems } from './buildProblems';
-import { readDeployArguments, samplePath } from './deployArguments';
-import { findCluster } from './deployCluster';
+import { readDeployArguments, requireTrust, samplePath } from './deployArguments';
+import { findCluster, offerCluster } from './deployCluster';
 import { askForLogin, askForSource } from './deployQuestions';
 import { offeringBuildValues, offerStickySessions } from './deploySettings';
 import { saveEditors } from '../apps/localFiles';
@@ -22,6 +22,7 @@ import { stripColours } from '../../core/parse/lines';
 import type { OperationContext } from '../../core/model/requests';
 import path from 'node:path';
 import { findLastDeploy, lastDeploys, rememberDeploy } from './lastDeploys';
+import { recordingDeploy, type UnfinishedDeploy } from './unfinishedDeploys';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
@@ -42,6 +43,25 @@ const deployCommand =
 export const deployApp = deployCommand({ asksWhere: false });
 export const deployAppTo = deployCommand({ asksWhere: true });
 
+/** Deploys the open folder. If several are open, the user chooses one. */
+export const deployFolder: Command = (services, call) => {
+  const [folder, ...others] = vscode.workspace.workspaceFolders ?? [];
+  // The call is changed in place, because the deploy sets its target for the buttons of an error message.
+  if (call.by === 'user' && folder !== undefined && others.length === 0) Object.assign(call, { resource: folder.uri });
+  return deployApp(services, call);
+};
+
+/** Reports a deploy that the previous window left unfinished, unless its cluster is gone. */
+export async function offerToRepeat(services: Services, { clusterId, app, source }: UnfinishedDeploy): Promise<void> {
+  await services.operator.get();
+  const cluster = services.operator.find(clusterId);
+  if (cluster === undefined) return;
+  const again = 'Deploy Again';
+  const message = `The deploy of ${app} to ${cluster.name} was interrupted because the window was reloaded or closed. The new version may not be running.`;
+  if ((await showWarning(message, again)) === again)
+    await deployAgain(services, source, appTarget(cluster, { name: app }), {});
+}
+
 async function deployForUser(services: Services, plan: DeployPlan, target: Target): Promise<void> {
   const { cluster, app, source } = plan;
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
@@ -59,7 +79,7 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
       offerStickySessions(services, where, library).catch((error: unknown) => reportError(error, services.log, target));
   } catch (error) {
     if (!ClusterError.is(error) || (error.code !== 'buildFailed' && !('windowsScripts' in error))) throw error;
-    void reportFailure(services, error, source, target);
+    reportFailure(services, error, source, target).catch((next: unknown) => reportError(next, services.log));
   }
 }
 
@@ -77,7 +97,9 @@ async function deploy(
     const steps = { ...context, ...questions, write: output.write, report: output.reportTo(context) };
     try {
       const deployed = await withBuildProblems(services, source, () =>
-        core.deploys.deploy(cluster.id, app, source, steps),
+        recordingDeploy(services, { clusterId: cluster.id, app, source }, () =>
+          core.deploys.deploy(cluster.id, app, source, steps),
+        ),
       );
       const address = await findAddress(cluster.id, deployed);
       if (deployed.rotation !== undefined) output.write(`${describeRotation(deployed.rotation)}\n`);
@@ -179,7 +201,10 @@ async function reportFailure(
   const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
   const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
   if (chosen === show) deployOutput(services).show();
-  if (chosen === create) await vscode.commands.executeCommand('deis.cluster.create');
+  if (chosen === create && target.app !== undefined) {
+    const cluster = await offerCluster(services, target.app.name);
+    if (cluster !== undefined) await deployAgain(services, source, appTarget(cluster, target.app), {});
+  }
   if (chosen === again) await deployAgain(services, source, target, { windowsScripts });
 }
 
@@ -192,6 +217,7 @@ async function deployAgain(
 ): Promise<void> {
   let source = before;
   try {
+    if (before.kind === 'git') requireTrust();
     if (before.kind !== 'image') await saveEditors(before.folder);
     if (before.kind === 'docker') {
       const { apps, deploys } = await services.operator.get();

@@ -11,6 +11,7 @@ import type { LastDeploy } from './lastDeploys';
 
 const QUESTION = 'Where do you want to deploy the app?';
 const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Place;
+const IN_CLOUD = { provider: 'digitalocean', platform: 'swarm' } as const satisfies Place;
 
 /** The cluster of the row or the arguments, or one that the user chooses. Undefined: cancelled. */
 export async function findCluster({ operator }: Services, call: Call): Promise<ClusterSnapshot | undefined> {
@@ -73,17 +74,17 @@ export async function offerCluster(services: Services, name: string): Promise<Cl
     description: problem === undefined ? 'free' : 'not available',
     detail:
       problem === undefined ? 'Your code runs on five Docker Swarm nodes in containers.' : `$(warning) ${problem}`,
-    start: { place: HERE, skipsList: true },
+    start: { place: HERE, preferred: HERE, skipsList: true },
   };
   const elsewhere = {
     label: '$(cloud) Choose where…',
-    description: 'as in Create Cheap Cluster',
+    description: 'in the cloud or on your own servers',
     detail: 'You see the plan and any price before anything is created.',
-    start: {},
+    start: { preferred: problem === undefined ? HERE : IN_CLOUD },
   };
   const chosen = await choose(problem === undefined ? [here, elsewhere] : [elsewhere, here], {
     title: `Create a cluster for ${name}?`,
-    placeHolder: 'The deploy goes on when the cluster is up',
+    placeHolder: 'The deploy continues when the cluster is ready',
   });
   return chosen && (await createForUser(services, { ...chosen.start, goesOn: true }));
 }

@@ -24,11 +24,13 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
   if (!hasPlatform(cluster)) return undefined;
   const known = operator.apps.appsOf(cluster.id);
   const apps = appsToShow(known?.apps ?? [], known !== undefined && known.problem === undefined, cluster);
+  const newApps = operator.deploys.building(cluster.id).filter((name) => !apps.some(({ id }) => id === name));
+  const total = apps.length + newApps.length;
   const healths = apps.flatMap(({ id }) => processesOf(cluster, id).map(({ health }) => health));
   return new Row({
     id: `${cluster.id}/apps`,
     label: 'Apps',
-    description: describeApps(cluster, known, apps.length),
+    description: describeApps(cluster, known, total),
     icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents)])),
     context: 'apps',
     target: new Target(cluster.id),
@@ -42,7 +44,8 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
     children: () => [
       ...(known?.needsLogin === true ? [loginRow(cluster)] : []),
       ...apps.map((app) => appRow(cluster, operator, app)),
-      ...(known !== undefined && known.problem === undefined && apps.length === 0 ? [firstDeployRow(cluster)] : []),
+      ...newApps.map((name) => newAppRow(cluster, name)),
+      ...(known !== undefined && known.problem === undefined && total === 0 ? [firstDeployRow(cluster)] : []),
     ],
   });
 }
@@ -79,17 +82,33 @@ const loginRow = (cluster: ClusterSnapshot): Row =>
     command: { command: 'deis.admin.logIn', title: 'Log In as Administrator', arguments: [new Target(cluster.id)] },
   });
 
+const BUILDING_ICON = new vscode.ThemeIcon('loading~spin');
+
+/** An app during its first deploy, before the platform lists it. */
+const newAppRow = (cluster: ClusterSnapshot, name: string): Row =>
+  new Row({
+    id: `${cluster.id}/newApp/${name}`,
+    label: name,
+    description: 'building',
+    icon: BUILDING_ICON,
+    tooltip: `${name} is being deployed for the first time.`,
+    screenReaderText: 'App',
+  });
+
 function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   const processes = processesOf(cluster, app.id);
   const healths = healthsOf(app, processes);
   const port = operator.apps.appsOf(cluster.id)?.localPort;
+  const isBuilding = operator.deploys.building(cluster.id).includes(app.id);
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
     label: app.id,
-    description: [...describeIncidents(app), healths.length === 0 ? 'no processes' : summarizeUnits(healths)].join(
-      ' · ',
-    ),
-    icon: groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
+    description: [
+      ...(isBuilding ? ['building'] : []),
+      ...describeIncidents(app),
+      healths.length === 0 ? 'no processes' : summarizeUnits(healths),
+    ].join(' · '),
+    icon: isBuilding ? BUILDING_ICON : groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
     context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [

@@ -76,6 +76,7 @@ describe('A folder that is deployed', () => {
         deps: { deployTools: { folders: folderReader } },
         jobs: { open: () => Promise.resolve({ platform }) },
         operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
+        changed: () => undefined,
       } as unknown as OperatorParts;
       return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
     }

@@ -126,10 +126,10 @@ export async function changeApp(
       await patiently(() => storeRelease(name, id, data), job.signal);
     }
     try {
-      await rollOut(agent, job, { old, app, data, startSeconds, checkLock });
+      const running = await rollOut(agent, job, { old, app, data, startSeconds, checkLock });
       job.signal.throwIfAborted();
       // The lock stays in the record, so this write can be repeated if its reply is lost.
-      await edit(({ change }) => ({ ...app, change }));
+      await edit(({ change }) => ({ ...running, change }));
     } catch (error) {
       await undo(job, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
       throw error;

@@ -7,6 +7,8 @@ import type { Job } from '../job';
 import type { LogLine } from '../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { readLastLines } from './logs';
+import { watchLostTasks } from './lostTasks';
+import { withRestart } from './releases';
 import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
@@ -100,13 +102,11 @@ export interface RollOut {
 
 /**
  * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is.
+ * Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced.
  * @throws AgentError unhealthy
  */
-export async function rollOut(
-  agent: Agent,
-  job: Job,
-  { old, app, data, startSeconds, checkLock }: RollOut,
-): Promise<void> {
+export async function rollOut(agent: Agent, job: Job, wanted: RollOut, restartsLeft = 2): Promise<AppRecord> {
+  const { old, app, data, startSeconds, checkLock } = wanted;
   const { signal } = job;
   const before = serviceTargets(old);
   // A type that only shrinks is not waited for: it may be the one that keeps failing.
@@ -130,6 +130,7 @@ export async function rollOut(
   };
 
   const findFailure = watchFailures(agent, await patiently(() => earlierTasks(old), signal));
+  const findLost = watchLostTasks(agent);
   await apply();
   const starting = new Durations();
   let [shown, changedAt, busyAt] = [-1, now(), now()];
@@ -141,6 +142,9 @@ export async function rollOut(
     const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));
     const failed = await findFailure(fresh);
     if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
+    const lost = findLost(fresh).flatMap(({ type }) => type ?? []);
+    if (lost.length > 0 && restartsLeft > 0)
+      return await rollOut(agent, job, { ...wanted, app: withRestart(app, lost) }, restartsLeft - 1);
 
     const ids = fresh.filter((task) => isStarting(agent, task)).map(({ id }) => id);
     const [slowId] = starting.longerThan(startSeconds * SECOND, ids);
@@ -167,7 +171,7 @@ export async function rollOut(
       job.send({ event: 'step', step: 'start', text: `Starting processes: ${ready} of ${total}` });
       [shown, changedAt] = [ready, now()];
     }
-    if (isDone) return;
+    if (isDone) break;
     if (now() - changedAt > startSeconds * SECOND + 5 * MINUTE)
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
@@ -180,4 +184,5 @@ export async function rollOut(
     }
     await sleep(250, signal);
   }
+  return app;
 }

@@ -8,6 +8,8 @@ import {
   type Task,
 } from '../apps/services';
 import type { Agent } from '../apps/agent';
+import { watchLostTasks } from '../apps/lostTasks';
+import { withRestart } from '../apps/releases';
 import { storeSwarmSettings } from '../cluster/swarmSettings';
 import { readReported } from '../cluster/reported';
 import { nextRestartSeconds, recentEnds, RESTART_SECONDS } from '../health/crashLoop';
@@ -42,6 +44,7 @@ export function isUneven(tasks: readonly Pick<Task, 'nodeId'>[], nodes: readonly
 export class Reconciler {
   readonly #agent: Agent;
   readonly #placement: Placement;
+  readonly #findLost: (tasks: readonly Task[]) => Task[];
   readonly #abandoned = new Durations();
   readonly #uneven = new Durations();
   readonly #mixed = new Durations();
@@ -52,6 +55,7 @@ export class Reconciler {
   constructor(agent: Agent) {
     this.#agent = agent;
     this.#placement = new Placement(agent);
+    this.#findLost = watchLostTasks(agent);
   }
 
   async run(): Promise<void> {
@@ -66,6 +70,7 @@ export class Reconciler {
     await this.#placement.run(turn, { apps, services, tasks });
     for (const service of services) if (isGone(service.app)) await removeService(service);
     for (const { domain, app } of domains) if (isGone(app)) await releaseDomain(domain, app);
+    await this.#replaceLost(apps, services, tasks);
     await this.#matchRecords(
       apps.filter(({ change }) => change === undefined),
       services,
@@ -89,6 +94,20 @@ export class Reconciler {
       const name = apps.find(({ change }) => change?.id === id)?.name ?? '';
       log(`The node that was changing ${name} is gone. Returning to the last release.`);
       await updateApp(name, (app) => (app.change?.id === id ? { ...app, change: undefined } : app));
+    }
+  }
+
+  /** During a change of the app, `rollOut` does this. */
+  async #replaceLost(apps: readonly AppRecord[], services: readonly Service[], tasks: readonly Task[]): Promise<void> {
+    for (const { serviceId, type, generation } of this.#findLost(tasks)) {
+      const isDue = (app: AppRecord): boolean =>
+        app.change === undefined &&
+        serviceTargets(app).some((each) => each.type === type && each.generation === generation);
+      const owner = services.find(({ id }) => id === serviceId)?.app;
+      const app = apps.find(({ name }) => name === owner);
+      if (app === undefined || type === undefined || !isDue(app)) continue;
+      log(`A node has lost a ${type} task of ${app.name}. Restarting the processes of that type.`);
+      await updateApp(app.name, (record) => (isDue(record) ? withRestart(record, [type]) : record));
     }
   }
 

@@ -56,8 +56,24 @@ describe('The start of a release', () => {
     return rollOut(agent, job, { old, app, data, startSeconds: 0, checkLock: () => Promise.resolve() });
   }
 
-  it('waits for a process that listens, although Swarm has not learned of that during an election', () =>
-    start('starting', { onNode: 'up' }));
+  it('waits for a process that listens, although Swarm has not learned of that during an election', async () => {
+    await start('starting', { onNode: 'up' });
+  });
+
+  it('replaces a task that a node with a full disk has accepted and then forgotten', async ({ mock }) => {
+    let [time, labels] = [performance.now(), {}];
+    mock.method(performance, 'now', () => (time += 1_000));
+    const started = start('running');
+    let writes = 0;
+    answer = (url) => {
+      if (url.includes('/services/create')) labels = { [LABEL.type]: 'web', [LABEL.generation]: `r-${writes++}` };
+      const task = { ID: `t${writes}`, ServiceID: 's', NodeID: 'n', DesiredState: 'running' };
+      const Status = { State: writes > 1 ? 'running' : 'accepted' };
+      return url.includes('/tasks') ? [{ ...task, Spec: { ContainerSpec: { Labels: labels } }, Status }] : [];
+    };
+
+    assert.deepEqual((await started).restarts, { web: 1 });
+  });
 
   it('fails if a process does not listen or ends', async () => {
     await assert.rejects(start('starting'), /did not listen on port 80/);

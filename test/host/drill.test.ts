@@ -64,6 +64,7 @@ const report: DrillReport = {
 describe('Run Fault Drill', function () {
   this.timeout(60_000);
   let requests: DrillRequest[];
+  let scaled: unknown[];
   let failure: Error | undefined;
   let weakness: string | undefined;
   let change: { readonly cluster?: Partial<ClusterSnapshot>; readonly plan?: Partial<DrillPlan> };
@@ -85,8 +86,17 @@ describe('Run Fault Drill', function () {
       watch: () => ({ dispose: () => undefined }),
       dispose: () => undefined,
     };
+    const apps: Partial<Operator['apps']> = {
+      list: () => Promise.resolve([{ id: 'shop', owner: '', structure: { worker: 4, cmd: 1 } }]),
+      scale(_id, app, processes) {
+        scaled.push([app, processes]);
+        change = { plan: { nodes: ['deis-1', 'deis-3'] } };
+        return Promise.resolve();
+      },
+    };
     const operator: Partial<Operator> = {
       drills,
+      apps: apps as Operator['apps'],
       speeds: { current: () => 1, change: () => Promise.resolve() },
       snapshots: () => [{ ...cluster, ...change.cluster }],
       onDidChange: () => ({ dispose: () => undefined }),
@@ -98,7 +108,7 @@ describe('Run Fault Drill', function () {
   }
 
   beforeEach(() => {
-    [requests, failure, weakness, change] = [[], undefined, undefined, {}];
+    [requests, scaled, failure, weakness, change] = [[], [], undefined, undefined, {}];
     const memento: Partial<vscode.Memento> = { get: () => undefined, update: () => Promise.resolve() };
     documents = new PlanDocuments(memento as vscode.Memento);
     const pickFirst = (items: readonly unknown[]): Promise<unknown> => Promise.resolve(items[0]);
@@ -122,7 +132,10 @@ describe('Run Fault Drill', function () {
       question?.text ?? '',
       /^Power off deis-2 and deis-4 .*deis-4 \(database\).*1 unit moves .*still billed/s,
     );
-    assert.deepEqual([result?.text, result?.buttons], ['shop kept answering.', ['Save Report…']]);
+    assert.deepEqual(
+      [result?.text, result?.buttons],
+      ['The fault drill on deis-aaaaa has finished.', ['Save Report…']],
+    );
     await tabOpened(/Fault drill on deis-aaaaa/);
   });
 
@@ -199,14 +212,13 @@ describe('Run Fault Drill', function () {
     assert.match(boxes.shown[0]?.text ?? '', /This takes 5 to 15 minutes\./);
   });
 
-  it('Run Fault Drill says where the name points before it starts, and afterwards that times are simulated', async () => {
+  it('Run Fault Drill says where the name points before it starts', async () => {
     change = { cluster: { provider: 'practice' }, plan: { addresses: 'shop.example.com points only to deis-2' } };
     boxes = answerBoxes('Run Fault Drill');
 
     await runFaultDrill(services(), { ...onCluster });
 
     assert.match(boxes.shown[0]?.text ?? '', /shop\.example\.com points only to deis-2\./);
-    assert.equal(boxes.shown[1]?.text, 'shop kept answering. The times are simulated.');
   });
 
   it('Run Fault Drill warns before it starts on a cluster that is not healthy, and starts nothing without an answer', async () => {
@@ -241,4 +253,20 @@ describe('Run Fault Drill', function () {
 
     assert.deepEqual([requests, boxes.shown], [[{ allowDegraded: false, app: 'shop', nodes: ['deis-1'] }], []]);
   });
+
+  for (const [answers, expected, nodes] of [
+    [['Scale First', 'Run Fault Drill'], [['shop', { cmd: 3 }]], ['deis-1', 'deis-3']],
+    [['Run Anyway'], [], plan.nodes],
+  ] as const) {
+    it(`Run Fault Drill warns that the app will lose all its processes, and offers ${answers[0]}`, async () => {
+      change = { plan: { losesApp: true } };
+      boxes = answerBoxes(...answers);
+
+      await runFaultDrill(services(), { ...onCluster });
+
+      assert.match(boxes.shown[0]?.text ?? '', /Expect an outage: shop runs only on these nodes/);
+      assert.deepEqual(boxes.shown[0]?.buttons, ['Scale First', 'Run Anyway']);
+      assert.deepEqual([scaled, requests], [expected, [{ nodes, allowDegraded: false }]]);
+    });
+  }
 });

@@ -181,7 +181,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
     assert.match(
       await report.locator('body').innerText(),
-      /hello (kept answering|did not always answer) while deis-\d and deis-\d[\s\S]*points to the reserved IP/,
+      /hello (kept answering while|for .*second.* after) deis-\d and deis-\d[\s\S]*points to the reserved IP/,
     );
     await savePictures(page, 'drill', REPORT);
     // Below the guide, the report would be loaded again each time the guide closes, and take the keys meanwhile.

@@ -10,7 +10,6 @@ const POWER_OFF = {
   /** As in "deis-2 is powered off". */
   stopped: 'powered off',
   started: 'powered on',
-  stoppedAndStarted: 'powered off and on',
   /** These three are followed by the names of nodes. */
   stopNodes: 'Power off',
   stoppingNodes: 'Powering off',
@@ -29,7 +28,6 @@ const STOP_SERVICES: OutageWords = {
   start: 'start',
   stopped: 'stopped',
   started: 'started',
-  stoppedAndStarted: 'stopped and started',
   stopNodes: 'Stop the services of',
   stoppingNodes: 'Stopping the services of',
   startingNodes: 'Starting the services of',

@@ -6,6 +6,8 @@ import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';
+import { WEB_TYPES } from '../../core/model/apps';
+import type { Operator } from '../../core/operator';
 import type { Speed } from '../../core/ports/provider';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
@@ -17,6 +19,8 @@ import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/outage';
 
+const SCALE = 'Scale First';
+
 export const runFaultDrill: Command = async ({ operator, documents, log }, call) => {
   const fromProgram = call.by === 'program' ? readRequest(call.args) : undefined;
   const found = await resolveTarget(operator, call, {
@@ -26,19 +30,14 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   });
   if (found === undefined) return undefined;
   const { cluster } = found;
-  const { drills, speeds } = await operator.get();
-  const speed = (): Speed | undefined => (isSimulated(cluster) ? speeds.current(cluster.provider) : 1);
-  const request = fromProgram ?? (await askForRequest(cluster, (chosen) => preview(chosen), speed));
+  const core = await operator.get();
+  const request = fromProgram ?? (await askForRequest(core, cluster));
   if (request === undefined) return undefined;
-
-  function preview(chosen: DrillRequest): Thenable<DrillPlan> {
-    return withProgress(`Checking ${cluster.name}`, (context) => drills.preview(cluster.id, chosen, context));
-  }
 
   let report: DrillReport;
   try {
     report = await withProgress(`Fault drill on ${cluster.name}`, (context) =>
-      drills.run(cluster.id, request, context),
+      core.drills.run(cluster.id, request, context),
     );
   } catch (error) {
     if (call.by === 'program' || !isCancelledDrill(error)) throw error;
@@ -69,12 +68,10 @@ function readRequest(args: Arguments): DrillRequest {
   };
 }
 
-/** Asks which app if there are several, which nodes, then once for confirmation. Undefined: the user cancelled. */
-async function askForRequest(
-  cluster: ClusterSnapshot,
-  preview: (request: DrillRequest) => Thenable<DrillPlan>,
-  speed: () => Speed | undefined,
-): Promise<DrillRequest | undefined> {
+/** Asks which app if there are several, which nodes, then for confirmation. Undefined: the user cancelled. */
+async function askForRequest(core: Operator, cluster: ClusterSnapshot): Promise<DrillRequest | undefined> {
+  const preview = (request: DrillRequest): Promise<DrillPlan> =>
+    withProgress(`Checking ${cluster.name}`, (context) => core.drills.preview(cluster.id, request, context));
   const first = await preview({});
   const app = first.apps && (await choose(first.apps, { title: 'Which app do you want to test?' }));
   if (first.apps !== undefined && app === undefined) return undefined;
@@ -84,12 +81,41 @@ async function askForRequest(
   const nodes = await askForNodes(cluster, worst);
   if (nodes === undefined) return undefined;
   const isWorst = nodes === worst.nodes;
-  const plan = isWorst ? worst : await preview({ ...chosen, nodes });
-  const button = plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway';
-  const options = { modal: true, detail: describePlan(cluster, plan, speed()) };
+  const request = isWorst ? chosen : { ...chosen, nodes };
+  let plan = isWorst ? worst : await preview(request);
+  for (;;) {
+    const answer = await confirmPlan(core, cluster, plan);
+    if (answer === undefined) return undefined;
+    if (answer !== SCALE) return { ...chosen, nodes: plan.nodes, allowDegraded: plan.weakness !== undefined };
+    await addProcesses(core, cluster, plan);
+    // The platform chooses where the new processes run, so the plan is made and confirmed again.
+    plan = await preview(request);
+  }
+}
+
+function confirmPlan({ speeds }: Operator, cluster: ClusterSnapshot, plan: DrillPlan): Thenable<string | undefined> {
+  const speed = isSimulated(cluster) ? speeds.current(cluster.provider) : 1;
+  const buttons =
+    plan.losesApp === true ? [SCALE, 'Run Anyway'] : [plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway'];
   const message = `${outageWords(cluster).stopNodes} ${list(plan.nodes)} for a fault drill?`;
-  if ((await showWarning(message, options, button)) !== button) return undefined;
-  return { ...chosen, nodes: plan.nodes, allowDegraded: plan.weakness !== undefined };
+  return showWarning(message, { modal: true, detail: describePlan(cluster, plan, speed) }, ...buttons);
+}
+
+/** Adds one web process for each node that the drill takes away. */
+function addProcesses({ apps }: Operator, cluster: ClusterSnapshot, plan: DrillPlan): Promise<void> {
+  return withProgress(`Scaling ${plan.app ?? 'the app'} on ${cluster.name}`, async (context) => {
+    const app = (await apps.list(cluster.id, context.signal)).find(({ id }) => id === plan.app);
+    const web = Object.entries(app?.structure ?? {}).find(([type, count]) => WEB_TYPES.includes(type) && count > 0);
+    if (app === undefined || web === undefined)
+      throw invalidInput('The app no longer has a web process. Run Scale App, then start the drill again.');
+    const [type, count] = web;
+    await apps.scale(cluster.id, app.id, { [type]: count + plan.nodes.length }, context);
+  });
+}
+
+function describeOutage({ app = 'the app', nodes }: DrillPlan): string {
+  const [where, added] = nodes.length === 1 ? ['this node', 'one process'] : ['these nodes', 'two processes'];
+  return `Expect an outage: ${app} runs only on ${where}, so visitors get no answer until it has restarted elsewhere. ${SCALE} adds ${added}.`;
 }
 
 async function askForNodes(cluster: ClusterSnapshot, worst: DrillPlan): Promise<readonly string[] | undefined> {
@@ -125,13 +151,14 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
   const count = plan.moving.length;
   const { one, many } = unitWords(cluster);
   return [
+    ...(plan.losesApp === true ? [describeOutage(plan)] : []),
     ...(plan.weakness === undefined
       ? []
       : [`The cluster is not healthy: ${plan.weakness}. The drill may cause an outage.`]),
     `${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
-    `Meanwhile ${plan.probed} is requested once a second, as a visitor and at the living routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
+    `The drill requests ${plan.probed} once a second, as a visitor would and directly from the surviving routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),
     ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
     ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),
@@ -146,9 +173,7 @@ function describeDuration({ minutes: [least, most] }: DrillPlan, speed: Speed = 
 
 async function offerToSave(cluster: ClusterSnapshot, report: DrillReport): Promise<void> {
   const save = 'Save Report…';
-  const show = report.keptAnswering ? showInfo : showWarning;
-  if ((await show(`${report.summary}${isSimulated(cluster) ? ' The times are simulated.' : ''}`, save)) !== save)
-    return;
+  if ((await showInfo(`The fault drill on ${cluster.name} has finished.`, save)) !== save) return;
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file(os.homedir());
   const file = await vscode.window.showSaveDialog({
     title: 'Save Report',

@@ -52,7 +52,10 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
       report.summary,
     );
     assert.ok(to !== null && !report.nodes.includes(to) && seconds !== null && seconds >= 6, report.summary);
-    assert.match(report.summary, new RegExp(`reserved IP moved from ${from} to ${to} in \\d+ s, before the power-off`));
+    assert.match(
+      report.markdown,
+      new RegExp(`reserved IP moved from ${from} to ${to} in \\d+ s, before the power-off`),
+    );
   });
 
   it('it leaves a node that hangs, while no view is open', async () => {

@@ -1,11 +1,10 @@
 import { isBilled, isSimulated, type ClusterSpec } from '../../model/cluster';
 import type { Speed } from '../../ports/provider';
-import { describeReservedIpMove } from './reservedIpMove';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
 import { partsOf } from './parts';
 import { lostUnits } from './moves';
-import { formatGap, renderReport } from './renderReport';
+import { renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
 import { outageWords, type OutageWords } from '../../model/outage';
 
@@ -33,13 +32,7 @@ export function createReport(
     nodes: plan.nodes,
     ...(plan.app === undefined ? {} : { app: plan.app }),
     keptAnswering: web.requests > 0 && web.failed === 0,
-    summary: [
-      summarize(measured, web, livingRouters, words),
-      ...(measured.reservedIp === undefined ? [] : [describeReservedIpMove(measured.reservedIp)]),
-      ...(unmeasuredMs === 0 || web.requests === 0
-        ? []
-        : [`${formatGap(gapSeconds(unmeasuredMs))} were not measured, because this computer was asleep or offline.`]),
-    ].join(' '),
+    summary: summarize(measured, availability('web'), words),
     offSeconds: seconds(onAt - offAt),
     ...(unmeasuredMs === 0 ? {} : { notMeasuredSeconds: gapSeconds(unmeasuredMs) }),
     parts: partsOf(plan.app, measured.support).flatMap(({ id }) => (id === 'livingRouters' ? [] : [describe(id)])),
@@ -96,30 +89,23 @@ function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveRepor
     .sort((a, b) => a.afterSeconds - b.afterSeconds);
 }
 
-/** The beginning of the report: what a visitor got, and then whether the cluster could have answered. */
-function summarize(
-  { plan, visited }: DrillMeasurement,
-  web: PartReport,
-  livingRouters: PartReport,
-  words: OutageWords,
-): string {
-  const during = `while ${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} ${words.stoppedAndStarted}`;
-  if (web.requests === 0) return `Nothing was measured ${during}, because this computer was asleep or offline.`;
-  const isNeverAnswered = web.failed === web.requests;
-  const verdict = web.failed === 0 ? 'kept answering' : isNeverAnswered ? 'did not answer' : 'did not always answer';
-  const result =
-    isNeverAnswered && visited.addresses.length === 0
-      ? `all ${web.requests} requests failed, because ${visited.name} does not resolve`
-      : countRequests(web);
-  const visitor = `As a visitor, ${plan.app ?? 'the routers'} ${verdict} ${during}: ${result}.`;
-  const { answeredByAnother: retried } = livingRouters;
-  const retries = retried === 0 ? '' : `; ${retried} needed more than one try`;
-  return `${visitor} At the living routers, ${countRequests(livingRouters)}${retries}.`;
+/** The verdict, in one sentence: how long visitors got no answer. */
+function summarize({ plan, visited }: DrillMeasurement, web: Availability, words: OutageWords): string {
+  const event = `${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} ${words.stopped}`;
+  const app = plan.app ?? 'the routers';
+  if (web.sent === 0) return `Nothing was measured while ${event}, because this computer was asleep or offline.`;
+  const caveat =
+    web.unmeasuredMs === 0
+      ? ''
+      : `, not counting ${inSeconds(web.unmeasuredMs)} in which this computer was asleep or offline`;
+  if (web.failed === 0) return `${plan.app ?? 'The routers'} kept answering while ${event}${caveat}.`;
+  const verdict = `Visitors got no answer from ${app} for ${inSeconds(web.totalOutageMs)}${web.outages.length > 1 ? ' in total' : ''}`;
+  return web.failed === web.sent && visited.addresses.length === 0
+    ? `${verdict}, because ${visited.name} does not resolve.`
+    : `${verdict} after ${event}${caveat}.`;
 }
 
-function countRequests({ requests, failed, longestGapSeconds }: PartReport): string {
-  if (requests === 0) return 'nothing was measured';
-  return failed === 0
-    ? `all ${requests} requests were answered`
-    : `${failed} of ${requests} requests failed, and the longest gap was ${formatGap(longestGapSeconds)}`;
+function inSeconds(ms: number): string {
+  const rounded = Math.round(ms / 1000);
+  return ms < 1000 ? 'less than a second' : rounded === 1 ? '1 second' : `${rounded} seconds`;
 }

@@ -7,7 +7,7 @@ export interface DrillReport {
   readonly app?: string;
   /** Whether a visitor got an answer to every request from the power-off on, without waiting for a dead address. */
   readonly keptAnswering: boolean;
-  /** The result as a visitor, then at the living routers. */
+  /** The verdict, in one sentence: how many seconds visitors got no answer. */
   readonly summary: string;
   readonly offSeconds: number;
   /** How long this computer was asleep or offline after the power-off. Absent: not at all. */

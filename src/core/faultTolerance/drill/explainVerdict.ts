@@ -1,9 +1,8 @@
 import { isOnServers, type ProviderName } from '../../model/cluster';
 import { formatDuration, joinNames } from '../../model/format';
 import type { OutageWords } from '../../model/outage';
-import { findApps } from './drillUnit';
 import type { DrillMeasurement } from './measurement';
-import { lostUnits, type Placement } from './moves';
+import { losesApp } from './moves';
 import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitedName';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
@@ -46,7 +45,7 @@ function adviseOnName({ visited, plan }: DrillMeasurement, provider: ProviderNam
     const effect = 'Then a lost node fails only its share of the requests, until its address is removed.';
     return isOnServers({ provider })
       ? `Run Configure Platform and choose a domain with a record for each node. ${effect}`
-      : `Run Configure Platform and choose DNS records at DigitalOcean. ${effect} Or get a reserved IP there, which moves to a living node.`;
+      : `Run Configure Platform and choose DNS records at DigitalOcean. ${effect} Or get a reserved IP there, which moves to a surviving node.`;
   }
   if (!namesOf(visited, addresses).some((name) => plan.nodes.includes(name))) return undefined;
   return isManaged
@@ -55,10 +54,7 @@ function adviseOnName({ visited, plan }: DrillMeasurement, provider: ProviderNam
 }
 
 function adviseOnProcesses({ plan: { app }, placement }: DrillMeasurement): string | undefined {
-  const count = (units: Placement['before']): number =>
-    findApps(units).find(({ name }) => name === app)?.processes ?? 0;
-  const lost = count(lostUnits(placement));
-  return lost === 0 || lost < count(placement.before)
-    ? undefined
-    : 'The app had no process on a node that stayed on. Run Scale App until it runs on more nodes.';
+  return losesApp(placement, app)
+    ? 'The app had no process on a node that stayed on. Use Scale App to run it on more nodes.'
+    : undefined;
 }

@@ -47,7 +47,7 @@ export class Monitor {
   units: readonly DrillUnit[] = [];
   readonly #parts: readonly string[];
   readonly #input: MonitorInput;
-  /** For visitors too: answers of the living routers show that a dead address is not just slow. */
+  /** For visitors too: answers of the surviving routers show that a dead address is not just slow. */
   readonly #webTimeout: AdaptiveTimeout;
   readonly #visitor: Visitor;
   /** Of their own, because a health check is answered much faster than most pages. */

@@ -51,3 +51,9 @@ export function findMissing({ before }: Pick<Placement, 'before'>, now: readonly
     .filter((unit) => count(running, unit) < count(before, unit))
     .map(({ name }) => name);
 }
+
+/** Whether every web process of the app runs on the nodes that go off. */
+export function losesApp({ before, off }: Placement, app: string | undefined): boolean {
+  const processes = before.filter((unit) => unit.isWeb && unit.app === app);
+  return processes.length > 0 && processes.every(({ node }) => off.includes(node));
+}

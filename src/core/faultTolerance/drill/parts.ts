@@ -11,7 +11,7 @@ export interface DrillPart {
  */
 export const partsOf = (app: string | undefined, { probes }: DrillSupport): readonly DrillPart[] => [
   { id: 'web', title: 'As a visitor' },
-  { id: 'livingRouters', title: 'At the living routers' },
+  { id: 'livingRouters', title: 'At the surviving routers' },
   ...(app === undefined ? [] : [{ id: 'routers', title: 'Health of the routers' }]),
   ...probes,
 ];

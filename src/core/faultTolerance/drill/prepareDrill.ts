@@ -11,7 +11,7 @@ import type { PlatformRun, StoredDataState } from '../../ports/platform';
 import type { Run } from '../../ports/step';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
 import { chooseApp, findApps, toDrillUnit } from './drillUnit';
-import { findWaiting, lostUnits, placementOf, type Placement } from './moves';
+import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from './moves';
 import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
@@ -33,6 +33,8 @@ export interface DrillPlan {
   readonly addresses?: string;
   /** Absent: no app is deployed. */
   readonly app?: string;
+  /** Every web process of the app runs on the chosen nodes, so the drill will cause an outage. */
+  readonly losesApp?: true;
   /** All apps that can be requested, if there are several. */
   readonly apps?: readonly string[];
   /** Why the cluster is not healthy. A drill on it may cause an outage that a healthy cluster would not have. */
@@ -110,6 +112,7 @@ export async function prepareDrill(
       probed: (app && hostOf(visited)) ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
       addresses: describeAddresses(visited),
       ...(app === undefined ? {} : { app: app.name }),
+      ...(losesApp(placement, app?.name) && { losesApp: true }),
       ...(apps.length < 2 ? {} : { apps: apps.map(({ name }) => name) }),
       ...(weaknesses.length === 0 ? {} : { weakness: weaknesses.join('; ') }),
     },

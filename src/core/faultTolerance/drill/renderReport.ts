@@ -5,6 +5,7 @@ import type { DrillReport, PartReport } from './drillReport';
 import type { Availability } from './samples';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../../model/format';
+import { describeReservedIpMove } from './reservedIpMove';
 import { partsOf } from './parts';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS } from './visitor';
@@ -36,7 +37,7 @@ export function renderReport(input: Input): string {
       ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
       : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
-    explainName(measured, words),
+    [explainName(measured, words), ...(facts.reservedIp ? [describeReservedIpMove(facts.reservedIp)] : [])].join(' '),
     advice.length === 0 ? undefined : `**What would help:** ${advice.join(' ')}`,
     describeNodes(input),
     `![Timeline of the drill. The tables below have the same numbers.](${toDataUri(drawTimeline(input))})`,
@@ -74,7 +75,7 @@ export function renderReport(input: Input): string {
     .concat('\n');
 }
 
-export const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
+const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
 
 function describeNodes({ facts, measured, words }: Input): string {
   const { nodes, offSeconds, notBack } = facts;
@@ -127,7 +128,7 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
   return [
     `- Requests count for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. At most one a second was sent to each part, from this computer.`,
     `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
-    `- At the living routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried.`,
+    `- At the surviving routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried. That happened to ${facts.livingRouters.answeredByAnother} of the answered requests.`,
     `- An error page counted as a failure${exception}.`,
     ...(facts.app === undefined
       ? []

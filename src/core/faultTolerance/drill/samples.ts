@@ -34,6 +34,7 @@ export interface Availability {
   readonly detoured: number;
   readonly outages: readonly Outage[];
   readonly longestOutageMs: number;
+  readonly totalOutageMs: number;
   /** The longest time between two requests. A shorter outage may not be noticed. */
   readonly longestPauseMs: number;
   /** When this computer was asleep or offline. Outages and pauses don't count this time. */
@@ -59,13 +60,15 @@ export function evaluateSamples(
   const earlier = measured.filter(isEarlier);
   const counted = measured.filter((sample) => !isEarlier(sample));
   const outages = findOutages(counted, earlier.at(-1)?.sentAt, offAt);
+  const durations = outages.map(({ from, to = endedAt }) => measuredMs(from, to));
   return {
     sent: counted.length,
     failed: countFailed(counted),
     before: { sent: earlier.length, failed: countFailed(earlier), outages: findOutages(earlier) },
     detoured: counted.filter(({ isAnswered, detours = 0 }) => isAnswered && detours > 0).length,
     outages,
-    longestOutageMs: Math.max(0, ...outages.map(({ from, to = endedAt }) => measuredMs(from, to))),
+    longestOutageMs: Math.max(0, ...durations),
+    totalOutageMs: durations.reduce((sum, ms) => sum + ms, 0),
     longestPauseMs: Math.max(
       0,
       ...measured.slice(1).map(({ sentAt }, i) => measuredMs(measured[i]?.sentAt ?? sentAt, sentAt)),

@@ -5,7 +5,7 @@ import type { ReservedIpSnapshot } from '../../model/snapshot';
 /** The name that a visitor types, and where it leads before the drill. */
 export interface VisitedName {
   readonly name: string;
-  /** On this computer: the port that passes each request to a living node. */
+  /** On this computer: the port that passes each request to a surviving node. */
   readonly port?: number;
   /** Empty: the name does not resolve. */
   readonly addresses: readonly string[];
@@ -30,7 +30,7 @@ export const namesOf = ({ nodes }: VisitedName, addresses: readonly string[]): s
 /** `shop.example.com points only to deis-1`. */
 export function describeAddresses(visited: VisitedName): string {
   if (visited.port !== undefined)
-    return `${hostOf(visited)} leads to this computer, which passes each request to a living node`;
+    return `${hostOf(visited)} leads to this computer, which passes each request to a surviving node`;
   const ip = visitedReservedIp(visited);
   if (ip !== undefined) return `${visited.name} points to the reserved IP ${ip.address}, which ${describeMoving(ip)}`;
   const names = namesOf(visited, visited.addresses);

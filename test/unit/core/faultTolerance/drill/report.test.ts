@@ -74,7 +74,7 @@ describe('The report of a fault drill', () => {
     const { summary, markdown } = createReport(measured, 'deis', { ...SPEC, provider: 'servers' });
     const timeline = Buffer.from(/base64,([^)]+)/.exec(markdown)?.[1] ?? '', 'base64').toString();
 
-    assert.match(summary, /stopped and started/);
+    assert.match(summary, /deis-4 were stopped/);
     assert.match(timeline, />stop<.*>start</);
     assert.doesNotMatch(markdown, /power(ed |-)o|DigitalOcean|reserved IP/i);
   });
@@ -90,11 +90,7 @@ describe('The report of a fault drill', () => {
     );
     assert.deepEqual([report.keptAnswering, report.livingRouters.answeredByAnother], [true, 99]);
     const [, summary, name] = report.markdown.split('\n\n');
-    assert.equal(
-      summary,
-      '**As a visitor, shop kept answering while deis-2 and deis-4 were powered off and on: all 200 requests were answered. ' +
-        'At the living routers, all 200 requests were answered; 99 needed more than one try.**',
-    );
+    assert.equal(summary, '**shop kept answering while deis-2 and deis-4 were powered off.**');
     assert.match(
       name ?? '',
       /points only to deis-3, which stayed on\. While that node is off, no visitor gets an answer\./,
@@ -117,7 +113,7 @@ describe('The report of a fault drill', () => {
       reportOf([OFF, ON], true, { nameChanges: [{ at: OFF_AT + 80_000, addresses: [ON] }] }),
       /80 s after the power-off, the name pointed to deis-3\.\n\n.*only while the Clusters view is open/,
     );
-    assert.match(reportOf([]), /all 200 requests failed, because shop\.example\.com does not resolve.*Run Check DNS/s);
+    assert.match(reportOf([]), /for 200 seconds, because shop\.example\.com does not resolve.*Run Check DNS/s);
     assert.match(reportOf(['198.51.100.1']), /198\.51\.100\.1 \(outside of this cluster\).*Run Check DNS/s);
     const processesOn = (...nodes: number[]): Partial<DrillMeasurement> => ({
       placement: {
@@ -134,7 +130,7 @@ describe('The report of a fault drill', () => {
     assert.equal(createReport(measure(everyOther, 'shop'), 'deis', SPEC).parts[0]?.recoveredAfterSeconds, null);
   });
 
-  it('The drill report says first that the app failed, with the number of requests and the longest gap', () => {
+  it('The drill report begins with one sentence that gives the seconds without an answer', () => {
     const report = createReport(
       measure(
         probe((second) => second < 110 || second >= 133),
@@ -146,8 +142,17 @@ describe('The report of a fault drill', () => {
     assert.equal(report.keptAnswering, false);
     assert.match(
       report.summary,
-      /^As a visitor, shop did not always answer .*: 23 of 200 requests failed, and the longest gap was 23 s\. At the living routers, all 200 requests were answered; 99 needed more than one try\.$/,
+      /^Visitors got no answer from shop for 23 seconds after deis-2 and deis-4 were powered off\.$/,
     );
+    assert.match(
+      report.markdown,
+      /As a visitor \| 200 \| 23 \| 23 s .*surviving routers \| 200 \| 0 .*happened to 99 /s,
+    );
+  });
+
+  it('The verdict adds up several outages', () => {
+    const web = probe((second) => second < 110 || (second >= 180 && second < 210) || second >= 250);
+    assert.match(createReport(measure(web, 'shop'), 'deis', SPEC).summary, /for 110 seconds in total/);
   });
 
   it('The drill report does not blame the power-off for requests that had failed before', () => {
@@ -163,10 +168,7 @@ describe('The report of a fault drill', () => {
     );
     const { keptAnswering, summary, notMeasuredSeconds } = createReport(measure(asleep, 'shop'), 'deis', SPEC);
     assert.deepEqual([keptAnswering, notMeasuredSeconds], [true, 30]);
-    assert.match(
-      summary,
-      /all 170 requests were answered\. At the .*\. 30 s were not measured, because this computer was asleep/,
-    );
+    assert.match(summary, /kept answering .*, not counting 30 seconds in which this computer was asleep/);
   });
 
   it('The drill report names the error page that counts as an answer, because the app always gives it', () => {
@@ -290,7 +292,10 @@ describe('The report of a fault drill', () => {
         assert.ok(longest <= Math.max(0, ...gaps.map(({ from, to }) => (to ?? 200) - from + 0.21)));
         assert.ok(!summary.includes(' 0 s') && gap !== '0 s' && !again.startsWith('0 s'));
         if (failed === 0) return;
-        assert.ok(summary.includes(`${failed} of ${requests} requests failed, and the longest gap was ${gap}.`));
+        const [, total = '1'] =
+          /^Visitors got no answer from shop for (?:(\d+)|less than a) second[^.]*\.$/.exec(summary) ??
+          assert.fail(summary);
+        assert.ok(Number(total) >= longest - 0.6 && Number(total) <= gaps.length * (longest + 0.1) + 1, summary);
         assert.ok(again.includes('the power-on') || (recovered !== null && longest <= recovered && recovered <= 100));
       }),
       { seed: 2016, numRuns: 500 },

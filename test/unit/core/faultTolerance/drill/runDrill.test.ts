@@ -56,12 +56,10 @@ describe('A fault drill', () => {
   });
 
   it('A fault drill on a name that does not resolve says so first, and still measures the routers', async () => {
-    const { keptAnswering, summary, offSeconds } = await operator.drills.run(id, request, context());
+    const { keptAnswering, summary, offSeconds, livingRouters } = await operator.drills.run(id, request, context());
 
-    assert.match(
-      summary,
-      /^As a visitor, .* does not resolve\. At the living routers, all \d+ requests were answered\.$/,
-    );
+    assert.match(summary, /^Visitors got no answer .* does not resolve\.$/);
+    assert.deepEqual([livingRouters.requests > 0, livingRouters.failed], [true, 0]);
     assert.deepEqual([keptAnswering, offSeconds < 120], [false, true]);
   });
 

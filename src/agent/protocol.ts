@@ -419,8 +419,14 @@ export const STEPS = ['upload', 'build', 'pull', 'copy', 'releaseCommand', 'star
 export type Step = (typeof STEPS)[number];
 
 export const JobEvent = v.variant('event', [
-  /** A step may be sent again with a new text: "Starting processes: 2 of 3". */
-  v.object({ event: v.literal('step'), step: v.picklist(STEPS), text: v.string() }),
+  /** A step may be sent again with a new text: "Starting processes: 2 of 3". `title` and `detail` are then its two parts. */
+  v.object({
+    event: v.literal('step'),
+    step: v.picklist(STEPS),
+    text: v.string(),
+    title: v.optional(v.string()),
+    detail: v.optional(v.string()),
+  }),
   /** One line of a build or a command, without its line break. */
   v.object({ event: v.literal('output'), text: v.string() }),
   v.object({ event: v.literal('warning'), text: v.string() }),
@@ -438,3 +444,14 @@ export const JobEvent = v.variant('event', [
   }),
 ]);
 export type JobEvent = v.InferOutput<typeof JobEvent>;
+
+export const stepEvent = (step: (typeof STEPS)[number], title: string, detail: string): JobEvent => ({
+  event: 'step',
+  step,
+  text: `${title}: ${detail}`,
+  title,
+  detail,
+});
+
+/** Stored with the release. Extensions of every version recognize a completed rollback by it, so it must not be reworded. */
+export const rollBackSummary = (version: number): string => `Roll back to v${version}`;

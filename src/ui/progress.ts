@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
-import type { OperationContext } from '../core/model/requests';
+import { describeProgress, type OperationContext } from '../core/model/requests';
 import { breakLinks } from './breakLinks';
-import { withoutRepetition } from './withoutRepetition';
 
 /**
  * A quicker task shows no progress. VS Code does not pop up more than three notifications within 0.8 s, so the progress of quick
@@ -14,15 +13,24 @@ interface Status {
   fraction: number;
 }
 
-/** Runs `task` with a progress notification. Its Cancel button aborts `context.signal`. */
-export async function withProgress<T>(title: string, task: (context: OperationContext) => Promise<T>): Promise<T> {
+/**
+ * Runs `task` with a progress notification. Its Cancel button aborts `context.signal`. `mainStepId` is the step that the title already
+ * names, so only its detail is shown.
+ */
+export async function withProgress<T>(
+  title: string,
+  task: (context: OperationContext) => Promise<T>,
+  mainStepId?: string,
+): Promise<T> {
   const controller = new AbortController();
   let status: Status | undefined;
   let show: (status: Status) => void = () => undefined;
   const work = task({
     signal: controller.signal,
-    report(message, fraction = status?.fraction ?? 0) {
-      status = { message: withoutRepetition(title, message), fraction: Math.max(fraction, status?.fraction ?? 0) };
+    report(step, fraction = status?.fraction ?? 0, progress = {}) {
+      const isMain = mainStepId !== undefined && progress.stepId === mainStepId;
+      const message = isMain ? (progress.detail ?? '') : describeProgress(step, progress);
+      status = { message, fraction: Math.max(fraction, status?.fraction ?? 0) };
       show(status);
     },
   });

@@ -60,7 +60,7 @@ process.on('disconnect', () => process.exit(1));
 
 const nodes = watchNodes({ plan, apiPorts, tell, cancel: () => controller.abort() });
 /** A message is the title of a step, or that and a detail. */
-const context = { signal: controller.signal, report: (message) => nodes.enter(message.split(':')[0]) };
+const context = { signal: controller.signal, report: (step) => nodes.enter(step) };
 const ACTIONS = {
   create: () => operator.clusters.create(spec, context),
   resume: () => operator.clusters.resume(id, context),

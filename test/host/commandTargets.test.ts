@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { ClusterError, DESTROYING } from '../../src/core/model/errors';
+import { cancelledByDestroy, ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { OperationContext } from '../../src/core/model/requests';
@@ -167,15 +167,15 @@ describe('The cluster that a command acts on', () => {
 
   it('a cancelled setup offers to resume it, but not while its cluster is being destroyed', async () => {
     boxes = answerBoxes();
-    const cancel = (reason: string) => (context: OperationContext) => {
+    const cancel = (reason: Error) => (context: OperationContext) => {
       window.clusters = [createCluster('deis-first')];
       context.onCreated?.('deis-first');
-      return Promise.reject(new DOMException(reason, 'AbortError'));
+      return Promise.reject(reason);
     };
 
-    await setUp(cancel(DESTROYING));
+    await setUp(cancel(cancelledByDestroy()));
     assert.equal(boxes.shown.length, 0);
-    await setUp(cancel('The user clicked Cancel.'));
+    await setUp(cancel(new DOMException('The user clicked Cancel.', 'AbortError')));
     assert.deepEqual(boxes.shown[0]?.buttons, ['Resume Setup', 'Destroy Cluster']);
   });
 

@@ -64,6 +64,25 @@ describe('Progress notifications', () => {
     ]);
   });
 
+  it('leaves out the step that the title names, and keeps the other steps', async () => {
+    await withProgress(
+      'Starting the platform of deis',
+      async (context) => {
+        await opened;
+        context.report('Install the platform', 0, { stepId: 'install', detail: '2 of 5' });
+        context.report('Start the platform', 0, { stepId: 'start' });
+        context.report('Start the platform', 0, { stepId: 'start', detail: '3 left: a, b' });
+      },
+      'start',
+    );
+
+    assert.deepEqual(reports, [
+      { message: 'Install the platform: 2 of 5' },
+      { message: '' },
+      { message: '3 left: a, b' },
+    ]);
+  });
+
   for (const [name, command] of Object.entries({ addNode, removeNode, replaceNode })) {
     it(`the check before ${name} shows progress and can be cancelled`, async () => {
       const nodes = [{ name: 'deis-1', dropletId: 1, state: 'gone', etcd: 'down' }];

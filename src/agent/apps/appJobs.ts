@@ -7,7 +7,7 @@ import { AgentError } from '../errors';
 import { stagedName, type Source } from '../images/builder';
 import { checkRoom, waitForCopies } from './distribute';
 import type { Job } from '../job';
-import type { Input, Result } from '../protocol';
+import { rollBackSummary, type Input, type Result } from '../protocol';
 import { changeApp, type Change } from './change';
 import { forAllAgents } from './healthOfRelease';
 import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
@@ -94,7 +94,7 @@ export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Rele
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
     const data = await readRelease(release);
-    const app = withRelease(old, id, `Roll back to v${input.version}`, data);
+    const app = withRelease(old, id, rollBackSummary(input.version), data);
     for (const text of warnOfTypes(old.scale, app.scale)) job.send({ event: 'warning', text });
     return { app, data };
   });

@@ -1,3 +1,4 @@
+import { stepEvent } from '../protocol';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import { AgentError } from '../errors';
@@ -57,8 +58,8 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
       return;
     }
 
-    const text = `Copying the image: on ${holders} of ${nodes.length} nodes`;
-    if (text !== shown) job.send({ event: 'step', step: 'copy', text: (shown = text) });
+    const detail = `on ${holders} of ${nodes.length} nodes`;
+    if (detail !== shown) job.send(stepEvent('copy', 'Copying the image', (shown = detail)));
     const areStuck = lacking.every(({ progress }) => progress === undefined || progress.imageProblem !== undefined);
     if (failing.longerThan(20 * SECOND, areStuck ? ['all'] : []).length === 0 && waited < 15 * MINUTE) continue;
 

@@ -4,7 +4,7 @@ import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
 import type { Job } from '../job';
-import type { LogLine } from '../protocol';
+import { stepEvent, type LogLine } from '../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { readLastLines } from './logs';
 import { watchLostTasks } from './lostTasks';
@@ -168,7 +168,7 @@ export async function rollOut(agent: Agent, job: Job, wanted: RollOut, restartsL
 
     const { ready, total, isDone } = countReady(targets, tasks);
     if (ready !== shown) {
-      job.send({ event: 'step', step: 'start', text: `Starting processes: ${ready} of ${total}` });
+      job.send(stepEvent('start', 'Starting processes', `${ready} of ${total}`));
       [shown, changedAt] = [ready, now()];
     }
     if (isDone) break;

@@ -2,6 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { explainBuild, findBuildError } from './explainBuild';
 import { LOGIN_FOLDER, withLoginFile } from './loginFile';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
@@ -142,16 +143,12 @@ async function runBuild(job: Job, folder: string, id: string, inputs: BuildInput
   ];
   const options = { signal, env: inputs.env, onLine: (line: string) => onLine(inputs.redact(line)) };
   if ((await runProgram(command, options)) === 0) return;
-  const reason = last.findLast((line) => line.startsWith('ERROR: '))?.slice(7) ?? 'see its output.';
+  const reason = findBuildError(last);
   const download = isImageDownload(reason) ? explainDownload(reason, readNodeKind()) : undefined;
   if (download !== undefined) throw download;
   const advice = adviseOnSyntax(inputs.dockerfile);
   if (advice !== undefined) job.send({ event: 'warning', text: advice });
-  const isKilled = last.some((line) => /exit code: 137|heap out of memory|cannot allocate memory/i.test(line));
-  const message = isKilled
-    ? 'The build ran out of memory. Use larger nodes, or build the image elsewhere and deploy that.'
-    : `The build failed: ${reason}`;
-  throw new AgentError('buildFailed', message, last);
+  throw new AgentError('buildFailed', explainBuild(last), last);
 }
 
 function explainPull(image: string, reason: string): AgentError {

@@ -132,7 +132,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     // The platform's answer is the result.
     const step = { id: 'app', title, observe: () => Promise.resolve(false), apply, verify: unverified };
     // The caller names the change, so only its details are reported.
-    const report = (message: string): void => context.report(message.slice(`${title}: `.length));
+    const report: OperationContext['report'] = (_step, _done, progress) => context.report(progress?.detail ?? '');
     try {
       await jobs.runBeside(id, [step], { ...context, report }, { needsQuorum: true });
       if (result === undefined) throw refusal;

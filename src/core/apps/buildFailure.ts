@@ -8,8 +8,9 @@ export class BuildFailure extends ClusterError {
     readonly line?: number,
     /** What the platform can't build, found before any build. */
     readonly problems: readonly DockerfileProblem[] = [],
+    output = '',
   ) {
-    super(message, { code: 'buildFailed' });
+    super(message, { code: 'buildFailed', output });
   }
 }
 

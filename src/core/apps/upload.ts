@@ -16,7 +16,7 @@ export function upload(
   context.report(title, 0.1);
   return counted(folder.open(dockerfile), (sent) => {
     const part = Math.min(1, sent / Math.max(1, folder.bytes));
-    context.report(`${title}: ${Math.floor(part * 100)} %`, 0.1 + 0.2 * part);
+    context.report(title, 0.1 + 0.2 * part, { detail: `${Math.floor(part * 100)} %` });
   });
 }
 

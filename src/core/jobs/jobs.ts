@@ -85,7 +85,7 @@ export class Jobs {
       try {
         await runPlan(stepsFor(run.provider, plan), run, {
           ownsSteps: activity !== 'working',
-          onProgress: (message, done) => context.report(message, done),
+          onProgress: (...progress) => context.report(...progress),
           explain: needsQuorum ? explainFailure : ensureSameAccount,
         });
       } catch (error) {
@@ -111,7 +111,7 @@ export class Jobs {
         await before?.(run);
         await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
           ownsSteps: false,
-          onProgress: (message, done) => context.report(message, done),
+          onProgress: (...progress) => context.report(...progress),
           explain: needsQuorum ? explainFailure : ensureSameAccount,
         });
       } catch (error) {
@@ -139,8 +139,8 @@ export class Jobs {
   }
 }
 
-/** Makes the button of an error run the command that its text names. Resume Setup is the default of most steps. */
+/** Turns the remedy `tryAgain` into the button of the command that has failed. */
 const withRemedy = (error: unknown, remedy: Remedy): unknown =>
-  ClusterError.is(error) && error.remedy === 'resumeSetup' && !error.message.includes('Resume Setup')
-    ? new ClusterError(error.message, { code: error.code, remedy, cause: error.cause })
+  ClusterError.is(error) && error.facts.remedy === 'tryAgain'
+    ? new ClusterError(error.message, { ...error.facts, remedy })
     : error;

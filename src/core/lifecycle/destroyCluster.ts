@@ -2,7 +2,7 @@ import { deleteReservedIpStep, rememberOtherIps } from '../reservedIp/deleteRese
 import { findUnassigned, tellOtherIps } from '../reservedIp/leftReservedIps';
 import { destroyDamaged } from './destroyDamaged';
 import { noteDangling } from '../provision/danglingRecords';
-import { ClusterError, DESTROYING } from '../model/errors';
+import { cancelledByDestroy, ClusterError } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
 import { Deletions } from '../provision/deletions';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
@@ -30,12 +30,12 @@ export async function destroyCluster(
     if (!ClusterError.is(error, 'journalDamaged', 'notFound')) {
       throw error;
     }
-    await operations.cancel(clusterId, DESTROYING);
+    await operations.cancel(clusterId, cancelledByDestroy());
     await destroyDamaged({ deps, clusterStore }, clusterId, context, error);
     return;
   }
   const cloud = await openOwnAccount(parts, journal, context.signal);
-  await operations.cancel(clusterId, DESTROYING);
+  await operations.cancel(clusterId, cancelledByDestroy());
   const teller = { ...context, clusterId, log: deps.log };
   const deletions = new Deletions();
   const addresses = new Set(journal.nodes.flatMap(({ publicAddress }) => publicAddress ?? []));

@@ -24,6 +24,7 @@ export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
       timeoutMs: DELETE_MS,
       message: () =>
         `The old ${machineWord(spec)} of ${name} (${left.join(', ')}) still exists 5 minutes after it was deleted${isBilled(spec) ? ' and is still billed' : ''}. Run Resume Setup to try again.`,
+      remedy: 'resumeSetup',
     });
     run.provider.nodes.forget(run.clusterId, name);
   },

@@ -66,6 +66,9 @@ export type Remedy =
   | 'importAccess'
   | 'logIn';
 
+/** A step does not know which command runs it. `tryAgain` stands for that command, which is Resume Setup unless the job names another. */
+export type StepRemedy = Remedy | 'tryAgain';
+
 /** A command other than Resume Setup that runs steps. Running it again after a failure continues the work. */
 export interface RetryCommand {
   /** As in the command palette. */
@@ -75,7 +78,9 @@ export interface RetryCommand {
 
 export interface ErrorFacts {
   readonly code: ErrorCode;
-  readonly remedy?: Remedy;
+  readonly remedy?: StepRemedy;
+  /** What the program that failed has printed, for code that must tell its failures apart. */
+  readonly output?: string;
   readonly cause?: unknown;
 }
 
@@ -84,11 +89,18 @@ export class ClusterError extends Error {
   override readonly name = 'ClusterError';
   readonly code: ErrorCode;
   readonly remedy: Remedy;
+  readonly #facts: ErrorFacts;
 
   constructor(message: string, facts: ErrorFacts) {
     super(message, { cause: facts.cause });
     this.code = facts.code;
-    this.remedy = facts.remedy ?? 'showLog';
+    this.remedy = facts.remedy === 'tryAgain' ? 'resumeSetup' : (facts.remedy ?? 'showLog');
+    this.#facts = facts;
+  }
+
+  /** The facts as they were given. An error that wraps this one passes them on. */
+  get facts(): ErrorFacts {
+    return this.#facts;
   }
 
   static is(error: unknown, ...codes: ErrorCode[]): error is ClusterError {
@@ -110,11 +122,12 @@ export function isCancelled(error: unknown): boolean {
 }
 
 /** Why Destroy Cluster cancels the operations of the cluster. */
-export const DESTROYING = 'The cluster is being destroyed.';
+export const cancelledByDestroy = (): Error =>
+  Object.assign(new DOMException('The cluster is being destroyed.', 'AbortError'), { isByDestroy: true });
 
 /** True if Destroy Cluster has cancelled the operation. */
 export function isCancelledByDestroy(error: unknown): boolean {
-  return isCancelled(error) && error instanceof Error && error.message === DESTROYING;
+  return isCancelled(error) && error instanceof Error && 'isByDestroy' in error;
 }
 
 export const invalidInput = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });

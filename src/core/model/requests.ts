@@ -3,11 +3,21 @@ import type { ClusterSpec, ProviderName } from './cluster';
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { Obstacle } from './obstacles';
 
+export interface StepProgress {
+  /** Present if the step belongs to a plan. */
+  readonly stepId?: string;
+  /** How far the step is: "3 of 5". */
+  readonly detail?: string | undefined;
+}
+
+export const describeProgress = (step: string, { detail }: StepProgress = {}): string =>
+  detail === undefined ? step : `${step}: ${detail}`;
+
 /** Cancellation and progress of a long operation. */
 export interface OperationContext {
   readonly signal: AbortSignal;
-  /** `message` is one short sentence. `fraction` is the part that is done, 0 to 1, if known. */
-  report(message: string, fraction?: number): void;
+  /** `step` says in a few words what is being done. `fraction` is the part that is done, 0 to 1, if known. */
+  report(step: string, fraction?: number, progress?: StepProgress): void;
   /** A create calls it with the id of the new cluster, before there are machines. */
   readonly onCreated?: (clusterId: string) => void;
   /** A destroy or a resumed node change calls it for each thing that is left, on a server of the user or in the account, with what to do. */

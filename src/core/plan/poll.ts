@@ -1,4 +1,4 @@
-import { ClusterError, type Remedy } from '../model/errors';
+import { ClusterError, type StepRemedy } from '../model/errors';
 import type { Clock } from '../ports/host';
 import type { Run } from '../ports/step';
 import { isTransient } from './retry';
@@ -22,7 +22,7 @@ export interface PollOptions {
   readonly onTimeout: (lastError: unknown) => TimedOut | Promise<TimedOut>;
 }
 
-type TimedOut = { readonly message: string; readonly remedy?: Remedy } | undefined;
+type TimedOut = { readonly message: string; readonly remedy?: StepRemedy } | undefined;
 
 /** A scheduler may not answer for more than a minute after quorum returns; a reboot takes two. */
 export const SILENCE_MS = 5 * 60_000;
@@ -63,7 +63,7 @@ export async function waitUntil<T>(probe: () => Promise<T | undefined>, options:
     if (elapsedMs >= timeoutMs) {
       const failure = await options.onTimeout(lastError);
       if (failure !== undefined) {
-        const { message, remedy = 'resumeSetup' } = failure;
+        const { message, remedy = 'tryAgain' } = failure;
         throw new ClusterError(message, { code: 'timedOut', remedy, cause: lastError });
       }
     }
@@ -75,12 +75,12 @@ export async function waitUntil<T>(probe: () => Promise<T | undefined>, options:
 interface Wait extends Omit<PollOptions, 'clock' | 'signal' | 'onTimeout'> {
   /** When time is up: what failed and what to do. */
   readonly message: string | ((lastError: unknown) => string | Promise<string>);
-  readonly remedy?: Remedy;
+  readonly remedy?: StepRemedy;
 }
 
 /** `waitUntil` for a step that waits for a value. */
 export function waitForValue<T>(run: Run, probe: () => Promise<T | undefined>, wait: Wait): Promise<T> {
-  const { message, remedy = 'resumeSetup', ...limits } = wait;
+  const { message, remedy = 'tryAgain', ...limits } = wait;
   const onTimeout = async (error: unknown) => ({
     message: typeof message === 'string' ? message : await message(error),
     remedy,

@@ -1,5 +1,6 @@
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
+import type { StepProgress } from '../model/requests';
 import { verifyStep, type Run, type Step } from '../ports/step';
 import { withRetry } from './retry';
 
@@ -9,7 +10,7 @@ export interface PlanOptions {
   /** Whether this plan replaces the journal's list of steps. Otherwise it only marks steps in the list as done. */
   readonly ownsSteps: boolean;
   /** `done` is the fraction of steps that are completed. */
-  readonly onProgress: (message: string, done: number) => void;
+  readonly onProgress: (step: string, done: number, progress: StepProgress) => void;
   /** Called after each failure of a step. Rejects with the underlying cause, such as wrongAccount or quorumLost. */
   readonly explain?: (run: Run) => Promise<void>;
 }
@@ -31,13 +32,13 @@ export async function runPlan(steps: readonly Step[], run: Run, options: PlanOpt
   for (const [index, step] of steps.entries()) {
     run.signal.throwIfAborted();
     const done = index / steps.length;
-    options.onProgress(step.title, done);
+    options.onProgress(step.title, done, { stepId: step.id });
     let last = '';
     const report = (detail: string): void => {
       if (detail !== last) {
         last = detail;
         run.report(detail);
-        options.onProgress(`${step.title}: ${detail}`, done);
+        options.onProgress(step.title, done, { stepId: step.id, detail });
       }
     };
     // One write for the completed step and the next one.

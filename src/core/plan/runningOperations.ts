@@ -33,8 +33,7 @@ export class RunningOperations {
   }
 
   /** Cancels the cluster's operation in this window and waits until it has ended. */
-  async cancel(clusterId: string, reason: string): Promise<void> {
-    const cancelled = new DOMException(reason, 'AbortError');
+  async cancel(clusterId: string, cancelled: Error): Promise<void> {
     if (isCancelledByDestroy(cancelled)) {
       this.#destroyed.get(clusterId)?.abort(cancelled);
       this.#destroyed.delete(clusterId);
@@ -96,7 +95,7 @@ export class RunningOperations {
   /** Cancels all operations when the window closes. They can be resumed. */
   dispose(): void {
     for (const id of [...this.#running.keys(), ...this.#beside.keys()]) {
-      void this.cancel(id, 'The window was closed.');
+      void this.cancel(id, new DOMException('The window was closed.', 'AbortError'));
     }
   }
 }

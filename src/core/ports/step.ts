@@ -78,7 +78,7 @@ export async function verifyStep(step: Step, run: Run): Promise<void> {
   } else if (!(await step.observe(run))) {
     if (step.noEffect !== undefined) throw await step.noEffect(run);
     // This code is retried: the provider may show a change late.
-    throw new ClusterError(`"${step.title}" had no effect.`, { code: 'cloudUnavailable', remedy: 'resumeSetup' });
+    throw new ClusterError(`"${step.title}" had no effect.`, { code: 'cloudUnavailable', remedy: 'tryAgain' });
   }
 }
 

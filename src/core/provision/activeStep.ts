@@ -28,7 +28,7 @@ export const activeStep: Step = {
           const advice = `Run Resume Setup to keep waiting, or Destroy Cluster${billedNote(run.journal.data.spec)}.`;
           return names.length === 0
             ? undefined
-            : { message: `${names.join(', ')} did not become active for 10 minutes. ${advice}` };
+            : { message: `${names.join(', ')} did not become active for 10 minutes. ${advice}`, remedy: 'resumeSetup' };
         },
       },
     ),

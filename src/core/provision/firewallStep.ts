@@ -36,7 +36,7 @@ export const firewallStep: Step = {
   noEffect: (run) =>
     new ClusterError(`The API accepted the cloud firewall, but it does not cover the cluster. ${tryAgain(run)}`, {
       code: 'badReply',
-      remedy: 'resumeSetup',
+      remedy: 'tryAgain',
     }),
 };
 
@@ -68,7 +68,7 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
     if (!(await arePortsOpen(run, findMissing))) {
       throw new ClusterError(
         `The API accepted the firewall rules for ${listPorts(ports)} but did not add them. ${tryAgain(run)}`,
-        { code: 'badReply', remedy: 'resumeSetup' },
+        { code: 'badReply', remedy: 'tryAgain' },
       );
     }
   },

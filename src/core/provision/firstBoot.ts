@@ -59,6 +59,7 @@ async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stag
     timeoutMs: TIMEOUT_MS,
     message: () =>
       `The setup of ${name} did not finish within 15 minutes. Last stage: ${last === '' ? 'booting' : last}. Run Resume Setup to keep waiting${canBeReplaced(run) ? `, or power off ${name}, run Replace Node, then Resume Setup` : ''}.`,
+    remedy: 'resumeSetup',
   });
 }
 

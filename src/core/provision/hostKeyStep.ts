@@ -110,7 +110,10 @@ async function describeFailure(run: Run, name: string, error: unknown): Promise<
   const known = await run.provider.computer?.explainNoLogin(clusterTag(run.clusterId), name, run.signal);
   const details =
     known === undefined ? `10 minutes${said} ` : `${WHILE_CONTAINERS_BOOT.timeoutMs / 1000} seconds${said} ${known}\n`;
-  return { message: `SSH login to ${name} failed for ${details}Run Resume Setup to keep waiting.` };
+  return {
+    message: `SSH login to ${name} failed for ${details}Run Resume Setup to keep waiting.`,
+    remedy: 'resumeSetup',
+  };
 }
 
 /** Undefined: try again later. */

@@ -40,7 +40,7 @@ export const machinesStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
         `${isOnComputer(spec) ? 'Docker' : 'DigitalOcean'} accepted the ${machineWord(spec)}s, but ${names.join(', ')} did not appear.`,
         {
           code: 'cloudUnavailable',
-          remedy: 'resumeSetup',
+          remedy: 'tryAgain',
         },
       );
     }
@@ -58,7 +58,7 @@ const missing = (run: Run, found: ReadonlyMap<string, Machine>): string[] =>
 async function create(run: Run, names: readonly string[], userData: string): Promise<void> {
   const { spec, sshKey } = run.journal.data;
   if (sshKey?.id === undefined && offers(run.provider.cloud, 'sshKeys')) {
-    throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'resumeSetup' });
+    throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'tryAgain' });
   }
   const vpcUuid = await findNetwork(run);
   const request = {

@@ -30,7 +30,7 @@ export const nodeImageStep: Step = {
       if (complaint === undefined || !ClusterError.is(error, 'cloudRefused')) throw error;
       throw new ClusterError(
         `The image of the nodes could not be built. apt says ${excerpt(complaint, 300)}. Check Docker's network and free disk. ${tryAgain(run)}`,
-        { code: 'cloudRefused', remedy: 'resumeSetup', cause: error },
+        { code: 'cloudRefused', remedy: 'tryAgain', cause: error },
       );
     });
   },

@@ -45,7 +45,7 @@ function machineIdOf(run: Run, nodeName: string): number {
   if (dropletId === undefined) {
     throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, {
       code: 'notFound',
-      remedy: 'resumeSetup',
+      remedy: 'tryAgain',
     });
   }
   return dropletId;

@@ -54,6 +54,6 @@ export const tagStep: Step = {
   noEffect: (run) =>
     new ClusterError(
       `DigitalOcean accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
-      { code: 'badReply', remedy: 'resumeSetup' },
+      { code: 'badReply', remedy: 'tryAgain' },
     ),
 };

@@ -66,7 +66,7 @@ async function assign(run: Run, { address, dropletId: before }: ReservedIp, targ
   const failure = (why: string): ClusterError =>
     new ClusterError(`The reserved IP ${address} did not move to ${target.name}: ${why}. ${tryAgain(run)}`, {
       code: 'cloudRefused',
-      remedy: 'resumeSetup',
+      remedy: 'tryAgain',
     });
   run.report(`Moving the reserved IP to ${target.name}`);
   await effect(run, async (signal) => {

@@ -26,7 +26,8 @@ export function commandFailed(node: NodeConnection, command: readonly string[], 
   const lastLine = splitLines(result.stderr === '' ? result.stdout : result.stderr).at(-1) ?? '';
   return new ClusterError(`${program} on ${node.endpoint.name} ${how}: ${excerpt(lastLine, 200)}.`, {
     code: 'commandFailed',
-    remedy: 'resumeSetup',
+    remedy: 'tryAgain',
+    output: lastLine,
   });
 }
 

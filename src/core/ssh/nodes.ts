@@ -29,7 +29,7 @@ export async function endpointOf(run: NodeContext, name: string): Promise<NodeEn
   const { bootstrapHostKey } = run.journal.data;
   const trusted = node.hostKeys.length > 0 ? node.hostKeys : bootstrapHostKey === undefined ? [] : [bootstrapHostKey];
   if (node.publicAddress === undefined || trusted.length === 0) {
-    throw new ClusterError(`Node ${name} has no address yet.`, { code: 'sshUnreachable', remedy: 'resumeSetup' });
+    throw new ClusterError(`Node ${name} has no address yet.`, { code: 'sshUnreachable', remedy: 'tryAgain' });
   }
   return { clusterId: run.clusterId, name, address: node.publicAddress, trustedHostKeys: trusted, privateKey };
 }
@@ -62,7 +62,7 @@ export async function withNode<T>(run: Run, name: string, work: (node: NodeConne
 const tooBusy = (run: Run, name: string, cause: ClusterError): ClusterError =>
   new ClusterError(`Node ${name} is too busy to answer: ${cause.message} ${tryAgain(run)}`, {
     code: 'sshUnreachable',
-    remedy: 'resumeSetup',
+    remedy: 'tryAgain',
     cause,
   });
 
@@ -75,7 +75,7 @@ async function connect(run: Run, name: string): Promise<NodeConnection> {
     if (deadline.hasPassed) {
       throw new ClusterError(`Node ${name} (${endpoint.address}) does not answer on SSH.`, {
         code: 'sshUnreachable',
-        remedy: 'resumeSetup',
+        remedy: 'tryAgain',
         cause: error,
       });
     }

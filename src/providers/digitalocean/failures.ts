@@ -64,7 +64,7 @@ export function unreadable(request: Request, reply: RawReply, why: string, isTem
 
 function outcomeUnknown(request: Request, why: string): Refusal {
   const message = `Can't tell whether ${request.what} succeeded: ${why}. Try again: what exists in the account is checked first.`;
-  return new Refusal(new ClusterError(message, { code: 'outcomeUnknown', remedy: 'resumeSetup' }), false);
+  return new Refusal(new ClusterError(message, { code: 'outcomeUnknown', remedy: 'tryAgain' }), false);
 }
 
 /** Any status outside 2xx. `now` in milliseconds of the provider's time. */

@@ -98,14 +98,14 @@ function failure(command: string, said: string): ClusterError {
       'Docker is not available in this WSL distro. Start Docker Desktop, and turn on the WSL integration in its settings.',
     );
   }
-  return new ClusterError(`docker ${command} failed: ${said}`, { code: 'cloudRefused' });
+  return new ClusterError(`docker ${command} failed: ${said}`, { code: 'cloudRefused', output: said });
 }
 
 /** For commands that succeed if the thing is gone, or is in the wanted state already. */
 export const ignoring =
   (words: RegExp) =>
   (error: unknown): string[] => {
-    if (ClusterError.is(error, 'cloudRefused') && words.test(error.message)) return [];
+    if (ClusterError.is(error, 'cloudRefused') && words.test(error.facts.output ?? '')) return [];
     throw error;
   };
 

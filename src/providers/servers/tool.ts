@@ -65,6 +65,6 @@ export async function runAsRoot(
   const reason = excerpt(splitLines(stderr).at(-1) ?? `exit code ${exitCode ?? 'unknown'}`, 400);
   throw new ClusterError(`A command on ${login.name} failed: ${reason}.`, {
     code: 'commandFailed',
-    remedy: 'resumeSetup',
+    remedy: 'tryAgain',
   });
 }

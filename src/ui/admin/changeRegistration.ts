@@ -27,7 +27,11 @@ export const changeRegistration: Command = async ({ operator }, call) => {
   const { admin } = await operator.get();
   const mode = given ?? (await askForMode(name, admin.seen(id)?.registration));
   if (mode === undefined) return;
-  await withProgress(`Changing registration on ${name}`, (context) => admin.changeRegistration(id, mode, context));
+  await withProgress(
+    `Changing registration on ${name}`,
+    (context) => admin.changeRegistration(id, mode, context),
+    'changeRegistration',
+  );
   tell(call, `${name}: ${LABELS[mode].label.toLowerCase()}.`);
 };
 

@@ -29,8 +29,10 @@ export const configurePlatform: Command = async ({ operator }, call) => {
       await withProgress(`Reading the configuration of ${name}`, ({ signal }) => core.platformConfig.read(id, signal)),
     ));
   if (changes === undefined) return;
-  await withProgress(`Configuring the platform of ${name}`, (context) =>
-    core.platformConfig.change(id, changes, context),
+  await withProgress(
+    `Configuring the platform of ${name}`,
+    (context) => core.platformConfig.change(id, changes, context),
+    'configure',
   );
   tell(call, `Platform of ${name} configured.${describeLeftRecords(core.dns, id)}`);
 };

@@ -64,8 +64,10 @@ export function platformCommand(verb: Verb): Command {
     }
     const { cluster } = found;
     const core = await operator.get();
-    await withProgress(`${texts.progress} of ${cluster.name}`, (context) =>
-      core.installation.run(cluster.id, verb, context),
+    await withProgress(
+      `${texts.progress} of ${cluster.name}`,
+      (context) => core.installation.run(cluster.id, verb, context),
+      verb,
     );
     tell(call, `${cluster.name}: ${texts.done}`);
   };

@@ -95,8 +95,10 @@ export function powerCommand(action: PowerVerb): Command {
       decision = { breakQuorum: forecast.breaksQuorum };
     }
     try {
-      await withProgress(`${progress} ${node.name}`, (context) =>
-        core.nodes.power(cluster.id, node.name, action, context, decision),
+      await withProgress(
+        `${progress} ${node.name}`,
+        (context) => core.nodes.power(cluster.id, node.name, action, context, decision),
+        action,
       );
     } catch (error) {
       throw call.by === 'program' ? withBreakQuorumHint(error) : error;

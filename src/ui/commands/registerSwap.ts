@@ -18,8 +18,10 @@ export const registerSwap: Command = async ({ operator }, call) => {
   }
   const { cluster } = found;
   const core = await operator.get();
-  await withProgress(`Registering swapon.service on ${cluster.name}`, (context) =>
-    core.installation.registerSwap(cluster.id, context),
+  await withProgress(
+    `Registering swapon.service on ${cluster.name}`,
+    (context) => core.installation.registerSwap(cluster.id, context),
+    'swap',
   );
   tell(call, `swapon.service is active on every node of ${cluster.name}.`);
 };

@@ -77,7 +77,11 @@ export const unitCommand =
     if (verb === 'stop' && call.by === 'user' && !(await isStopConfirmed(unit))) return;
     const core = await services.operator.get();
     const { doing, done } = WORDS[verb];
-    await withProgress(`${doing} ${unit}`, (context) => core.units.run(cluster.id, unit, verb, context, node));
+    await withProgress(
+      `${doing} ${unit}`,
+      (context) => core.units.run(cluster.id, unit, verb, context, node),
+      verb === 'restart' ? undefined : `unit.${verb}`,
+    );
     tell(call, `${done} ${unit}.`);
   };
 

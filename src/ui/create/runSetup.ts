@@ -75,10 +75,10 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
 function withNotes(context: OperationContext, tree: Services['tree'], find: FindCluster): OperationContext {
   return {
     signal: context.signal,
-    report: (message, fraction) => {
+    report: (step, fraction, progress) => {
       const cluster = find();
-      if (cluster !== undefined) tree.note(cluster.id, message);
-      context.report(message, fraction);
+      if (cluster !== undefined) tree.note(cluster.id, progress ?? {});
+      context.report(step, fraction, progress);
     },
   };
 }

@@ -261,12 +261,10 @@ function createOutput({ subscriptions }: vscode.ExtensionContext): DeployOutput 
     write: (text) => channel.append(stripColours(text).replaceAll(/\r(?!\n)/g, '\n')),
     reportTo(context) {
       let last = '';
-      return (message, fraction) => {
-        // The part after the colon is progress, such as "40 %".
-        const step = message.split(': ', 1)[0] ?? message;
+      return (step, fraction, progress) => {
         if (step !== last) channel.appendLine(`-- ${step}`);
         last = step;
-        context.report(message, fraction);
+        context.report(step, fraction, progress);
       };
     },
     end: (message) => channel.appendLine(`== ${message}`),

@@ -1,5 +1,6 @@
 import { isBilled, isSimulated } from '../../core/model/cluster';
 import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
+import type { StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
@@ -17,7 +18,7 @@ import { tooltip } from './tooltip';
 import * as vscode from 'vscode';
 import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 
-export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: string): Row {
+export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
   const stale = lastSeen(cluster);
   const parts = [describeState(cluster), stale && `seen ${stale}`, isSimulated(cluster) ? 'practice' : undefined];
   return new Row({
@@ -47,7 +48,11 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
   });
 }
 
-function clusterChildren(cluster: ClusterSnapshot, operator: Operator | undefined, note: string | undefined): Row[] {
+function clusterChildren(
+  cluster: ClusterSnapshot,
+  operator: Operator | undefined,
+  note: StepProgress | undefined,
+): Row[] {
   const isBuilding = cluster.state === 'creating' && cluster.units.length === 0;
   return [
     problemRow(cluster),

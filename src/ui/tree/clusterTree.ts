@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { UnknownCluster } from '../../core/model/requests';
+import type { UnknownCluster, StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
@@ -29,7 +29,7 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   readonly #view: vscode.TreeView<Row>;
   readonly #owned: Disposable[] = [];
   readonly #clicks = new Clicks();
-  readonly #notes = new Map<string, string>();
+  readonly #notes = new Map<string, StepProgress>();
   /** Not a row of the view. Undefined until the clusters are read. */
   #root: Row | undefined;
   #updateTimer: NodeJS.Timeout | undefined;
@@ -110,8 +110,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   }
 
   /** Shows the progress of the running step. */
-  note(clusterId: string, message: string): void {
-    this.#notes.set(clusterId, message);
+  note(clusterId: string, progress: StepProgress): void {
+    this.#notes.set(clusterId, progress);
     this.#changed();
   }
 

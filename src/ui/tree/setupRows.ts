@@ -1,3 +1,4 @@
+import type { StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot, StepSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { CLUSTER_ICONS, groupIcon, STEP_ICONS } from './icons';
@@ -11,7 +12,7 @@ const STEP_WORDS: Record<StepSnapshot['state'], string> = {
 };
 
 /** The steps of an unfinished plan. `note`: the progress of the running step. */
-export function setupRow(cluster: ClusterSnapshot, note?: string): Row | undefined {
+export function setupRow(cluster: ClusterSnapshot, note?: StepProgress): Row | undefined {
   const { steps } = cluster;
   const isDone = steps.every((step) => step.state === 'done');
   if (steps.length === 0 || (isDone && cluster.state !== 'creating' && cluster.state !== 'destroying')) {
@@ -50,9 +51,10 @@ function stoppedRow(cluster: ClusterSnapshot, { id, title }: StepSnapshot): Row 
   });
 }
 
-function stepRow(cluster: ClusterSnapshot, step: StepSnapshot, note: string | undefined): Row {
+function stepRow(cluster: ClusterSnapshot, step: StepSnapshot, note: StepProgress | undefined): Row {
   const word = STEP_WORDS[step.state];
-  const detail = step.state === 'running' ? detailOf(step, note) : step.detail;
+  const progress = note?.stepId === step.id ? note.detail : undefined;
+  const detail = step.state === 'running' ? progress : step.detail;
   return new Row({
     id: `${cluster.id}/step/${step.id}`,
     label: step.title,
@@ -64,10 +66,4 @@ function stepRow(cluster: ClusterSnapshot, step: StepSnapshot, note: string | un
     target: new Target(cluster.id),
     ...(step.state === 'failed' ? { command: { command: 'deis.log.show', title: 'Show Log' } } : {}),
   });
-}
-
-/** Notes have the form "title: detail". A note with another title is outdated. */
-function detailOf({ title }: StepSnapshot, note: string | undefined): string | undefined {
-  const start = `${title}: `;
-  return note?.startsWith(start) === true ? note.slice(start.length) : undefined;
 }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { OperationContext } from '../../../src/core/model/requests';
+import { onMessage } from '../../onMessage';
 import { visit } from '../2-apps/apps';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
@@ -10,7 +12,7 @@ import { context, type OpenCluster } from '../rig/window';
  */
 export async function underRequests(
   cluster: OpenCluster,
-  work: (report: (message: string) => void) => Promise<unknown>,
+  work: (report: OperationContext['report']) => Promise<unknown>,
   { onlyRouters = false } = {},
 ): Promise<number> {
   const { domain = '', nodes } = await cluster.look();
@@ -37,7 +39,7 @@ export async function underRequests(
   if (local !== undefined && !onlyRouters)
     visitors.push(keepAsking(local, async () => (await visit(local)).startsWith('200 ')));
   try {
-    await work((message) => (progress = message));
+    await work(onMessage((message) => (progress = message)));
   } finally {
     ended.abort();
     await Promise.all(visitors);

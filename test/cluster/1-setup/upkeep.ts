@@ -1,6 +1,7 @@
 /** What a cluster does about updates and a full disk. Its nodes need small disks, and it has the app `site` with one process. */
 import assert from 'node:assert/strict';
 import { voteOf } from '../../../src/core/model/snapshot';
+import { onMessage } from '../../onMessage';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventuallyInCloud, whenFree } from '../rig/eventually';
 import { visitRouter } from '../rig/visitRouter';
@@ -66,11 +67,11 @@ export async function updatesNodes(cluster: OpenCluster, down: readonly string[]
   const sent = await underRequests(cluster, async (report) => {
     const cancel = new AbortController();
     const begun = new Set<string>();
-    const cancelSecond = (message: string): void => {
+    const cancelSecond = onMessage((message) => {
       report(message);
       const [, name] = /^Update (\S+): Waiting/.exec(message) ?? [];
       if (name !== undefined && begun.add(name).size === 2) cancel.abort();
-    };
+    });
     await assert.rejects(operator.updates.update(id, { signal: cancel.signal, report: cancelSecond }), /abort/i);
     await assertAvailable(cluster);
 

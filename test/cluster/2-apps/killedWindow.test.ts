@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { onMessage } from '../../onMessage';
 import { whenFree } from '../rig/eventually';
 import { context, openOperator, sharedCluster } from '../rig/window';
 import { deploy, destroyApps, siteOf, visit } from './apps';
@@ -25,9 +26,9 @@ const fraction = (index: number): number =>
 /** Its release would need half a minute to listen, so the kill always comes first. */
 async function beWindow(id: string, message: string, delayMs: number): Promise<void> {
   const operator = await openOperator('shared');
-  const report = (text: string): void => {
+  const report = onMessage((text) => {
     if (text.startsWith(message)) setTimeout(() => process.kill(process.pid, 'SIGKILL'), delayMs);
-  };
+  });
   // The agent needs some seconds to notice a lost window and to undo its change.
   await whenFree(() =>
     deploy({ operator, id }, APP, siteOf(message, { build: 'sleep 1', first: 'sleep 30' }), { report }),

@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { appPortAt, publishedPorts } from '../../../src/providers/local/addresses';
+import { onMessage } from '../../onMessage';
 import { assertCertificatesLast } from '../1-setup/certificates';
 import { assertFormed, namesOf } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
@@ -66,9 +67,9 @@ describe('The nodes of a Swarm cluster', () => {
   /** Cancels the change when a step has begun. */
   async function interrupt(step: RegExp, change: (context: OperationContext) => Promise<unknown>): Promise<void> {
     const cancel = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (step.test(message)) setImmediate(() => cancel.abort());
-    };
+    });
     await assert.rejects(change({ signal: cancel.signal, report }), { name: 'AbortError' });
   }
 

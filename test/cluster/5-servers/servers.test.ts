@@ -3,6 +3,7 @@ import { it } from 'node:test';
 import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
 import { run } from '../../base/program';
+import { onMessage } from '../../onMessage';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import {
@@ -72,7 +73,7 @@ it("A cluster on the user's servers", async (story) => {
     assert.doesNotMatch(markdown, /droplet|DigitalOcean|## Problems/i);
     for (const step of CUT_STEPS) {
       const stop = new AbortController();
-      const report = (message: string): void => {
+      const report = onMessage((message) => {
         if (!message.startsWith(step) || message.includes(':')) return;
         // After the step's first question, in the command that does its work.
         let answers = 0;
@@ -82,7 +83,7 @@ it("A cluster on the user's servers", async (story) => {
           relay.cut();
           stop.abort();
         });
-      };
+      });
       const cut = { signal: stop.signal, report, onCreated: (created: string) => (id = created) };
       await assert.rejects(
         id === '' ? operator.clusters.create(spec, cut) : operator.clusters.resume(id, cut),
@@ -113,10 +114,10 @@ it("A cluster on the user's servers", async (story) => {
   await story.test('powers no server off, and stops only its services for a drill', async () => {
     await assert.rejects(operator.nodes.power(id, 'own-2', 'power_off', context), /can't be powered on from here/);
     let meanwhile: Promise<string> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (!/^(?:Waiting for|Everything answers)/.test(message)) return;
       meanwhile ??= hidden.sh('systemctl is-active docker haproxy deis-agent deis-drill.timer | xargs');
-    };
+    });
     const drill = await operator.drills.run(id, { nodes: ['own-3'] }, { ...context, report });
     assert.equal(await meanwhile, 'inactive inactive inactive active');
     assert.doesNotMatch(drill.markdown, /droplet|power|DigitalOcean/i);

@@ -5,6 +5,7 @@ import type { OperationContext } from '../../../src/core/model/requests';
 import { deploy, folderOf } from '../../cluster/2-apps/apps';
 import { visitRouter } from '../../cluster/rig/visitRouter';
 import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
+import { onMessage } from '../../onMessage';
 
 export const APPS = ['red', 'green', 'blue'];
 
@@ -54,7 +55,10 @@ export class Ledger {
     const { operator, id } = this.#cluster;
     const number = ++this.#number;
     let step = '';
-    const context: OperationContext = { signal: AbortSignal.timeout(CHANGE_MS), report: (text) => void (step = text) };
+    const context: OperationContext = {
+      signal: AbortSignal.timeout(CHANGE_MS),
+      report: onMessage((text) => (step = text)),
+    };
     try {
       if (kind === 'deploy') await this.deploy(app, context);
       if (kind === 'config') {

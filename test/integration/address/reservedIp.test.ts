@@ -5,6 +5,7 @@ import { wildcardDomain } from '../../../src/core/model/names';
 import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
+import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
@@ -108,9 +109,9 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
     const own = at(await world.call('POST', '/v2/reserved_ips', { droplet_id: other.dropletId }), 'reserved_ip.ip');
     await until(({ state }) => state === 'healthy');
     const cancel = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.startsWith('Delete the old')) cancel.abort();
-    };
+    });
     await assert.rejects(operator.members.remove(id, other.name, { signal: cancel.signal, report }));
     const notes: string[] = [];
     await operator.clusters.resume(id, { ...context(), onLeft: (note) => notes.push(note) });

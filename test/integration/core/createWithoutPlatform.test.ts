@@ -4,6 +4,7 @@ import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import * as v from 'valibot';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { onMessage } from '../../onMessage';
 import { Computer, context, output } from './window';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -33,13 +34,13 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
     const operator = await computer.open();
     const processFile = path.join(computer.folder, 'practice', 'process.json');
     let isKilled = false;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (!isKilled && message.startsWith('Wait for etcd')) {
         isKilled = true;
         const { pid } = v.parse(v.object({ pid: v.number() }), JSON.parse(readFileSync(processFile, 'utf8')));
         process.kill(pid, 'SIGKILL');
       }
-    };
+    });
 
     const spec = { ...PRACTICE_SPEC, prefix: 'killed', installPlatform: false, openPorts: false };
     let cluster: ClusterSnapshot;

@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
+import { onMessage } from '../../onMessage';
 import { Computer, context, slowDownBeforeStart } from './window';
 import { fileSecrets, openReadyClusterOn } from '../readyCluster';
 import { PRACTICE_SPEC } from '../../samples';
@@ -52,14 +53,14 @@ describe('the commands singly, on the practice cloud', SUITE_LIMIT, () => {
     await operator.speeds.change('practice', 60); // So that the start is still running when `report` acts.
     const controller = new AbortController();
     let refused: Promise<void> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       refused ??= message.startsWith('Start the platform')
         ? assert.rejects(other.installation.run(id, 'stop', context()), { code: 'locked' })
         : undefined;
       if (/: [1-9]\d* of 41/.test(message)) {
         void refused?.then(() => controller.abort());
       }
-    };
+    });
 
     await assert.rejects(operator.installation.run(id, 'start', { signal: controller.signal, report }), isCancelled);
     await refused;
@@ -107,11 +108,11 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
   it('Destroy Cluster cancels a running create, and nothing is billed afterwards', async () => {
     const operator = await computer.open({ practiceSpeed: 60 });
     let destroyed: Promise<void> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.startsWith('Log in')) {
         destroyed ??= operator.clusters.destroy(operator.snapshots()[0]?.id ?? '', context());
       }
-    };
+    });
 
     await assert.rejects(operator.clusters.create(BARE, { ...context(), report }), isCancelled);
     await destroyed;
@@ -123,13 +124,13 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
     const operator = await computer.open();
     await operator.speeds.change('practice', 'max');
     let isOff = false;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       slowDownBeforeStart(operator, message);
       if (!isOff && /Start the platform: [1-9]/.test(message)) {
         isOff = true;
         void powerOffBehindOurBack(operator);
       }
-    };
+    });
 
     const failed = await operator.clusters.create(PRACTICE_SPEC, { ...context(), report }).then(
       () => undefined,

@@ -6,6 +6,7 @@ import type { EngineSettings } from '../../../src/core/ports/engine';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { SecretStore } from '../../../src/core/ports/host';
+import { onMessage } from '../../onMessage';
 import { memorySecrets, newFolder, windowOptions } from '../adapters/window';
 import { removeFolder } from '../removeFolder';
 
@@ -62,7 +63,11 @@ export class Computer {
 
 export function context(controller = new AbortController()): OperationContext & { readonly reports: string[] } {
   const reports: string[] = [];
-  return { signal: controller.signal, report: (message) => void reports.push(message), reports };
+  return {
+    signal: controller.signal,
+    report: onMessage((message) => reports.push(message)),
+    reports,
+  };
 }
 
 /** What a command prints on a node. */

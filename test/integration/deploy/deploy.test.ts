@@ -7,6 +7,7 @@ import type { DeployContext } from '../../../src/core/ports/apps';
 import type { Deployed } from '../../../src/core/apps/deployOperations';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
+import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
@@ -161,7 +162,7 @@ function deploysTo(spec: ClusterSpec): void {
       const stopAt = (text: string): void => {
         if (new RegExp(moment).test(text)) controller.abort();
       };
-      const deploying = { signal: controller.signal, write: stopAt, report: stopAt };
+      const deploying = { signal: controller.signal, write: stopAt, report: onMessage(stopAt) };
       await assert.rejects(operator.deploys.deploy(id, 'stopped', { kind: 'docker', folder }, deploying), {
         name: 'AbortError',
       });

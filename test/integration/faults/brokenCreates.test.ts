@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import type { ClusterError, ErrorCode } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
+import { onMessage } from '../../onMessage';
 import { context } from '../core/window';
 import { failure, NOTHING, one, SMALL, World } from './world';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -38,7 +39,7 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
 
   async function create(prefix: string, { fault, at }: Breakage): Promise<unknown> {
     let broken: Promise<void> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (!at.test(message)) return;
       broken ??= world
         .dropletId(`${prefix}-2`)
@@ -47,7 +48,7 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
           whole.delete(prefix);
           if (whole.size === 0) await operator.speeds.change('practice', 60);
         });
-    };
+    });
     try {
       return await operator.clusters.create(spec(prefix), { ...context(), report });
     } finally {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { isCancelled } from '../../../src/core/model/errors';
 import type { Operator } from '../../../src/core/operator';
+import { onMessage } from '../../onMessage';
 import { context } from '../core/window';
 import { fails, NOTHING, SMALL, World } from './world';
 import { SUITE_LIMIT } from '../../suiteLimit';
@@ -10,9 +11,9 @@ import { SUITE_LIMIT } from '../../suiteLimit';
 function creating(operator: Operator, beginning: string): { done: Promise<unknown>; there: Promise<string> } {
   let done: Promise<unknown> = Promise.resolve();
   const there = new Promise<string>((resolve, reject) => {
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.startsWith(beginning)) resolve(operator.snapshots()[0]?.id ?? '');
-    };
+    });
     done = operator.clusters.create(SMALL, { ...context(), report });
     done.catch(reject);
   });

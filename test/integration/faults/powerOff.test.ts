@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { onMessage } from '../../onMessage';
 import { context, slowDownBeforeStart } from '../core/window';
 import { failure, fails, NOTHING, one, World } from './world';
 import { PRACTICE_SPEC } from '../../samples';
@@ -14,14 +15,14 @@ describe('nodes that fail under a cluster', SUITE_LIMIT, () => {
   it("a power-off during the start is reported with the node's name, and the start continues when the node is on", async () => {
     const operator = await world.open();
     let off: Promise<unknown> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       slowDownBeforeStart(operator, message);
       if (off === undefined && /^Start the platform: [1-9]/.test(message)) {
         off = world
           .dropletId('deis-1')
           .then((id) => world.call('POST', `/v2/droplets/${id}/actions`, { type: 'power_off' }));
       }
-    };
+    });
 
     const { code, remedy, message } = await failure(operator.clusters.create(PRACTICE_SPEC, { ...context(), report }));
     await off;

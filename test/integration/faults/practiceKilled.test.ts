@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { onMessage } from '../../onMessage';
 import { context, slowDownBeforeStart } from '../core/window';
 import { failure, NOTHING, one, World } from './world';
 import { PRACTICE_SPEC } from '../../samples';
@@ -21,14 +22,14 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
   it('a create whose practice process is killed again and again has five nodes, one key, one firewall and one tag', async () => {
     const operator = await world.open();
     const left = [...MOMENTS];
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       slowDownBeforeStart(operator, message);
       if (left[0]?.test(message) === true) {
         left.shift();
         // After the call that this line announces has left; the process dies while it works on it.
         setTimeout(() => world.killPractice(), 20);
       }
-    };
+    });
     let cluster: ClusterSnapshot | undefined;
     const controlled = { ...context(), report };
     let work = operator.clusters.create(PRACTICE_SPEC, controlled);

@@ -21,6 +21,7 @@ const operator = await createEngine({
 });
 await operator.lessons.startOver(clusterId, {
   signal: new AbortController().signal,
-  report: (message) => process.stdout.write(`${message}\n`),
+  report: (step, _, { detail } = {}) =>
+    process.stdout.write(detail === undefined ? `${step}\n` : `${step}: ${detail}\n`),
 });
 operator.dispose();

@@ -10,6 +10,7 @@ import { isRunning } from '../../../src/core/model/units';
 import type { Operator } from '../../../src/core/operator';
 import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';
+import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { context } from '../core/window';
 import { fails, one, SMALL, World } from '../faults/world';
@@ -46,9 +47,9 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
   /** Cancels the operation when the step begins. */
   const cancelAt = async (title: string, work: (run: OperationContext) => Promise<unknown>): Promise<void> => {
     const controller = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message === title) controller.abort();
-    };
+    });
     await assert.rejects(work({ signal: controller.signal, report }), isCancelled);
   };
   const rebuild = async (name: string): Promise<void> => {
@@ -308,11 +309,11 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     const begun = new Set<string>();
     for (let isDone = false, tries = 0; !isDone; tries++) {
       const controller = new AbortController();
-      const report = (message: string): void => {
+      const report = onMessage((message) => {
         const [title = ''] = message.split(':');
         if (!begun.has(title)) controller.abort();
         begun.add(title);
-      };
+      });
       const run = { signal: controller.signal, report };
       const work = tries % 2 === 0 ? operator.members.replace(id, 'small-2', run) : operator.clusters.resume(id, run);
       isDone = await work.then(

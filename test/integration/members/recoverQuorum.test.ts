@@ -5,6 +5,7 @@ import { isCancelled } from '../../../src/core/model/errors';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { Operator } from '../../../src/core/operator';
 import { COMPONENTS } from '../../../src/platforms/deis/members/spreadStep';
+import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
@@ -17,11 +18,11 @@ async function cutOffAtEachStep(work: (context: OperationContext) => Promise<unk
   const begun = new Set<string>();
   for (;;) {
     const controller = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       const [title = ''] = message.split(':');
       if (!begun.has(title)) controller.abort();
       begun.add(title);
-    };
+    });
     try {
       await work({ signal: controller.signal, report });
       return [...begun];
@@ -93,9 +94,9 @@ describe('a cluster whose last nodes were rebuilt, so that it has lost its quoru
     // Until a rebuilt node has booted and shows its new host key, it may still return.
     while ((await findGone()).length < rebuilt.length) assert.ok(performance.now() < end, 'they were rebuilt');
     const controller = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message === 'Back up the etcd data') controller.abort();
-    };
+    });
     await assert.rejects(operator.recovery.recover(id, { signal: controller.signal, report }), isCancelled);
     await operator.refresh(id);
     const { problem } = operator.snapshots().find((each) => each.id === id) ?? {};

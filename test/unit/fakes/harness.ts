@@ -16,6 +16,7 @@ import type { Operator } from '../../../src/core/operator';
 import { partOf } from '../../../src/core/ports/cloud';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
+import { onMessage } from '../../onMessage';
 import { SETTINGS } from '../../samples';
 import { FakeWorld } from './fakeWorld';
 
@@ -127,7 +128,11 @@ export class Harness {
 /** What a command passes to an operation. */
 export function context(controller = new AbortController()): OperationContext & { readonly reports: string[] } {
   const reports: string[] = [];
-  return { signal: controller.signal, report: (message) => void reports.push(message), reports };
+  return {
+    signal: controller.signal,
+    report: onMessage((message) => reports.push(message)),
+    reports,
+  };
 }
 
 /** For assert.rejects. */

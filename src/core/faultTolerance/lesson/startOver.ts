@@ -105,6 +105,6 @@ export class StartOver {
 /** Reports the progress of an operation as a part of a longer one. */
 const part = (context: OperationContext, from: number, to: number): OperationContext => ({
   ...context,
-  report: (message, fraction) =>
-    context.report(message, fraction === undefined ? undefined : from + fraction * (to - from)),
+  report: (step, fraction, progress) =>
+    context.report(step, fraction === undefined ? undefined : from + fraction * (to - from), progress),
 });

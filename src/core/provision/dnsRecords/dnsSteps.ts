@@ -28,6 +28,7 @@ export const dnsRecordsStep: Step = {
     waitFor(run, () => areRecordsListed(run), {
       timeoutMs: LISTED_MS,
       message: 'DigitalOcean accepted the DNS records but does not list them. Run Resume Setup to try again.',
+      remedy: 'resumeSetup',
     }),
 };
 

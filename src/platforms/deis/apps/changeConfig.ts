@@ -71,14 +71,13 @@ async function takeBack(
     run.log.warn(`Could not return ${app} to its earlier configuration: ${String(reason)}`);
     return await restoreAfter(error, run, app, before.running);
   }
-  const { code, remedy } = error;
   const message = `${error.message} ${app} has its earlier configuration again.`;
-  return new ClusterError(message, { code, remedy, cause: error });
+  return new ClusterError(message, { ...error.facts, cause: error });
 }
 
 /** What runs is this change, whose answer was lost, or another one, which the controller has merged with the new values. */
-const notTakenBack = ({ message, code, remedy }: ClusterError, app: string): ClusterError =>
+const notTakenBack = ({ message, facts }: ClusterError, app: string): ClusterError =>
   new ClusterError(
     `${message} A change of ${app} is still running and may contain the new values. Check them when it has ended.`,
-    { code, remedy },
+    facts,
   );

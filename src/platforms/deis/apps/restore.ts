@@ -121,8 +121,7 @@ function adviseOn({ hasFailedRelease }: Progress, version: number): string {
 export async function restoreAfter(error: unknown, run: Run, app: string, before: Running): Promise<unknown> {
   const { text, hasFailed } = await restore(run, app, before);
   if (ClusterError.is(error)) {
-    const { code, remedy } = error;
-    return text === '' ? error : new ClusterError(`${error.message}${text}`, { code, remedy, cause: error });
+    return text === '' ? error : new ClusterError(`${error.message}${text}`, { ...error.facts, cause: error });
   }
   // The error of a cancel would not say that the app may be down.
   return hasFailed ? new ClusterError(text.trim(), { code: 'unitFailed', remedy: 'refresh', cause: error }) : error;

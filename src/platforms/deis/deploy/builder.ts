@@ -30,5 +30,5 @@ export async function quietly(
 
 export function reportStep(context: DeployContext, { step, steps }: { step: number; steps: number | undefined }): void {
   const part = steps === undefined ? 0 : (step - 1) / steps;
-  context.report(`Building: step ${step}${steps === undefined ? '' : ` of ${steps}`}`, 0.3 + 0.28 * part);
+  context.report('Building', 0.3 + 0.28 * part, { detail: `step ${step}${steps === undefined ? '' : ` of ${steps}`}` });
 }

@@ -47,7 +47,8 @@ export async function pushFolder(run: Run, push: Push, context: DeployContext): 
       const clean = stripColours(piece);
       text = (text + clean).slice(-MAX_OUTPUT);
       // git puts "remote: " before each line of the server.
-      if (output.add(clean.replaceAll('remote: ', ''))) context.report(`Building: step ${output.step}`, 0.5);
+      if (output.add(clean.replaceAll('remote: ', '')))
+        context.report('Building', 0.5, { detail: `step ${output.step}` });
     },
   );
   if (exitCode !== 0) throw explainPush(text, output.step, push.dockerfile);

@@ -73,6 +73,7 @@ export async function returnData(run: Run, node: LeavingNode): Promise<void> {
   const osds = await waitForValue(run, () => osdsOf(run, node).catch(ignoring('quorumLost')), {
     timeoutMs: MAX_STARTING_MS,
     message: `The Ceph monitor on ${node.name} did not start again within ${MAX_STARTING_MS / 60_000} minutes. Check the journal of deis-store-monitor there, then run Resume Setup.`,
+    remedy: 'resumeSetup',
   });
   for (const { id } of osds.filter(({ isIn }) => !isIn)) {
     await ceph(run, ['osd', 'in', String(id)], node.name);
@@ -163,6 +164,7 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
       timeoutMs: MAX_COPYING_MS,
       maxSilenceMs: SILENCE_MS,
       message,
+      remedy: 'resumeSetup',
     });
   } catch (error) {
     if (isAlive || !ClusterError.is(error, 'timedOut')) {
@@ -193,5 +195,6 @@ async function stopOsd(run: Run, node: LeavingNode, id: number): Promise<void> {
   await waitFor(run, async () => !(await isUp(run, node, id)), {
     timeoutMs: MAX_STOPPING_MS,
     message: `The Ceph OSD on ${node.name} (osd.${id}) did not stop. Stop deis-store-daemon there, then run Resume Setup.`,
+    remedy: 'resumeSetup',
   });
 }

@@ -64,6 +64,7 @@ export const recoverMonitorsStep: Step = {
       timeoutMs: START_MS,
       maxSilenceMs: SILENCE_MS,
       message: `The Ceph monitors on ${scope.join(' and ')} did not form a quorum. Check the journal of ${UNIT} there, then run Resume Setup.`,
+      remedy: 'resumeSetup',
     });
   },
 
@@ -75,6 +76,7 @@ const waitForFleet = (run: Run): Promise<boolean> =>
   waitForValue(run, () => hasCeph(run), {
     timeoutMs: SILENCE_MS,
     message: 'fleet did not answer for 5 minutes after etcd was restored. Run Resume Setup to keep waiting.',
+    remedy: 'resumeSetup',
   });
 
 /** The nodes that are members of etcd. */
@@ -134,7 +136,7 @@ async function saveMonmap(run: Run, node: NodeConnection, folder: string): Promi
     try {
       await runOnStopped(run, node, folder, ['--extract-monmap', '/recovery/monmap.part']);
     } catch (error) {
-      if (!ClusterError.is(error, 'commandFailed') || !NO_DATA.test(error.message)) throw error;
+      if (!ClusterError.is(error, 'commandFailed') || !NO_DATA.test(error.facts.output ?? '')) throw error;
       run.log.warn(`${run.clusterId}: ${node.endpoint.name} has no data of a monitor: ${error.message}`);
       return undefined;
     }

@@ -32,6 +32,7 @@ export const joinEtcdStep = (name: string): Step => ({
       maxSilenceMs: SILENCE_MS,
       message: async () =>
         `etcd on ${name} did not join the cluster within 10 minutes.${await readEtcdLog(run, name)} Run Resume Setup to keep waiting.`,
+      remedy: 'resumeSetup',
     });
   },
 
@@ -52,7 +53,7 @@ async function isMember(run: Run, name: string): Promise<boolean> {
 function addressOf(run: Run, name: string): string {
   const { privateAddress } = nodeNamed(run, name);
   if (privateAddress === undefined) {
-    throw new ClusterError(`${name} has no private address yet.`, { code: 'notFound', remedy: 'resumeSetup' });
+    throw new ClusterError(`${name} has no private address yet.`, { code: 'notFound', remedy: 'tryAgain' });
   }
   return privateAddress;
 }

@@ -108,5 +108,6 @@ async function waitForStores(run: Run): Promise<void> {
     maxSilenceMs: SILENCE_MS,
     message: () =>
       `Ceph OSDs are down: ${missing.join(', ')}. Power on these nodes, or check the journal of deis-store-daemon there. If a node can't be saved, delete its droplet. Then run Resume Setup.`,
+    remedy: 'resumeSetup',
   });
 }

@@ -144,7 +144,7 @@ async function waitForUnits(run: Run, names: ReadonlySet<string>): Promise<void>
     const state = { ...platform, expected, rows: platform.rows.filter(({ name }) => names.has(name)) };
     const stuck = watchdog.check(state);
     if (stuck !== undefined) throw await describeStuck(run, state, stuck);
-    refuseDead(await deadStarts.find(state), tryAgain(run), 'resumeSetup');
+    refuseDead(await deadStarts.find(state), tryAgain(run), 'tryAgain');
     const rows = notRunning(state);
     waiting = [...new Set(rows.map(({ unit }) => unit))];
     run.report(waiting.length === 0 ? 'all units are running' : `waiting for ${joinNames(waiting)}`);

@@ -39,7 +39,7 @@ export const installStep: Step = {
     if (missing.length > 0) {
       throw new ClusterError(
         `Units missing from fleet after the installation: ${joinNames(missing.map(({ name }) => name))}. ${tryAgain(run)}`,
-        { code: 'unitFailed', remedy: 'resumeSetup' },
+        { code: 'unitFailed', remedy: 'tryAgain' },
       );
     }
   },
@@ -114,7 +114,7 @@ async function notInstalledError(run: Run, missing: readonly string[]): Promise<
   const lines = await lastJobLines(run, 3);
   return new ClusterError(
     `deisctl did not install ${joinNames(missing) || 'the platform'}.` + `${describeLog(lines)} ${tryAgain(run)}`,
-    { code: 'timedOut', remedy: 'resumeSetup' },
+    { code: 'timedOut', remedy: 'tryAgain' },
   );
 }
 

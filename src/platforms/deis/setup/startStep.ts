@@ -67,7 +67,7 @@ export const startStep: Step = {
     if (!isComplete(run, state)) {
       throw new ClusterError(
         `Not every unit of the platform is running: ${notRunning(state)[0]?.unit ?? 'machines are missing'}. ${tryAgain(run)}`,
-        { code: 'unitFailed', remedy: 'resumeSetup' },
+        { code: 'unitFailed', remedy: 'tryAgain' },
       );
     }
   },
@@ -180,7 +180,7 @@ class PlatformStart {
     refuseDead(
       deaths.filter(({ unit }) => unit !== BUILDER),
       tryAgain(run),
-      'resumeSetup',
+      'tryAgain',
     );
     const builder = deaths.findLast(({ unit }) => unit === BUILDER);
     if (builder !== undefined) this.#sinceBuilderDied ??= new Stopwatch(run.provider.clock);

@@ -34,7 +34,7 @@ export const swapStep: Step = {
   noEffect: (run) =>
     new ClusterError(`fleet accepted ${SWAP_UNIT} but did not start it. ${tryAgain(run)}`, {
       code: 'unitFailed',
-      remedy: 'resumeSetup',
+      remedy: 'tryAgain',
     }),
 };
 

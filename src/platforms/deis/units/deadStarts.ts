@@ -81,7 +81,7 @@ async function hasDied(node: NodeConnection, unit: string, signal: AbortSignal):
 }
 
 /** @throws ClusterError unitFailed if a unit has died again after its restart */
-export function refuseDead(deaths: readonly DeadStart[], advice: string, remedy: 'resumeSetup' | 'refresh'): void {
+export function refuseDead(deaths: readonly DeadStart[], advice: string, remedy: 'tryAgain' | 'refresh'): void {
   const dead = deaths.find(({ isFinal }) => isFinal);
   if (dead !== undefined) throw new ClusterError(`${dead.problem} ${advice}`, { code: 'unitFailed', remedy });
 }

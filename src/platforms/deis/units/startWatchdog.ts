@@ -150,7 +150,7 @@ export class StartWatchdog {
 export async function describeStuck(run: Run, state: PlatformState, stuck: MissingRow): Promise<ClusterError> {
   return new ClusterError(`${await describeRow(run, state, stuck)} ${tryAgain(run)}`, {
     code: 'unitFailed',
-    remedy: 'resumeSetup',
+    remedy: 'tryAgain',
   });
 }
 

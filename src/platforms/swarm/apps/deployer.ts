@@ -1,3 +1,4 @@
+import { explainBuild, findBuildError, findFailedLine } from '../../../agent/images/explainBuild';
 import { packFolder, type PreparedFolder } from '../../../agent/images/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../agent/protocol';
 import { asksForLogin, imageNameProblem } from '../../../agent/rules';
@@ -96,7 +97,7 @@ async function deployFolder(
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
     // A build fails in this way at a rate limit, which a login raises.
     if (failedWith(error, 'loginRejected')) return findNamedImage(images, error.lines);
-    if (!(error instanceof BuildFailure) || !asksForLogin(error.message)) return undefined;
+    if (!(error instanceof BuildFailure) || !asksForLogin(error.facts.output ?? '')) return undefined;
     // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.
     const mayNeedLogin = (name: string): boolean =>
       name.includes('/') || sent.some(({ registry }) => registry === registryOf(name));
@@ -119,7 +120,7 @@ async function release(run: Run, request: Request, job: Job, onImage?: () => voi
     // The upload is reported from here, with its size.
     if (event.event !== 'step' || event.step === 'upload') return;
     if (event.step === 'copy') onImage?.();
-    context.report(event.text, FRACTIONS[event.step]);
+    context.report(event.title ?? event.text, FRACTIONS[event.step], { detail: event.detail });
   };
   const { version, old } = await withQuorum(run, () =>
     onOneAgent(run, async (node, status) => {
@@ -164,14 +165,9 @@ function explain(error: unknown, app: string, node: NodeConnection): unknown {
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
   }
   if (!failedWith(error, 'buildFailed')) return error;
-  // BuildKit shows the lines around the failure under this heading. Of a long instruction only the last ones are kept.
-  const find = (pattern: RegExp) => error.lines.map((text) => pattern.exec(text)?.[1]);
-  const line = find(/^Dockerfile:(\d{1,6})$/).findLast(Boolean) ?? find(/^ *(\d{1,6}) \| >>> /).find(Boolean);
-  if (line === undefined) return error;
-  return new BuildFailure(
-    error.message.replace(/^The build failed/, `$& at line ${line} of the Dockerfile`),
-    Number(line),
-  );
+  const { lines } = error;
+  const line = findFailedLine(lines);
+  return line === undefined ? error : new BuildFailure(explainBuild(lines, line), line, [], findBuildError(lines));
 }
 
 /** What the extension checks about an app's build values before it sends a folder. */

@@ -1,5 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../agent/protocol';
+import {
+  rollBackSummary,
+  terminalCommand,
+  type App as AgentApp,
+  type Input,
+  type LogLine,
+} from '../../../agent/protocol';
 import * as rules from '../../../agent/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
@@ -87,7 +93,7 @@ export const swarmApps: PlatformApps = {
       const [newest] = (await readApp(run, app)).releases;
       before ??= newest?.version;
       // An earlier attempt has done it, and its answer was lost.
-      if (newest?.version !== before && newest?.summary === `Roll back to v${version}`) return;
+      if (newest?.version !== before && newest?.summary === rollBackSummary(version)) return;
       if (version === before) refuse(`v${version} is the current release of ${app}. Choose an earlier one.`);
       await changeApp(run, 'rollBack', { app, version });
     };

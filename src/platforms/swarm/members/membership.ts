@@ -92,6 +92,7 @@ const leaveStep = (name: string): Step => ({
     waitFor(run, async () => (await findOldMembers(run, name)).length === 0, {
       timeoutMs: 60_000,
       message: `Swarm accepted the removal of ${name} but still lists it. Run Resume Setup to try again.`,
+      remedy: 'resumeSetup',
     }),
 });
 
@@ -104,6 +105,7 @@ const servingStep = (name: string): Step => ({
     waitFor(run, () => isServing(run, name), {
       timeoutMs: IMAGES_MS,
       message: `${name} does not have all images after 15 minutes. Check the journal of deis-agent there, then run Resume Setup.`,
+      remedy: 'resumeSetup',
     }),
 });
 

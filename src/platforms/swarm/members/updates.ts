@@ -66,7 +66,7 @@ export const swarmUpdates: NodeUpdates = {
       if (failure === undefined) throw commandFailed(node, command, result);
       throw new ClusterError(
         `The update of ${name} failed. ${failure.reason}. See journalctl -u ${UPDATE_UNIT} there. ${tryAgain(run)}`,
-        { code: 'commandFailed', remedy: 'resumeSetup' },
+        { code: 'commandFailed', remedy: 'tryAgain' },
       );
     });
   },

@@ -34,7 +34,7 @@ export async function installAgent(run: Run, name: string, { willReboot = false 
     if (!failedWith(error, 'failed', 'invalidInput', 'diskFull')) throw error;
     throw new ClusterError(`The agent could not be installed on ${name}: ${error.message} ${tryAgain(run)}`, {
       code: error.code,
-      remedy: 'resumeSetup',
+      remedy: 'tryAgain',
     });
   });
 }

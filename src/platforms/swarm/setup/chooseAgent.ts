@@ -76,6 +76,6 @@ export async function chooseAgent(run: Run, name: string): Promise<string> {
   throw new ClusterError(
     `${name} needs the cluster's agent, which is newer than this extension's, but ${joinNames(unreachable)} can't be reached to copy it. ` +
       `Update the extension. ${tryAgain(run)}`,
-    { code: 'commandFailed', remedy: 'resumeSetup' },
+    { code: 'commandFailed', remedy: 'tryAgain' },
   );
 }

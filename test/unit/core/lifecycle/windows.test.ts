@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { onMessage } from '../../../onMessage';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
@@ -79,11 +80,11 @@ describe('Closing a window', () => {
   it('a closed window stops its operation, and another window can continue it', async () => {
     const harness = await Harness.create();
     const first = await harness.open();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.startsWith('Wait for etcd')) {
         first.operator.dispose();
       }
-    };
+    });
 
     await assert.rejects(first.operator.clusters.create(BARE, { ...context(), report }, OWN_KEY), {
       name: 'AbortError',

@@ -12,6 +12,7 @@ import type { Servers } from '../../../../src/core/ports/servers';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { knownServers } from '../../../../src/providers/servers/knownServers';
 import { createMachines } from '../../../../src/providers/servers/machines';
+import { onMessage } from '../../../onMessage';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
 
@@ -157,7 +158,7 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
 
   await story.test('does not set up again what a destroy has begun to undo', async () => {
     const stop = new AbortController();
-    const report = (message: string): void => void (message.includes('1 of 6') && stop.abort());
+    const report = onMessage((message) => void (message.includes('1 of 6') && stop.abort()));
     await assert.rejects(operator.clusters.destroy(id, { signal: stop.signal, report }));
     await assert.rejects(operator.clusters.resume(id, context), /partly deleted/);
   });

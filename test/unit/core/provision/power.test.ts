@@ -4,6 +4,7 @@ import type { Operator } from '../../../../src/core/operator';
 import type { MemberStatus } from '../../../../src/core/provision/memberStatus';
 import { forecastPowerOff } from '../../../../src/core/provision/powerForecast';
 import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { onMessage } from '../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
@@ -135,12 +136,12 @@ describe('Power commands', () => {
       cloud.onCall = (method) => (method === 'actOnMachine' ? resolve() : undefined);
     });
     let powered: Promise<void> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (powered === undefined && /: 3[0-9] of 41/.test(message)) {
         powered = operator.nodes.power(id, 'deis-5', 'power_on', context());
         clock.holdUntil(Promise.race([asked, powered]));
       }
-    };
+    });
 
     await operator.installation.run(id, 'start', { ...context(), report });
 
@@ -160,11 +161,11 @@ describe('Power commands', () => {
       });
     harness.world.mute.add('deis-2');
     let destroyed: Promise<void> | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (destroyed !== undefined || !message.includes('on SSH')) return;
       harness.world.clock.holdUntil(powered);
       destroyed = destroy();
-    };
+    });
     await operator.nodes.power(id, 'deis-2', 'power_off', context());
 
     const powered = operator.nodes.power(id, 'deis-2', 'power_on', { ...context(), report });

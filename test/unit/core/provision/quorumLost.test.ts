@@ -3,6 +3,7 @@ import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Operator } from '../../../../src/core/operator';
 import type { OperationContext } from '../../../../src/core/model/requests';
+import { onMessage } from '../../../onMessage';
 import { SPEC } from '../../../samples';
 import { context, Harness, OWN_KEY } from '../../fakes/harness';
 
@@ -95,11 +96,11 @@ describe('Cluster that loses its quorum during a command', () => {
     it(`${name} names a quorum that is lost while it waits for units within 10 minutes`, async () => {
       const { clock, cloud } = harness.world;
       let lostAt: number | undefined;
-      const report = (message: string): void => {
+      const report = onMessage((message) => {
         if (lostAt !== undefined || !/: (\d+ units are|active|waiting for|all units are running)/.test(message)) return;
         lostAt = clock.now();
         for (const droplet of cloud.droplets) droplet.isOn = /-[12]$/.test(droplet.name);
-      };
+      });
 
       await assert.rejects(run({ ...context(), report }), {
         code: 'quorumLost',

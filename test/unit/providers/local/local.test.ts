@@ -152,7 +152,9 @@ describe('Nodes as containers', () => {
       if (command === 'ps') return Promise.resolve([row(1), row(2)]);
       return container === 'c1'
         ? Promise.resolve(['c1'])
-        : Promise.reject(new ClusterError('port is allocated', { code: 'cloudRefused' }));
+        : Promise.reject(
+            new ClusterError('docker start failed.', { code: 'cloudRefused', output: 'port is allocated' }),
+          );
     };
     const machines = createMachines(containersOf(docker));
     assert.deepEqual(

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { readAdminAccount, type AdminAccount } from '../../../../../src/platforms/deis/apps/adminAccount';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { Operator } from '../../../../../src/core/operator';
+import { onMessage } from '../../../../onMessage';
 import type { FakeController } from '../../../fakes/fakeController';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
@@ -73,11 +74,11 @@ describe('The administrator of a new cluster', () => {
     const { clock, cloud } = harness.world;
     controller.unavailable = Infinity;
     let lostAt: number | undefined;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (lostAt !== undefined || !message.startsWith('Register the administrator')) return;
       lostAt = clock.now();
       for (const droplet of cloud.droplets) droplet.isOn = /-[12]$/.test(droplet.name);
-    };
+    });
 
     await assert.rejects(operator.clusters.create(SPEC, { ...context(), report }, OWN_KEY), {
       code: 'quorumLost',

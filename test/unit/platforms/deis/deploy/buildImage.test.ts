@@ -5,6 +5,7 @@ import { buildImage } from '../../../../../src/platforms/deis/deploy/buildImage'
 import { buildWithDocker } from '../../../../../src/platforms/deis/deploy/dockerBuild';
 import type { Run } from '../../../../../src/core/ports/step';
 import type { ExecResult } from '../../../../../src/core/ports/nodeConnection';
+import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { context, Harness, OWN_KEY } from '../../../fakes/harness';
 
@@ -89,7 +90,7 @@ describe('A build on a node', () => {
     await buildImage(
       run,
       { app: 'shop', nodeName: 'deis-1', registry: '10.0.0.1:5000', builder: buildWithDocker(folder, '') },
-      { ...context(), report, write: () => undefined },
+      { ...context(), report: onMessage(report), write: () => undefined },
       ({ name }) => Promise.resolve(void released.push(name)),
     );
     return released;

@@ -4,11 +4,12 @@ import type { Controller } from '../../../../../src/platforms/deis/clients/contr
 import { createDeployOperations, type Deployed } from '../../../../../src/core/apps/deployOperations';
 import type { DeploySource } from '../../../../../src/core/ports/apps';
 import { preparePushKey } from '../../../../../src/platforms/deis/deploy/pushKey';
-import { ClusterError, DESTROYING } from '../../../../../src/core/model/errors';
+import { cancelledByDestroy, ClusterError, isCancelledByDestroy } from '../../../../../src/core/model/errors';
 import type { OperatorParts } from '../../../../../src/core/jobs/operatorParts';
 import type { Run } from '../../../../../src/core/ports/step';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
 import { adminSecret } from '../../../../../src/core/model/secretKeys';
+import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { FakeController, type FakeApp } from '../apps/fakeController';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
@@ -71,7 +72,7 @@ describe('A deploy', () => {
     } as unknown as OperatorParts;
     return createDeployOperations(parts).deploy(run.clusterId, 'shop', source, {
       signal: stop.signal,
-      report: (message) => onReport(message),
+      report: onMessage((message) => onReport(message)),
       write: () => undefined,
     });
   }
@@ -166,11 +167,11 @@ describe('A deploy', () => {
     controller.add('shop', 3);
     const stop = new AbortController();
     controller.onCall = (name) => {
-      if (name === 'deploy') stop.abort(new DOMException(DESTROYING, 'AbortError'));
+      if (name === 'deploy') stop.abort(cancelledByDestroy());
       if (stop.signal.aborted) throw new ClusterError('No node can be reached.', { code: 'sshUnreachable' });
     };
 
-    await assert.rejects(deploy(stop), { name: 'AbortError', message: DESTROYING });
+    await assert.rejects(deploy(stop), isCancelledByDestroy);
   });
 
   it('An app keeps running when the processes of its next release fail', async () => {
@@ -483,10 +484,10 @@ describe('A deploy', () => {
   it('Destroy Cluster ends the wait for the first answer and the deploy', async () => {
     const stop = new AbortController();
     onReport = (message) => {
-      if (message === WAITING) stop.abort(new DOMException(DESTROYING, 'AbortError'));
+      if (message === WAITING) stop.abort(cancelledByDestroy());
     };
 
-    await assert.rejects(deploy(stop), { name: 'AbortError', message: DESTROYING });
+    await assert.rejects(deploy(stop), isCancelledByDestroy);
   });
 
   it('A new app whose release fails stays, so that its logs can be read', async () => {

@@ -6,6 +6,7 @@ import type { Operator } from '../../../../../src/core/operator';
 import { JournalFile } from '../../../../../src/core/plan/journalFile';
 import type { OperationContext } from '../../../../../src/core/model/requests';
 import { privateKeySecret } from '../../../../../src/core/model/secretKeys';
+import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { cluster, disposeClusters } from '../../../../../practice/test/unit/node/fakes';
 import { runOnHosts } from './hostsRun';
@@ -69,9 +70,9 @@ describe('Changing the nodes of a cluster', () => {
   /** Replaces or removes the node until its old droplet would be given up. */
   const begin = async (verb: 'replace' | 'remove', name: string): Promise<void> => {
     const controller = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.includes('to other nodes')) controller.abort();
-    };
+    });
     await assert.rejects(operator.members[verb](id, name, { signal: controller.signal, report }), {
       name: 'AbortError',
     });

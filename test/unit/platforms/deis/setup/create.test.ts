@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import type { Operator } from '../../../../../src/core/operator';
+import { onMessage } from '../../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
 
@@ -181,12 +182,12 @@ describe('Create Cluster', () => {
       const controller = new AbortController();
       const steps = new Set<string>();
       const cut = { ...context(controller) };
-      const report = (message: string): void => {
+      const report = onMessage((message) => {
         steps.add(message.split(':')[0] ?? '');
         if (steps.size > cutAt) {
           controller.abort();
         }
-      };
+      });
 
       await assert.rejects(window.operator.clusters.create(SPEC, { ...cut, report }, OWN_KEY), { name: 'AbortError' });
       const id = window.operator.snapshots()[0]?.id;
@@ -258,9 +259,9 @@ describe('Create Cluster', () => {
 
   it('When one node does not join etcd during the setup, the error names Replace Node, which is then possible', async () => {
     const { cloud, mute } = harness.world;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (message.startsWith('Wait for etcd')) mute.add('deis-3');
-    };
+    });
     const isAdvised = (error: unknown): boolean =>
       ClusterError.is(error) && error.remedy === 'replaceNode' && /deis-3.*run Replace Node on it/i.test(error.message);
 

@@ -4,6 +4,7 @@ import { ClusterError } from '../../../../../src/core/model/errors';
 import { addressKey, platformUnits } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { Operator } from '../../../../../src/core/operator';
 import { JournalFile } from '../../../../../src/core/plan/journalFile';
+import { onMessage } from '../../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';
 
@@ -81,11 +82,11 @@ describe('Platform commands', () => {
     const { clock, cluster } = harness.world;
     await operator.installation.run(id, 'install', context());
     const controller = new AbortController();
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (/[1-9]\d* of 41/.test(message)) {
         controller.abort();
       }
-    };
+    });
     await assert.rejects(operator.installation.run(id, 'start', { signal: controller.signal, report }), {
       name: 'AbortError',
     });
@@ -103,7 +104,7 @@ describe('Platform commands', () => {
     const { cloud, cluster } = harness.world;
     await operator.installation.run(id, 'install', context());
     let isCut = false;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       const job = cluster.jobs.get('deis-start-platform');
       if (!isCut && job !== undefined && /: [1-9]\d* of 41/.test(message)) {
         isCut = true;
@@ -114,7 +115,7 @@ describe('Platform commands', () => {
           job.node.droplet.bootedAt = harness.world.clock.now();
         });
       }
-    };
+    });
 
     await operator.installation.run(id, 'start', { ...context(), report });
 
@@ -182,12 +183,12 @@ describe('Platform commands', () => {
     const { cluster, clock } = harness.world;
     cluster.silentUntil = clock.now() + 60_000;
     let isSilenced = false;
-    const report = (message: string): void => {
+    const report = onMessage((message) => {
       if (!isSilenced && message.includes('of 41')) {
         isSilenced = true;
         cluster.silentUntil = clock.now() + 120_000;
       }
-    };
+    });
 
     await operator.installation.run(id, 'start', { ...context(), report });
 

@@ -7,6 +7,7 @@ import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
 import { storeOnFourNodes } from '../../../../../practice/test/unit/node/store';
 import { JournalFile } from '../../../../../src/core/plan/journalFile';
 import { unitsPart } from '../../../../../src/platforms/deis/repair/unitsPart';
+import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { code, context, FakeObserver, Harness, OWN_KEY } from '../../../fakes/harness';
 import { runOnHosts } from '../members/hostsRun';
@@ -83,9 +84,9 @@ describe('One unit of a cluster', () => {
     /** Destroys a unit, then repairs the cluster. `onSwap` is called between the check and the repair of the units. */
     const repair = async (onSwap: () => void): Promise<void> => {
       harness.world.cluster.units.delete(LOGGER);
-      const report = (message: string): void => {
+      const report = onMessage((message) => {
         if (message === 'Restore swap') onSwap();
-      };
+      });
       await operator.repairs.restore(id, { ...context(), report });
     };
 

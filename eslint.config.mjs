@@ -92,7 +92,7 @@ export default tseslint.config(
   },
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],
-    rules: forbid(CLIENTS, [...BEHIND_PORTS, ...PRACTICE_INSIDE]),
+    rules: forbid(CLIENTS, [...BEHIND_PORTS, '!./providers/descriptors', ...PRACTICE_INSIDE]),
   },
   {
     files: ['src/ui/**/*.ts', 'src/*.ts'],

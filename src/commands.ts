@@ -1,3 +1,4 @@
+import './providers/descriptors';
 import { addUser } from './ui/admin/addUser';
 import { changeRegistration } from './ui/admin/changeRegistration';
 import { copyPassword } from './ui/admin/copyPassword';

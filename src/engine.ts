@@ -1,3 +1,4 @@
+import './providers/descriptors';
 import path from 'node:path';
 import { folderReader } from './adapters/folder/folderReader';
 import { findGit } from './adapters/git/findGit';

@@ -1,3 +1,4 @@
+import './providers/descriptors';
 import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
 import type { ClusterSnapshot } from './core/model/snapshot';

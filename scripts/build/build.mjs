@@ -242,7 +242,10 @@ const TEST_FOLDERS = {
   clients: ['practice/test/clients'],
 };
 
-const testModule = { ...common, format: 'esm', sourcemap: true, packages: 'external' };
+/** Tests import parts of the product without its entry points, which register the descriptors of the providers. */
+const inject = ['./src/providers/descriptors.ts'];
+
+const testModule = { ...common, inject, format: 'esm', sourcemap: true, packages: 'external' };
 
 const findTests = (kind, isSelected) =>
   TEST_FOLDERS[kind].flatMap((folder) =>
@@ -294,6 +297,7 @@ export async function buildHostTests(isWanted = () => true) {
       (name) => (name.endsWith('.test.ts') && isWanted(name)) || name.endsWith('/index.ts'),
     ),
     outdir,
+    inject,
     outbase: 'test/host',
     format: 'cjs',
     sourcemap: true,

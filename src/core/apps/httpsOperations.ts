@@ -2,9 +2,9 @@ import type { OperatorParts } from '../jobs/operatorParts';
 import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/isPortOpen';
 import { refuse } from '../model/appRules';
-import { isOnServers, isPublic } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { HTTPS_PORT } from '../model/network';
+import { isPublic, hasHostFirewall } from '../model/providers';
 import type { Authority, Https } from '../ports/apps';
 import type { Run } from '../ports/step';
 
@@ -34,7 +34,7 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
         { code: 'invalidInput', remedy: 'openRouterPorts' },
       );
     // The firewall of the servers' vendor can't be read.
-    if (isOnServers(cluster) && !(await isPortOpen(await parts.jobs.open(id, signal), cluster, HTTPS_PORT)))
+    if (hasHostFirewall(cluster) && !(await isPortOpen(await parts.jobs.open(id, signal), cluster, HTTPS_PORT)))
       refuse(
         `No server of ${cluster.name} answers on port ${HTTPS_PORT}, so redirected visitors would get no answer. Open it in your vendor's firewall.`,
       );

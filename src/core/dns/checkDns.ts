@@ -10,8 +10,8 @@ import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
-import { isOnServers } from '../model/cluster';
 import { WHEN_A_NODE_DIES } from '../model/servers';
+import { type ProviderName, hasAccount, hasHostFirewall } from '../model/providers';
 
 /** A server to which the platform's names point. */
 export interface DnsServer {
@@ -55,8 +55,7 @@ export interface DnsFacts {
   readonly nodes: readonly string[];
   readonly arePortsOpened: boolean;
   readonly reservedIp?: Journal['reservedIp'];
-  /** The extension has no say over their power, their addresses or their vendor's firewall. */
-  readonly isOnServers?: boolean;
+  readonly provider: ProviderName;
 }
 
 type Verdict = Pick<DnsReport, 'state' | 'message' | 'remedy'>;
@@ -96,7 +95,7 @@ export async function checkDns(run: PlatformRun, domain: string, choice: DnsChoi
     nodes: data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []),
     arePortsOpened: hasOpenedPorts(data),
     reservedIp: data.reservedIp,
-    isOnServers: isOnServers(data.spec),
+    provider: data.spec.provider,
   };
   const localUrl = router && api && (await localUrlOf(run, router.address, api.name));
   return {
@@ -185,7 +184,7 @@ function checkAnswers({
   if (servers.some(({ answers }) => answers)) return undefined;
   const pointsTo = `${name} points to ${describe(servers)}`;
   if (servers.some(({ node }) => node !== undefined)) {
-    if (facts.isOnServers === true) {
+    if (hasHostFirewall(facts)) {
       return failed(
         `${pointsTo}, where no router answers on port 80. Check the server and its vendor's firewall, or run Repair Cluster.`,
         'repairCluster',
@@ -265,6 +264,6 @@ function describeWorking({ domain, name, servers, apps, reservedIp, ...facts }: 
   }
   return {
     state: 'working',
-    message: `${names} point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.${unknown}${facts.isOnServers === true ? ` ${WHEN_A_NODE_DIES}` : ''}`,
+    message: `${names} point to ${servers.length === 1 ? 'a router' : `${servers.length} routers, and all answer`}.${unknown}${hasAccount(facts) ? '' : ` ${WHEN_A_NODE_DIES}`}`,
   };
 }

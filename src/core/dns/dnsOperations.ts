@@ -1,10 +1,11 @@
 import type { OperatorParts } from '../jobs/operatorParts';
 import { danglingRecordsOf } from '../provision/danglingRecords';
 import { changedRecordsOf, wasCreatedFor } from '../provision/ownRecords';
-import { isOnComputer, isSimulated, type ClusterSpec, type ProviderName } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
 import { ClusterError, invalidInput } from '../model/errors';
 import { HTTP_PORT } from '../model/network';
+import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/providers';
 import { readDomain } from '../ssh/readDomain';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/host';
@@ -56,9 +57,6 @@ export interface DnsOperations extends Disposable {
   hosts(clusterId: string, signal?: AbortSignal): Promise<string>;
 }
 
-/** The domain that a practice account gets. No real domain can have this name (RFC 2606). */
-const PRACTICE_ZONE = 'practice.example';
-
 export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const { deps, clusterStore, jobs } = parts;
   const follower = new RecordFollower(parts);
@@ -67,7 +65,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const cloudOf = async (provider: ProviderName): Promise<Cloud> => (await deps.openProvider(provider)).cloud;
   const open = async (clusterId: string, signal = new AbortController().signal): Promise<PlatformRun> => {
     const run = await jobs.open(clusterId, signal);
-    if (!isOnComputer(run.journal.data.spec)) return run;
+    if (needsDns(run.journal.data.spec)) return run;
     const message = `${clusterId} runs on this computer and needs no DNS: browsers find APP.localhost by themselves. Run Open App in Browser.`;
     throw invalidInput(message);
   };
@@ -76,9 +74,10 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
     const cloud = await cloudOf(provider);
     if (!offers(cloud, 'domains')) return [];
     const zones = await cloud.listDomains(signal);
-    if (zones.length > 0 || !isSimulated({ provider })) return zones.toSorted();
-    await cloud.createDomain(PRACTICE_ZONE, signal);
-    return [PRACTICE_ZONE];
+    const sample = descriptorOf({ provider }).dns?.sampleZone;
+    if (zones.length > 0 || sample === undefined) return zones.toSorted();
+    await cloud.createDomain(sample, signal);
+    return [sample];
   };
 
   return {
@@ -108,7 +107,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
     choiceOf(clusterId) {
       const journal = clusterStore.get(clusterId);
       const domain = journal?.domain ?? journal?.spec.domain;
-      if (journal === undefined || domain === undefined || isOnComputer(journal.spec)) return undefined;
+      if (journal === undefined || domain === undefined || !needsDns(journal.spec)) return undefined;
       return dnsChoiceOf(journal, domain);
     },
 
@@ -135,7 +134,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
         );
       }
       const { spec } = run.journal.data;
-      return renderRecords({ clusterId, domain, addresses: await findAddresses(run), isSimulated: isSimulated(spec) });
+      return renderRecords({ clusterId, domain, addresses: await findAddresses(run), arePublic: isPublic(spec) });
     },
 
     async hosts(clusterId, signal) {

@@ -4,17 +4,17 @@ interface RecordsFacts {
   readonly clusterId: string;
   readonly domain: string;
   readonly addresses: readonly string[];
-  readonly isSimulated: boolean;
+  readonly arePublic: boolean;
 }
 
 /** A block for a zone file (RFC 1035, 5.1), which most DNS providers import. */
-export function renderRecords({ clusterId, domain, addresses, isSimulated }: RecordsFacts): string {
+export function renderRecords({ clusterId, domain, addresses, arePublic }: RecordsFacts): string {
   const records = wantedRecords(domain, addresses).map(({ type, name, data }) =>
     [`${name}.`, TTL_SECONDS, 'IN', type, type === 'CNAME' ? `${data}.` : data].join(' '),
   );
   return [
     `; Deis platform of ${clusterId}: an address for each node with a router, and a wildcard for the apps.`,
-    ...(isSimulated ? ['; The addresses are simulated. Do not use them in real DNS.'] : []),
+    ...(arePublic ? [] : ['; The addresses are simulated. Do not use them in real DNS.']),
     ...records,
     '',
   ].join('\n');

@@ -7,7 +7,8 @@ import { hostKeyStep } from '../provision/hostKeyStep';
 import { createPortCheck } from '../provision/portCheck';
 import { sshKeyStep } from '../provision/sshKeyStep';
 import { tagStep } from '../provision/tagStep';
-import { isOnServers, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
+import { createsMachines, hasHostFirewall } from '../model/providers';
 import type { Platform } from '../ports/platform';
 import { startAlongside, type Step } from '../ports/step';
 import { nodeImageStep } from '../provision/nodeImageStep';
@@ -24,7 +25,8 @@ export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platfo
     tagStep,
     firewallStep,
     ...(setup.beforeMachines?.(spec) ?? []),
-    ...(isOnServers(spec) ? [...setupSteps, hostFirewallStep] : [machinesStep(setup), activeStep, hostKeyStep]),
+    ...(createsMachines(spec) ? [machinesStep(setup), activeStep, hostKeyStep] : setupSteps),
+    ...(hasHostFirewall(spec) ? [hostFirewallStep] : []),
     ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
     ...setup.form(spec),
     ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),

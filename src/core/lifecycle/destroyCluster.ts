@@ -11,9 +11,9 @@ import { beginDestroy, endFailedDestroy } from '../provision/partlyDeleted';
 import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
 import { mayHaveReservedIp } from '../model/reservedIp';
+import { createsMachines } from '../model/providers';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from '../jobs/operatorParts';
-import { isOnServers } from '../model/cluster';
 import { undoServersStep } from '../provision/ownServers/leave';
 
 /** Cancels a running operation, then deletes the cluster's resources in the account and its files on this computer. */
@@ -45,12 +45,12 @@ export async function destroyCluster(
     activity: 'destroying',
     context,
     steps: ({ data }) =>
-      isOnServers(data.spec)
-        ? [undoServersStep(deletions, context), deleteSecrets]
-        : [
+      createsMachines(data.spec)
+        ? [
             ...(mayHaveReservedIp(data) ? [deleteReservedIpStep(deletions, addresses, teller)] : []),
             ...destroyPlan(deletions, addresses),
-          ],
+          ]
+        : [undoServersStep(deletions, context), deleteSecrets],
     async before(run) {
       // Checked before the journal records the destroy: it must not begin with the token of another team.
       await ensureSameAccount(run);

@@ -8,10 +8,11 @@ import { refuseOpenMachine } from '../provision/firewall';
 import { nodeNamed } from '../ssh/nodes';
 import { checkAccount, evaluateLimit } from '../preflight/accountRules';
 import { checkRegion, checkSize } from '../preflight/placeRules';
-import { isOnServers, machineWord, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import type { Journal, JournalNode, LeavingNode } from '../model/journal';
 import { inScope, unverified, type Run, type Step } from '../ports/step';
 import { describeUnfinished } from '../model/describeChange';
+import { createsMachines, machineWord } from '../model/providers';
 import { activeStep } from '../provision/activeStep';
 import { machinesStep } from '../provision/machinesStep';
 import { firewallStep } from '../provision/firewallStep';
@@ -44,12 +45,12 @@ export function changePlan(
 ): Step[] {
   const { verb, node } = wanted;
   const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
-  const makeMachine = isOnServers(spec)
-    ? arriveSteps(node)
-    : [machinesStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step));
-  const endMachine = isOnServers(spec)
-    ? [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])]
-    : [deleteMachineStep(node, spec)];
+  const makeMachine = createsMachines(spec)
+    ? [machinesStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step))
+    : arriveSteps(node);
+  const endMachine = createsMachines(spec)
+    ? [deleteMachineStep(node, spec)]
+    : [releaseStep(node, given), ...(verb === 'remove' ? [firewallsFollow(node)] : [])];
   return [
     // It may fail, so it comes before anything is deleted.
     ...(verb === 'remove' ? [] : [nodeImageStep]),
@@ -77,7 +78,7 @@ const beginStep = (wanted: WantedChange, platform: Platform, { server }: ServerC
     const node = run.journal.data.nodes.find(({ name }) => name === wanted.node) ?? { name: wanted.node, hostKeys: [] };
     ensureVotes(run, wanted.verb, await platform.members.countVotes(run, node));
     const leaving = wanted.verb === 'add' ? undefined : await describeLeaving(run, node);
-    const needsServer = wanted.verb !== 'remove' && (isOnServers(run.journal.data.spec) || server !== undefined);
+    const needsServer = wanted.verb !== 'remove' && (!createsMachines(run.journal.data.spec) || server !== undefined);
     const arriving = needsServer ? await admitServer(run, wanted.node, server ?? earlier) : undefined;
     if (wanted.verb !== 'remove' && !needsServer) {
       await platform.setup.userData(run);

@@ -5,7 +5,7 @@ import { dnsChoiceOf } from '../dns/dnsChoice';
 import { findNamesakes } from '../provision/machines';
 import { explained } from '../provision/explain';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
-import { isOnComputer, machineWord, MAX_NODES, MIN_NODES } from '../model/cluster';
+import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { priceOf, type Price } from '../model/cost';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, invalidInput } from '../model/errors';
@@ -22,6 +22,7 @@ import type { Run } from '../ports/step';
 import { changePlan, hasLostNewMachine, undoEmptyAdd } from './changeSteps';
 import { forecastVotes } from './forecastVotes';
 import type { ServerLogin } from '../model/serverLogin';
+import { needsDns, machineWord } from '../model/providers';
 import { renderNewServerPlan } from '../preflight/serversPlan';
 import { checkNewServer } from '../provision/ownServers/checkServers';
 
@@ -236,7 +237,7 @@ interface MovedNode {
 
 /** Undefined if there is no platform, or if no DNS name points to the old address. */
 async function adviseOnAddress(run: Run, name: string, oldAddress: string): Promise<MovedNode | undefined> {
-  if (isOnComputer(run.journal.data.spec)) return undefined;
+  if (!needsDns(run.journal.data.spec)) return undefined;
   const exists = run.journal.data.nodes.some((node) => node.name === name);
   const newAddress = exists ? nodeNamed(run, name).publicAddress : undefined;
   const domain = (await readDomain(run).catch(() => undefined)) ?? run.journal.data.domain;

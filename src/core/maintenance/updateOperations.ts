@@ -4,13 +4,13 @@ import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { powerPlan } from '../provision/powerSteps';
-import { isOnServers } from '../model/cluster';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { describeMisfits, type Misfit } from '../model/misfits';
 import { describeProgress, type OperationContext } from '../model/requests';
 import { voteOf, type ClusterSnapshot, type NodeUpkeep } from '../model/snapshot';
+import { hasHostFirewall } from '../model/providers';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../plan/poll';
 import { runPlan, type PlanOptions } from '../plan/runPlan';
@@ -79,7 +79,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
             const steps = names.map((name) => nodeStep(name, { platform, updates, outcome }, mayBeDone(name)));
             return [
               beginStep(updates, context),
-              ...(isOnServers(journal.data.spec) ? [hostFirewallStep] : []),
+              ...(hasHostFirewall(journal.data.spec) ? [hostFirewallStep] : []),
               ...steps,
               finishStep(nodeName),
             ];

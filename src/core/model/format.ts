@@ -13,3 +13,5 @@ export function formatDuration(ms: number): string {
   const rest = total % 60;
   return `${Math.floor(total / 60)} min${rest === 0 ? '' : ` ${rest} s`}`;
 }
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

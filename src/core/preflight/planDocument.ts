@@ -1,14 +1,14 @@
 import type { Account, Size } from '../model/cloud';
-import { isBilled, isOnServers, reachedFrom, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import { UNASSIGNED_COST } from '../model/reservedIp';
-import { UNCHECKED_SCOPE } from '../model/scopes';
 import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
 import { describeTeam } from './accountRules';
 import type { PlanTexts } from '../ports/platformTraits';
 import { WHEN_A_NODE_DIES } from '../model/servers';
+import { descriptorOf, isBilled, hasAccount, needsDns, reachedFrom } from '../model/providers';
 
 export interface PlanFacts {
   readonly spec: ClusterSpec;
@@ -126,6 +126,7 @@ function renderBilling({ spec }: PlanFacts): string {
 }
 
 function renderChecks({ spec, verdicts }: PlanFacts): string {
+  const unchecked = descriptorOf(spec).token?.uncheckedScopes;
   const rows = verdicts.map(({ subject, name, state, detail }) => {
     const verdict = state === 'available' ? state : `**${state}**`;
     return `| ${subject} | ${plain(name)} | ${verdict}${detail === undefined ? '' : `: ${sentence(detail)}`} |`;
@@ -133,11 +134,11 @@ function renderChecks({ spec, verdicts }: PlanFacts): string {
   return [
     '## Checks',
     `| | | |\n| --- | --- | --- |\n${rows.join('\n')}`,
-    ...(isBilled(spec) ? [UNCHECKED_SCOPE] : []),
+    ...(unchecked === undefined ? [] : [unchecked]),
   ].join('\n\n');
 }
 
-export function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): string {
+export function renderFaultTolerance({ spec, texts }: PlanFacts): string {
   const { instances, installPlatform } = spec;
   const tolerance = failureTolerance(instances);
   const failures = tolerance === 1 ? 'any one node fails' : `any ${tolerance} nodes fail at the same time`;
@@ -149,10 +150,10 @@ export function renderFaultTolerance({ spec, texts, onComputer }: PlanFacts): st
     spec.dnsZone === undefined
       ? single
       : 'The DNS name has an address for each node with a router, so a node that is down fails only its share of the requests, until its address is removed.';
-  const reach = isOnServers(spec)
-    ? WHEN_A_NODE_DIES
-    : onComputer === undefined
-      ? name
+  const reach = hasAccount(spec)
+    ? name
+    : needsDns(spec)
+      ? WHEN_A_NODE_DIES
       : 'All nodes stop when this computer or its Docker stops.';
   return [
     '## Fault tolerance',

@@ -1,5 +1,6 @@
 import { ClusterError, invalidInput } from '../model/errors';
 import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
+import { hasHostFirewall } from '../model/providers';
 import { endpointOf } from '../ssh/nodes';
 import { waitForValue } from '../plan/poll';
 import { findCause } from '../plan/runPlan';
@@ -7,7 +8,6 @@ import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import { explainSilence } from './firewall';
 import { readMemberStatus, type MemberStatus } from './memberStatus';
-import { isOnServers } from '../model/cluster';
 
 /** An election takes a few seconds, even on nodes that swap. */
 const ELECTION_MS = 60_000;
@@ -65,7 +65,7 @@ async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError>
   if (isSilent && silent.length >= needed) {
     return new ClusterError(
       `None of the nodes answers on SSH, so it is unknown whether ${consensus} has quorum. ` +
-        (isOnServers(run.journal.data.spec)
+        (hasHostFirewall(run.journal.data.spec)
           ? 'Check whether ssh reaches the servers from this computer.'
           : 'Check whether your network and the cloud firewall allow port 22. If they do, reboot a node.'),
       { code: 'sshBlocked', remedy: 'refresh' },

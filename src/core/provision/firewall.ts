@@ -1,10 +1,11 @@
 import type { Firewall, FirewallRule, FirewallSpec } from '../model/cloud';
-import { clusterTag, isOnServers } from '../model/cluster';
+import { clusterTag } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import { coversMachine, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
 import type { Journal } from '../model/journal';
 import { firewallName } from '../model/names';
 import { SSH_PORT } from '../model/network';
+import { hasHostFirewall } from '../model/providers';
 import { offers, partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { effect } from './account';
@@ -187,7 +188,9 @@ function allowsOutside({ ports, addresses = [], tags = [], machineIds = [] }: Fi
 
 /** The setup opens the ports only once: a port that the user closes later stays closed. */
 export const hasOpenedPorts = ({ arePortsOpened, steps, spec }: Readonly<Journal>): boolean =>
-  arePortsOpened === true || isOnServers(spec) || steps.some(({ id, state }) => id === OPEN_PORTS && state === 'done');
+  arePortsOpened === true ||
+  hasHostFirewall(spec) ||
+  steps.some(({ id, state }) => id === OPEN_PORTS && state === 'done');
 
 export const openedPorts = ({ journal, platform }: Run): readonly number[] =>
   hasOpenedPorts(journal.data) ? platform.ports.public : [];

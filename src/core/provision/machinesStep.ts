@@ -1,6 +1,7 @@
 import type { Machine } from '../model/cloud';
-import { clusterTag, isOnComputer, isPublic, machineWord } from '../model/cluster';
+import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { isPublic, machineWord, vendorWord } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { offers } from '../ports/cloud';
 import type { PlatformSetup } from '../ports/platform';
@@ -37,7 +38,7 @@ export const machinesStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
     if (names.length > 0) {
       const { spec } = run.journal.data;
       throw new ClusterError(
-        `${isOnComputer(spec) ? 'Docker' : 'DigitalOcean'} accepted the ${machineWord(spec)}s, but ${names.join(', ')} did not appear.`,
+        `${vendorWord(spec)} accepted the ${machineWord(spec)}s, but ${names.join(', ')} did not appear.`,
         {
           code: 'cloudUnavailable',
           remedy: 'tryAgain',

@@ -1,12 +1,12 @@
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { quorumSize } from '../model/quorum';
+import { createsMachines } from '../model/providers';
 import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
 import { machineIds, readMachines } from './readMachines';
-import { isOnServers } from '../model/cluster';
 
 /** The API may list a deleted machine for a moment. */
 const RECHECK_MS = 3_000;
@@ -80,7 +80,7 @@ export async function refusePartlyDeleted(run: Run): Promise<void> {
   const isUsable = async (): Promise<boolean> =>
     (await findMachines(run)).length >= quorumSize(run.journal.data.nodes.length);
   // Servers of the user exist whatever was undone on them.
-  if (data.isDestroying && (isOnServers(data.spec) || !(await isSeenTwice(run, isUsable)))) {
+  if (data.isDestroying && (!createsMachines(data.spec) || !(await isSeenTwice(run, isUsable)))) {
     throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
   }
   if (data.isDestroying || data.beforeDestroy !== undefined) {

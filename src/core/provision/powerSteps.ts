@@ -1,8 +1,8 @@
 import type { MachineActionType } from '../model/cloud';
-import { isOnComputer, machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
+import { hasOwnKernel, machineWord } from '../model/providers';
 import { ensureSameEngine } from './owner';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, withNode } from '../ssh/nodes';
@@ -156,7 +156,7 @@ function rebootStep(nodeName: string, guard: Guard): Step {
         return undefined;
       });
       // A container has the boot ID of the computer. Its restart is over when the request ends.
-      if (!isOnComputer(run.journal.data.spec)) before ??= now;
+      if (hasOwnKernel(run.journal.data.spec)) before ??= now;
       return isRequested && now !== undefined && now !== before;
     },
     async apply(run) {

@@ -1,10 +1,10 @@
 import { moveIfLost } from './moveReservedIp';
 import { readReservedIp } from './readReservedIp';
 import { machineIds, readMachines } from '../provision/readMachines';
-import { isSimulated } from '../model/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
+import { startsOnDemand } from '../model/providers';
 import type { Disposable } from '../ports/host';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime, type UserTime } from '../watch/pollInterval';
@@ -65,7 +65,7 @@ export class ReservedIpKeeper implements Disposable {
     if (journal?.reservedIp === undefined) return undefined;
     if (!hasFinished(journal) || journal.isDestroying) return undefined;
     // A look would start the practice cloud in every window.
-    if (isSimulated(cluster) && (cluster.seenAt ?? 0) < this.#startedAt) return undefined;
+    if (startsOnDemand(cluster) && (cluster.seenAt ?? 0) < this.#startedAt) return undefined;
     const holder = cluster.nodes.find(({ name }) => name === cluster.reservedIp?.node);
     return [holder?.state, holder?.lacksQuorum, nodesWithRouter(cluster).some((node) => node === holder)].join();
   }

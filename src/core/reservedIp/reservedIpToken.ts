@@ -6,7 +6,7 @@ import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { tokenSecret } from '../model/secretKeys';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { RESERVED_IP_TOKEN_CHOICES } from '../model/scopes';
+import { vendorWord, tokenRulesOf } from '../model/providers';
 import type { ReservedIpMover, MoverState } from '../ports/maintenance';
 import type { CloudApi } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
@@ -22,13 +22,13 @@ export interface ReservedIpTokenOperations {
 /** How late a node learns that a token was given or withdrawn through another. */
 const LAG_MS = 3_000;
 
-const ADVICE = `Create one in the cluster's team with ${RESERVED_IP_TOKEN_CHOICES}.`;
-const refuse = (cause: string): ClusterError => invalidInput(`${cause} ${ADVICE}`);
-
 /** No call lists the scopes of a token, so they are tried. */
 async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<void> {
   const { signal } = run;
-  if (token === (await run.secrets.get(tokenSecret('digitalocean'))))
+  const { spec } = run.journal.data;
+  const refuse = (cause: string): ClusterError =>
+    invalidInput(`${cause} Create one in the cluster's team with ${tokenRulesOf(spec).reservedIpScopes}.`);
+  if (token === (await run.secrets.get(tokenSecret(spec.provider))))
     throw refuse('This is your main token, and every node could read it.');
   const ip = await readSettled(run);
   if (ip?.dropletId === undefined) {
@@ -49,7 +49,7 @@ async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<voi
     // To the machine that has it, which changes nothing. The scope is checked before the request is.
     await cloud.assignReservedIp(ip.address, ip.dropletId, signal).catch(ignoring('cloudRefused'));
   } catch (error) {
-    if (ClusterError.is(error, 'tokenRejected')) throw refuse('DigitalOcean rejects the token.');
+    if (ClusterError.is(error, 'tokenRejected')) throw refuse(`${vendorWord(spec)} rejects the token.`);
     throw ClusterError.is(error, 'tokenForbidden') ? refuse("The token can't move reserved IPs.") : error;
   }
 }

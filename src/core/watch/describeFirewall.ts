@@ -1,5 +1,6 @@
 import { describeServices, describeSshRule, describeSshSources } from '../model/exposure';
 import type { NodeSnapshot } from '../model/snapshot';
+import { capitalize } from '../model/format';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 
@@ -37,7 +38,7 @@ function describeUnprotected(
   }
   const open = describeServices(platform.ports.private, isInstalled);
   const fact = `no cloud firewall protects ${bare.join(', ')}`;
-  const problem = `Open to the Internet: ${open}. ${capitalized(fact)}. Run Repair Cluster to restore the firewall.`;
+  const problem = `Open to the Internet: ${open}. ${capitalize(fact)}. Run Repair Cluster to restore the firewall.`;
   return { fact, problem, isRepairable: true };
 }
 
@@ -49,7 +50,7 @@ function describeSeparated(
     return undefined;
   }
   const fact = 'the cloud firewall blocks traffic between the nodes';
-  const problem = `${capitalized(fact)}, which ${platform.consensus} and the platform need. Run Repair Cluster to restore the rules.`;
+  const problem = `${capitalize(fact)}, which ${platform.consensus} and the platform need. Run Repair Cluster to restore the rules.`;
   return { fact, problem, isRepairable: true };
 }
 
@@ -63,7 +64,7 @@ function describeOpened(seen: Observation, isInstalled: boolean): FirewallTroubl
     return undefined;
   }
   const fact = facts.join('; ');
-  const problem = `${capitalized(fact)}. If this is not intended, change the rule in the control panel.`;
+  const problem = `${capitalize(fact)}. If this is not intended, change the rule in the control panel.`;
   return { fact, problem, isRepairable: false };
 }
 
@@ -75,7 +76,5 @@ function describeNarrowSsh({ exposure }: Observation, nodes: readonly NodeSnapsh
     return undefined;
   }
   const { sshFrom } = exposure;
-  return { fact: describeSshRule(sshFrom), problem: capitalized(describeSshSources(sshFrom)), isRepairable: false };
+  return { fact: describeSshRule(sshFrom), problem: capitalize(describeSshSources(sshFrom)), isRepairable: false };
 }
-
-const capitalized = (sentence: string): string => sentence.charAt(0).toUpperCase() + sentence.slice(1);

@@ -1,10 +1,11 @@
-import { canPowerOn, isBilled, isOnComputer, machineWord, type ClusterNode } from '../model/cluster';
+import type { ClusterNode } from '../model/cluster';
 import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
 import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
 import { DRILL_TIMER } from '../model/outage';
+import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/providers';
 
 /** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
@@ -162,7 +163,7 @@ export function unexpectedMachineRemedy(
   }
   return machines.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
     ? OUTDATED_RECORDS
-    : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete extra ones${isOnComputer(cluster.spec) ? '' : ' in the account'}, or run Destroy Cluster to delete all.`;
+    : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete extra ones${hasAccount(cluster.spec) ? ' in the account' : ''}, or run Destroy Cluster to delete all.`;
 }
 
 function describeUnexpected(cluster: TrackedCluster, machine: MachineSeen, members: readonly Member[]): NodeSnapshot {

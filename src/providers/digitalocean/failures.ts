@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../core/model/errors';
-import { scopeOf } from '../../core/model/scopes';
+import { scopeOf } from './scopes';
 import { parseJson } from '../../core/parse/reply';
 import { ErrorReply } from './replies';
 import type { Lost, RawReply } from './session';

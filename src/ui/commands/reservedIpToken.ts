@@ -1,6 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
-import { RESERVED_IP_TOKEN_CHOICES } from '../../core/model/scopes';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { tokenRulesOf } from '../../core/model/providers';
 import { parseToken } from '../../core/parse/token';
 import { breakLinks } from '../breakLinks';
 import { canBeChanged } from '../calls/nodes';
@@ -21,9 +21,13 @@ const WARNING =
   'With a second DigitalOcean token, the cluster moves its reserved IP while this computer is off. ' +
   "Every node can read this token, and can list the team's droplets and move its other reserved IPs with it.";
 
-async function askForToken({ name }: ClusterSnapshot): Promise<string | undefined> {
+async function askForToken(cluster: ClusterSnapshot): Promise<string | undefined> {
+  const { name } = cluster;
   if (!(await confirm(`Give ${name} a token for its reserved IP?`, WARNING, 'Enter Token'))) return undefined;
-  const box = createTokenBox('Give Reserved IP Token', `Create a token there with ${RESERVED_IP_TOKEN_CHOICES}.`);
+  const box = createTokenBox(
+    'Give Reserved IP Token',
+    `Create a token there with ${tokenRulesOf(cluster).reservedIpScopes}.`,
+  );
   return await new Promise<string | undefined>((resolve) => {
     box.onDidAccept(() => {
       const parsed = parseToken(box.value);

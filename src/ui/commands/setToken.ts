@@ -2,8 +2,8 @@ import type * as vscode from 'vscode';
 import { ownerName } from '../../core/provision/owner';
 import type { Account } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { describeScopes } from '../../core/model/scopes';
 import { tokenSecret } from '../../core/model/secretKeys';
+import { DEFAULT_VENDOR, tokenRulesOf } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
 import type { Log } from '../../core/ports/host';
@@ -64,8 +64,8 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
   const controller = new AbortController();
   const box = createTokenBox(
     'Set DigitalOcean Token',
-    'Create a token there, in the team that will own the droplets. Choose full access ' +
-      `or these scopes: ${describeScopes()}; for a reserved IP also reserved_ip (all) and project (read). The token is stored only in VS Code's secret storage.`,
+    'Create a token there, in the team that will own the droplets. ' +
+      `Choose ${tokenRulesOf({ provider: DEFAULT_VENDOR }).scopes}. The token is stored only in VS Code's secret storage.`,
   );
   try {
     return await new Promise<Answer | undefined>((resolve) => {

@@ -4,7 +4,6 @@ import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model
 import { hasFinished } from '../../core/jobs/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
-import { RESERVED_IP_TOKEN_CHOICES } from '../../core/model/scopes';
 import { canUse } from '../needs';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
@@ -14,8 +13,8 @@ import { withProgress } from '../progress';
 import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
-import { isBilled, isOnComputer } from '../../core/model/cluster';
 import { isPlatformInstalled } from '../../core/model/units';
+import { isBilled, isOnComputer, tokenRulesOf } from '../../core/model/providers';
 
 export interface Setup {
   readonly title: string;
@@ -129,7 +128,7 @@ async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
   if (!canUse(cluster, 'reservedIpMover') || cluster.reservedIp?.movesByItself === true) return;
   const message =
     `The reserved IP of ${cluster.name} leaves a failed node only while VS Code is open. To let the cluster move it at any time, ` +
-    `give it a second token with ${RESERVED_IP_TOKEN_CHOICES}.`;
+    `give it a second token with ${tokenRulesOf(cluster).reservedIpScopes}.`;
   if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
     await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));
 }

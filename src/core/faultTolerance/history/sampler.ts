@@ -1,6 +1,6 @@
 import { isCancelled } from '../../model/errors';
-import { isSimulated } from '../../model/cluster';
 import type { ClusterSnapshot, ClusterState, NodeVitals } from '../../model/snapshot';
+import { startsOnDemand } from '../../model/providers';
 import type { Disposable, Log } from '../../ports/host';
 import type { UserTime } from '../../watch/pollInterval';
 import type { HistoryFiles } from './historyFile';
@@ -114,7 +114,7 @@ export class Sampler implements Disposable {
     for (const cluster of clusters) {
       const { id } = cluster;
       // Checking a simulated cluster would start its simulation, only for this.
-      const isExpected = isPolled ? isMeasurable(cluster) : !isSimulated(cluster) && !isBusy(cluster.state);
+      const isExpected = isPolled ? isMeasurable(cluster) : !startsOnDemand(cluster) && !isBusy(cluster.state);
       if (isExpected && this.#isDue(id) && !this.#running.has(id)) {
         this.#running.add(id);
         const work = (): Promise<void> => this.#deps.exclusively(id, () => this.#sample(id, isPolled, signal));

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { SPEED_RULE, SpeedSchema } from '../../../../practice/src/protocol';
 import type { OperatorParts } from '../../jobs/operatorParts';
-import { isSimulated, PROVIDER_NAMES, type ProviderName } from '../../model/cluster';
 import { invalidInput } from '../../model/errors';
+import { PROVIDER_NAMES, type ProviderName, hasScaledTime } from '../../model/providers';
 import type { Speed } from '../../ports/provider';
 
 export interface SpeedOperations {
@@ -17,7 +17,7 @@ export interface SpeedOperations {
 }
 
 export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'deps' | 'changed'>): SpeedOperations {
-  for (const provider of PROVIDER_NAMES.filter((name) => isSimulated({ provider: name }))) {
+  for (const provider of PROVIDER_NAMES.filter((name) => hasScaledTime({ provider: name }))) {
     deps.speedOf?.(provider)?.onDidChange(changed);
   }
   return {
@@ -25,7 +25,7 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
     slowedTo: (provider) => deps.speedOf?.(provider)?.slowedTo?.(),
     async change(provider, speed, signal) {
       const wanted = parseSpeed(speed);
-      const api = isSimulated({ provider }) ? (await deps.openProvider(provider)).speed : undefined;
+      const api = hasScaledTime({ provider }) ? (await deps.openProvider(provider)).speed : undefined;
       if (api === undefined) {
         throw invalidInput('Only the practice cloud has a speed.');
       }

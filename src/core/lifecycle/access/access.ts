@@ -2,7 +2,6 @@ import * as v from 'valibot';
 import type { OperatorParts } from '../../jobs/operatorParts';
 import { readMemberStatus } from '../../provision/memberStatus';
 import { compareOwner, wrongOwner } from '../../provision/owner';
-import { isOnServers, isPublic, isSimulated } from '../../model/cluster';
 import { ClusterError, ignoring, invalidInput } from '../../model/errors';
 import { journalSchema, type Journal } from '../../model/journal';
 import {
@@ -15,6 +14,7 @@ import {
   tokenSecret,
 } from '../../model/secretKeys';
 import type { ClusterSnapshot } from '../../model/snapshot';
+import { isPublic, createsMachines, needsToken } from '../../model/providers';
 import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { billedFor } from './billed';
@@ -54,9 +54,7 @@ export function createAccess(
   const collect = async (clusterId: string): Promise<v.InferOutput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
     if (!isPublic(journal.spec)) {
-      throw invalidInput(
-        `${clusterId} is a ${isSimulated(journal.spec) ? 'practice' : 'local'} cluster. It exists only on this computer, so other computers can't use it.`,
-      );
+      throw invalidInput(`${clusterId} exists only on this computer, so other computers can't use it.`);
     }
     const secrets: Record<string, string> = {};
     const personal = [registryLoginsSecret(clusterId), keyPassphrasesSecret(clusterId)];
@@ -97,7 +95,7 @@ export function createAccess(
             ? journal
             : await mergeRecords(here, journal, {
                 exists: (id) =>
-                  isOnServers(here.spec) ? hasServer([here, journal], id, signal) : hasMachine(id, signal),
+                  createsMachines(here.spec) ? hasMachine(journal, id, signal) : hasServer([here, journal], id, signal),
                 isHereComplete: () => hasAllMembers(journal.id, signal),
               });
         signal?.throwIfAborted();
@@ -137,8 +135,8 @@ export function createAccess(
     }
   }
 
-  async function hasMachine(id: number, signal?: AbortSignal): Promise<boolean> {
-    const { cloud } = await deps.openProvider('digitalocean');
+  async function hasMachine(journal: Journal, id: number, signal?: AbortSignal): Promise<boolean> {
+    const { cloud } = await deps.openProvider(journal.spec.provider);
     return (await cloud.getMachine(id, signal)) !== undefined;
   }
 
@@ -159,8 +157,8 @@ export function createAccess(
 
   /** Accepts the cluster if there is no token or the account can't be read: each change checks the team again. */
   async function refuseOtherTeam(journal: Journal, signal?: AbortSignal): Promise<void> {
-    if (isOnServers(journal.spec) || (await deps.secrets.get(tokenSecret('digitalocean'))) === undefined) return;
-    const { cloud } = await deps.openProvider('digitalocean');
+    if (!needsToken(journal.spec) || (await deps.secrets.get(tokenSecret(journal.spec.provider))) === undefined) return;
+    const { cloud } = await deps.openProvider(journal.spec.provider);
     const account = await cloud.getAccount?.(signal).catch((error: unknown) => {
       signal?.throwIfAborted();
       deps.log.warn(`Can't check the team of ${journal.id}: ${String(error)}`);

@@ -6,6 +6,7 @@ import { checkDnsRecords } from '../../../../src/core/provision/dnsRecords/check
 
 const [ONE, TWO, ELSEWHERE] = ['203.0.113.1', '203.0.113.2', '192.0.2.9'];
 const WORKING: DnsFacts = {
+  provider: 'digitalocean',
   domain: 'example.com',
   choice: { kind: 'own' },
   name: 'deis.example.com',
@@ -115,7 +116,7 @@ describe('The name of a platform at DigitalOcean', () => {
 
 describe('Copied DNS records and hosts file entries', () => {
   it('the records are a zone file with an address for each node and a wildcard', () => {
-    const facts = { clusterId: 'deis-x', domain: 'example.com', addresses: [ONE, TWO], isSimulated: false };
+    const facts = { clusterId: 'deis-x', domain: 'example.com', addresses: [ONE, TWO], arePublic: true };
     assert.deepEqual(renderRecords(facts).split('\n').slice(1), [
       `example.com. 60 IN A ${ONE}`,
       `example.com. 60 IN A ${TWO}`,

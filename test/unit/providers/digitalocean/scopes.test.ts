@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createCloudApi } from '../../../../src/providers/digitalocean/cloudApi';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { describeScopes, NEEDED_SCOPES } from '../../../../src/core/model/scopes';
+import { describeScopes, NEEDED_SCOPES } from '../../../../src/providers/digitalocean/scopes';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { fakeClock } from '../../adapters/fakeClock';
 import { json, startLab } from '../../adapters/labServer';

@@ -37,10 +37,6 @@ const RESERVED_IP_SCOPES: typeof SCOPES = [
   ['DELETE', /^\/reserved_ips\//, 'reserved_ip:delete'],
 ];
 
-/** What to choose for the token with which a cluster moves its reserved IP. One that expires would end the fail-over unnoticed. */
-export const RESERVED_IP_TOKEN_CHOICES =
-  'no expiry and the custom scopes reserved_ip (read, update), plus the read scopes that DigitalOcean requires for them';
-
 /** No call of its own needs it, but without it the API does not say in which private network a machine is. */
 const NETWORK_SCOPE = 'vpc:read';
 
@@ -48,11 +44,6 @@ const NETWORK_SCOPE = 'vpc:read';
 export const NEEDED_SCOPES: readonly string[] = [
   ...new Set([...SCOPES.flatMap(([, , ...scopes]) => scopes), NETWORK_SCOPE]),
 ];
-
-/** This scope can't be checked: no endpoint lists a token's scopes, and only the create itself needs this one. */
-export const UNCHECKED_SCOPE =
-  "Whether the token may create droplets (scope `droplet:create`) can't be checked beforehand. Without it the setup stops " +
-  'at "Create the droplets", before anything is billed.';
 
 /**
  * `method` is in upper case, `path` relative to /v2 and without query. If a call needs several scopes, the API does not say

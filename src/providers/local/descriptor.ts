@@ -1,0 +1,8 @@
+import type { ProviderDescriptor } from '../../core/model/descriptor';
+
+export const local: ProviderDescriptor = {
+  title: 'This computer',
+  kind: 'containers',
+  facts: ['createsMachines', 'powerOn', 'split'],
+  words: { machine: 'container', vendor: 'Docker' },
+};

@@ -1,0 +1,11 @@
+import type { ProviderDescriptor } from '../../core/model/descriptor';
+
+export const servers: ProviderDescriptor = {
+  title: 'My own servers',
+  kind: 'servers',
+  facts: ['public', 'ownKernel', 'hostFirewall', 'needsDns'],
+  words: {
+    machine: 'server',
+    vendor: 'The server',
+  },
+};

@@ -1,22 +1,22 @@
 /**
  * An app on a practice cluster, in a real VS Code window: deploy the sample, open it and scale it.
- * Screenshots go to test-results/, or to media/screenshots/ with DEIS_KEEP_SCREENSHOTS=1.
+ * With DEIS_KEEP_SCREENSHOTS=1 it follows all steps of the README, from the empty sidebar, and renews media/screenshots/.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
+import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
-import { keepsPictures } from './guidePictures.mjs';
+import { keepsPictures, saveWindow } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 import { storySteps } from './storySteps.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
-const THEMES = ['light', 'contrast', 'dark'];
-const PICTURES = path.join(ROOT, keepsPictures ? 'media/screenshots' : 'test-results/screenshots');
+const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 const steps = storySteps();
 const { storyStep } = steps;
@@ -30,20 +30,40 @@ async function picture(name, of = page) {
   await of.screenshot({ path: path.join(PICTURES, `${name}.png`), animations: 'disabled' });
 }
 
-/** Without notifications, which cover a part of the page. */
-async function pictureInAllThemes(name) {
+/** Renews a picture of the manual. Notifications would cover a part of it. */
+async function shipPicture(name) {
   if (!keepsPictures) return;
-  await ui.runCommand(page, 'Notifications: Clear All Notifications');
-  for (const theme of THEMES) {
-    await ui.setTheme(page, theme);
-    await picture(`${name}-${theme}`);
+  await ui.runWithoutNotifications(page, 'Deis: Focus on Clusters View');
+  await saveWindow(window, name);
+  fs.copyFileSync(path.join(PICTURES, `${name}-dark.png`), path.join(ROOT, `media/screenshots/${name}-dark.png`));
+}
+
+async function createFromSidebar() {
+  await ui.openContainer(page, 'Deis');
+  await page.getByText('To run your own app, open its folder.').waitFor();
+  await saveWindow(window, 'practice-1-sidebar');
+  await page.locator('.part.sidebar .monaco-text-button', { hasText: 'Create Cheap Cluster' }).click();
+  for (const [name, title] of [
+    ['2-where', ui.WHERE],
+    ['3-answers', ui.ANSWERS],
+    ['4-plan', 'Create 5 simulated'],
+  ]) {
+    await ui.question(page, title);
+    await saveWindow(window, `practice-${name}`);
+    await ui.accept(page);
   }
+  await rowSays(ui.CLUSTER, 'healthy · 2 may fail', 8 * MINUTE);
+  await saveWindow(window, 'practice-5-ready');
 }
 
 describe('An app from the first deploy to four processes', { timeout: 20 * MINUTE }, () => {
   before(async () => {
     const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launchWithCluster({ reservedIp: keepsPictures, settings, viewport: { width: 1360, height: 900 } });
+    window = await (keepsPictures ? launch : launchWithCluster)({
+      extension: ROOT,
+      settings,
+      viewport: { width: 1360, height: 900 },
+    });
     ({ page } = window);
     ui.watchExternal(page.context()); // Closes the tab that Open in Browser opens.
   });
@@ -52,11 +72,17 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await window?.close();
   });
 
+  if (keepsPictures) storyStep('Create Cheap Cluster starts in the empty sidebar', createFromSidebar);
+
   storyStep('Deploy App puts the sample app on the cluster when no folder is open', async () => {
     await ui.runCommand(page, 'Deis: Deploy App…');
     await ui.question(page, 'What do you want to deploy?');
     await ui.pick(page, 'The sample app');
     await ui.answer(page, 'hello');
+    await rowSays('hello', /building/);
+    const done = await ui.notification(page, /hello v2 is running at/);
+    await done.getByRole('link', { name: /^http:\/\/hello\.localhost:\d+\/$/ }).waitFor();
+    await saveWindow(window, 'practice-6-deployed');
     await ui.notificationButton(page, /hello v2 is running at/, 'Open in Browser');
   });
 
@@ -72,8 +98,31 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await app.setContent(html);
     const text = await app.locator('body').innerText();
     for (const expected of [/hello/, /v2/, /deis-\d/]) assert.match(text, expected);
-    await picture('app', app);
+    await picture('practice-7-page', app);
     await browser.close();
+  });
+
+  storyStep('Run Fault Drill warns that the only process will stop, and scales the app first', async () => {
+    await ui.runCommand(page, 'View: Hide Panel');
+    await ui.runCommand(page, 'Deis: Run Fault Drill…');
+    await ui.question(page, 'Which nodes should fail?');
+    await ui.pick(page, 'The two most important nodes');
+    await ui.dialog(page).getByText('Expect an outage: hello runs only on these nodes').waitFor();
+    await saveWindow(window, 'drill-question');
+    await ui.answerDialog(page, 'Scale First');
+    await rowSays('hello', /3 running/, 3 * MINUTE);
+    // The lesson tests the drill itself. Here it runs only for the README's picture.
+    assert.doesNotMatch(await ui.answerDialog(page, keepsPictures ? /^Run / : 'Cancel'), /Expect an outage/);
+    if (!keepsPictures) return;
+    const report = ui.webview(page);
+    await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
+    assert.match(
+      await report.locator('body').innerText(),
+      /hello (kept answering while|for .*second.* after) deis-\d and deis-\d/,
+    );
+    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
+    await shipPicture('drill');
+    await ui.runCommand(page, 'View: Close All Editors');
   });
 
   storyStep('Scale App starts more processes on several nodes', async () => {
@@ -82,27 +131,27 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await ui.answer(page, '4');
     await rowSays('hello', /4 running/, 3 * MINUTE);
     await ui.expand(page, VIEW, 'hello');
-    await ui.runCommand(page, 'View: Hide Panel');
-    await pictureInAllThemes('apps');
+    await shipPicture('apps');
   });
 
-  // The lesson tests the drill. This one is for the README's picture, on a cluster that nothing has disturbed.
-  if (!keepsPictures) return;
-  storyStep('Run Fault Drill powers off two nodes and reports whether the app kept answering', async () => {
-    await ui.runCommand(page, 'Deis: Run Fault Drill…');
-    await ui.question(page, 'Which nodes should fail?');
-    await ui.pick(page, 'The two most important nodes');
-    await page.locator('.monaco-dialog-box').waitFor();
-    await picture('drill-question');
-    await ui.answerDialog(page, /^Run (Fault Drill|Anyway)$/); // A node may have answered late.
-    const report = ui.webview(page);
-    await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
-    assert.match(
-      await report.locator('body').innerText(),
-      /hello (kept answering|did not always answer) while deis-\d and deis-\d/,
-    );
-    await pictureInAllThemes('drill');
-    await rowSays('Nodes', '5 of 5 ready');
+  storyStep('a deploy that a reload has interrupted is reported, and can be repeated', async () => {
+    const setSpeed = async (speed) => {
+      await ui.runCommand(page, 'Practice: Change Speed…');
+      await ui.question(page, 'How fast');
+      await ui.pick(page, speed);
+    };
+    await setSpeed(/^Real time/); // So that the deploy is still running at the reload.
+    await ui.chooseFromContextMenu(page, row('hello'), 'Deploy App…');
+    await ui.question(page, 'What do you want to deploy as hello?');
+    await ui.pick(page, 'The sample app');
+    await rowSays('hello', /building/);
+    await ui.reloadWindow(page);
+    const offer = await ui.notification(page, 'The deploy of hello to deis was interrupted');
+    await picture('interrupted');
+    await offer.getByRole('button', { name: 'Deploy Again' }).click();
+    await setSpeed(/60 times faster/);
+    await ui.notification(page, /hello v\d is running at/);
+    assert.doesNotMatch(await row('hello').innerText(), /building/);
   });
 });
 

@@ -57,3 +57,24 @@ export async function saveApp(page, step, app) {
   for (const row of [app, 'cmd']) await ui.expand(page, 'Clusters', row);
   await savePictures(page, step, SIDEBAR);
 }
+
+/**
+ * Saves the whole window in three themes, as test-results/screenshots/NAME-THEME.png. It changes the theme in the settings file,
+ * because the palette would close an open question.
+ */
+export async function saveWindow({ page, server }, name) {
+  if (!keepsPictures) return;
+  const file = path.join(server.home, 'data/User/settings.json');
+  const themes = { light: 'Default Light Modern', contrast: 'Default High Contrast', dark: 'Default Dark Modern' };
+  for (const [theme, id] of Object.entries(themes)) {
+    fs.writeFileSync(
+      file,
+      JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), 'workbench.colorTheme': id }),
+    );
+    await page.locator(`.monaco-workbench.${ui.THEMES[theme][1]}`).waitFor();
+    await page.screenshot({
+      path: path.join(ROOT, `test-results/screenshots/${name}-${theme}.png`),
+      animations: 'disabled',
+    });
+  }
+}

@@ -58,6 +58,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await startFault({ kind: 'image-missing', image: 'heroku/cedar:14' });
     const title = await answerWithDefaults();
     await title.filter({ hasText: 'Create 5 droplets for $0.045 an hour ($30 a month)?' }).waitFor();
+    await page.getByRole('option', { name: /Create Cluster, opens ports 80, 443 and 2222 to the Internet/ }).waitFor();
     const warning = { name: /Not found on Docker Hub: heroku\/cedar:14\. The builder can't run/ };
     await page.locator('.quick-input-widget').getByRole('option', warning).waitFor();
     await ui.pick(page, 'Cancel');

@@ -11,7 +11,7 @@ import { after, before, describe } from 'node:test';
 import { launch } from '../../../scripts/serve/window.mjs';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import { copyCheckout } from '../../ui/checkout.mjs';
-import { keepsPictures } from '../../ui/guidePictures.mjs';
+import { saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
@@ -20,7 +20,7 @@ const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
-const MAX_ACTIONS = 8;
+const MAX_ACTIONS = 7;
 
 const serverOf = (words) => `declare const require: (name: string) => any, process: any;
 const answer: number = 6 * 7;
@@ -72,6 +72,7 @@ let window;
 let page;
 const rowSays = (label, pattern, timeout) => ui.rowSays(page, VIEW, label, pattern, timeout);
 const option = (name) => page.locator('.quick-input-widget').getByRole('option', { name });
+const focused = (text) => page.locator('.quick-input-widget .monaco-list-row.focused', { hasText: text }).waitFor();
 
 const explorerRow = (name) =>
   page.getByRole('tree', { name: 'Files Explorer' }).getByRole('treeitem', { name, exact: true });
@@ -117,13 +118,7 @@ async function picture(name) {
   await page.screenshot({ path: path.join(PICTURES, `swarm-${name}.png`), animations: 'disabled' });
 }
 
-async function pictureInAllThemes(name) {
-  if (!keepsPictures) return;
-  for (const theme of ['light', 'contrast', 'dark']) {
-    await ui.setTheme(page, theme);
-    await picture(`${name}-${theme}`);
-  }
-}
+const pictureInAllThemes = (name) => saveWindow(window, `swarm-${name}`);
 
 describe('A cluster on this computer, through the window', { timeout: 20 * MINUTE }, () => {
   /** While this file exists, the window's docker command looks for an engine where there is none. */
@@ -179,7 +174,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await picture('no-docker');
   });
 
-  storyStep('without Docker, Deploy App offers another place first', async () => {
+  storyStep('without Docker, Deploy App preselects another place where code runs, and Swarm', async () => {
     await page.keyboard.press('Escape');
     await ui.runCommand(page, 'Deis: Deploy App…');
     await ui.question(page, 'What do you want to deploy?');
@@ -187,15 +182,21 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await ui.question(page, 'Create a cluster for sample?');
     assert.match(await page.locator('.quick-input-widget .monaco-list-row.focused').innerText(), /Choose where/);
     await option(/On this computer, not available.*Docker is not running/).waitFor();
+    await ui.pick(page, 'Choose where');
+    await ui.question(page, ui.WHERE);
+    await focused('DigitalOcean');
+    await ui.accept(page);
+    await ui.question(page, 'Create Cheap Cluster: Platform');
+    await focused('Docker Swarm');
     await page.keyboard.press('Escape');
     fs.rmSync(stopped);
   });
 
-  storyStep('Deploy App on the folder shows a Dockerfile before it writes one', async () => {
+  storyStep('Deploy This Folder in the empty sidebar shows a Dockerfile before it writes one', async () => {
     await ui.openContainer(page, 'Explorer');
-    await explorerRow('server.ts').waitFor();
-    actions.push('right-click the folder');
-    await act('Deploy App…', ui.chooseFromContextMenu(page, explorerSpace, 'Deploy App…'));
+    await act('the Deis icon', ui.openContainer(page, 'Deis'));
+    await pictureInAllThemes('sidebar');
+    await act('Deploy This Folder', page.getByRole('button', { name: 'Deploy This Folder' }).click());
     await ui.question(page, 'shop has no Dockerfile. Write one for Node?');
     const preview = ui.webview(page);
     await preview.getByRole('heading', { name: '.dockerignore' }).waitFor();
@@ -205,13 +206,13 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     );
     assert.deepEqual(fs.readdirSync(folder).sort(), Object.keys(APP).sort());
     await assertAccessible('.quick-input-widget');
-    await picture('dockerfile');
+    await pictureInAllThemes('dockerfile');
     await act('Write and Deploy', ui.pick(page, 'Write and Deploy'));
   });
 
   storyStep('the plan names privileged containers, memory and disk, and no price, account or token', async () => {
     await ui.question(page, 'Create a cluster for shop?');
-    await picture('offer');
+    await pictureInAllThemes('offer');
     await act('On this computer', ui.pick(page, /On this computer, free/));
     await ui.question(page, 'Create 5 privileged containers? Free');
     const plan = ui.webview(page);
@@ -219,7 +220,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const text = await plan.locator('body').innerText();
     assert.match(text, /privileged containers[^]*GB of memory and [\d.]+ GB of disk/);
     assert.doesNotMatch(text, /\$|account|token|droplet|firewall|etcd/i);
-    await picture('plan');
+    await pictureInAllThemes('plan');
   });
 
   storyStep('Create Cluster makes five managers', async () => {
@@ -232,13 +233,16 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
   storyStep(
     `the deploy goes on, and the app's own page is open after at most ${MAX_ACTIONS} clicks and answers`,
     async () => {
+      await rowSays('shop', /building/);
+      await picture('building');
       const done = await ui.notification(page, /shop v1 is running at http:\/\/shop\.localhost:\d+\//);
-      await picture('deployed');
+      await pictureInAllThemes('deployed');
       const opened = page.context().waitForEvent('page');
       await act('Open in Browser', done.getByRole('button', { name: 'Open in Browser' }).click());
       await act("VS Code's Open", ui.answerDialog(page, 'Open'));
       tab = await opened;
       await tab.getByText('My own answer is 42, unset').waitFor();
+      await tab.screenshot({ path: path.join(PICTURES, 'swarm-page.png') });
       console.log(`${actions.length} clicks and answers: ${actions.join(', ')}`);
       assert.ok(actions.length <= MAX_ACTIONS, actions.join(', '));
       assert.deepEqual(fs.readdirSync(folder).sort(), [...Object.keys(APP), '.dockerignore', 'Dockerfile'].sort());
@@ -259,7 +263,7 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     const line = fs.readFileSync(path.join(folder, 'Dockerfile'), 'utf8').split('\n').length;
     // Not saved.
     await page.keyboard.insertText('RUN false');
-    await deployButton().click();
+    await ui.chooseFromContextMenu(page, explorerSpace, 'Deploy App…');
     await ui.notification(page, `The build failed at line ${line} of the Dockerfile`);
     await ui.runWithoutNotifications(page, 'Problems: Focus on Problems View');
     const problem = page.getByRole('treeitem', { name: new RegExp(`The build failed.* at line ${line} and`) });

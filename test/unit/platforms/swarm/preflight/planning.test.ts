@@ -95,4 +95,11 @@ describe('The plan of a cluster on this computer', () => {
 
     assert.match(problems(preview), /^Deis V1 does not run on this computer/);
   });
+
+  it('does not cite the guide of 2016, whatever the number of nodes', async () => {
+    for (const instances of [3, 4, 5, 7]) {
+      const preview = await previewPlan(account().provider, { ...SWARM, instances }, { platform }, context());
+      assert.doesNotMatch(preview.markdown + problems(preview), /guide|2016/i);
+    }
+  });
 });

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import type { Readable } from 'node:stream';
+import { once } from 'node:events';
+import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { lines } from './lines';
 
@@ -10,6 +11,8 @@ export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Gets stdout and stderr. */
   readonly onLine?: (text: string) => void | Promise<void>;
+  /** Gets stdout as it is. `onLine` then gets only stderr. */
+  readonly onData?: (chunk: Buffer) => Promise<void>;
 }
 
 /** Resolves with the exit code. Rejects if `stdin` fails or `signal` aborts. */
@@ -17,7 +20,7 @@ export async function runProgram(
   [program = '', ...words]: readonly string[],
   options: RunOptions = {},
 ): Promise<number> {
-  const { stdin = [], signal, onLine } = options;
+  const { stdin = [], signal, onLine, onData } = options;
   signal?.throwIfAborted();
   // In a group of its own, since docker runs buildx as a child.
   const child = spawn(program, words, { detached: true, env: { ...process.env, ...options.env } });
@@ -27,7 +30,9 @@ export async function runProgram(
       process.kill(-child.pid, 'SIGKILL');
   };
   const read = async (stream: Readable): Promise<void> => {
-    for await (const line of lines(stream)) await onLine?.(line);
+    if (onData !== undefined && stream === child.stdout)
+      for await (const chunk of stream) await onData(chunk as Buffer);
+    else for await (const line of lines(stream)) await onLine?.(line);
   };
   async function* input(): AsyncGenerator<string | Buffer> {
     try {
@@ -56,4 +61,28 @@ export async function mustRun(command: readonly string[], options: Omit<RunOptio
   let last: string[] = [];
   const code = await runProgram(command, { ...options, onLine: (text) => void (last = [...last.slice(-4), text]) });
   if (code !== 0) throw new Error(`${command.slice(0, 3).join(' ')} failed with exit code ${code}: ${last.join(' ')}`);
+}
+
+/** The stdout of the program that `run` starts with these options. It ends as `run` does, and a reader that leaves stops the program. */
+export async function* outputOf(
+  signal: AbortSignal,
+  run: (options: Required<Pick<RunOptions, 'signal' | 'onData'>>) => Promise<unknown>,
+): AsyncGenerator<Buffer> {
+  signal.throwIfAborted();
+  const [output, left] = [new PassThrough(), new AbortController()];
+  const leave = (): void => left.abort(signal.reason);
+  signal.addEventListener('abort', leave);
+  const onData = async (chunk: Buffer): Promise<void> => {
+    if (!output.write(chunk)) await once(output, 'drain', { signal: left.signal });
+  };
+  run({ signal: left.signal, onData }).then(
+    () => output.end(),
+    (error: unknown) => output.destroy(error as Error),
+  );
+  try {
+    yield* output as AsyncIterable<Buffer>;
+  } finally {
+    signal.removeEventListener('abort', leave);
+    leave();
+  }
 }

@@ -1,0 +1,71 @@
+/** The part of `protocol.ts` for backups. The jobs run on the database's primary. `core/model/backups.ts` describes the fields. */
+import * as v from 'valibot';
+import { bucketProblem } from '../core/model/backups';
+import { LIMITS } from './rules';
+
+const Nothing = v.object({});
+const app = v.pipe(v.string(), v.maxLength(LIMITS.appName));
+const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));
+const Bucket = v.pipe(
+  v.object({
+    url: v.string(),
+    accessKeyId: v.string(),
+    secretAccessKey: v.string(),
+    region: v.optional(v.string()),
+    passphrase: v.string(),
+  }),
+  v.check(
+    (bucket) => bucketProblem(bucket) === undefined,
+    ({ input }) => bucketProblem(input) ?? '',
+  ),
+);
+
+export const BackupStatus = v.object({ url: v.string(), lastAt: v.number(), problem: v.optional(v.string()) });
+
+export const BackupsRecord = v.looseObject({
+  kind: v.literal('backups'),
+  bucket: Bucket,
+  cluster,
+  lastAt: v.number(),
+  problem: v.optional(v.string()),
+  /** The start of the last attempt, and of the last one that deleted expired data from the bucket. */
+  triedAt: v.number(),
+  prunedAt: v.number(),
+});
+export type BackupsRecord = v.InferOutput<typeof BackupsRecord>;
+
+const Source = v.variant('kind', [
+  /** The file follows the request. */
+  v.object({ kind: v.literal('file'), bytes: v.number() }),
+  v.object({
+    kind: v.literal('backup'),
+    id: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
+    bucket: v.optional(Bucket),
+  }),
+  /** The data that the last restore has replaced. */
+  v.object({ kind: v.literal('undo') }),
+]);
+
+/** Where `bucket` is optional, the default is the cluster's own. */
+export const BACKUP_JOBS = {
+  /** The settings are stored only after a first backup. */
+  setUpBackups: { input: v.object({ bucket: Bucket, cluster }), result: Nothing },
+  backUpNow: { input: Nothing, result: Nothing },
+  /** Leaves the bucket as it is. */
+  stopBackups: { input: Nothing, result: Nothing },
+  /** Newest first. Without `backups`, the passphrase is wrong. */
+  listBackups: {
+    input: v.object({ bucket: v.optional(Bucket) }),
+    result: v.object({
+      backups: v.optional(
+        v.array(
+          v.object({ id: v.string(), app: v.string(), cluster: v.string(), takenAt: v.number(), bytes: v.number() }),
+        ),
+      ),
+    }),
+  },
+  /** Sends a dump in pg_dump's custom format, as `output` events in base64. */
+  dumpDatabase: { input: v.object({ app }), result: Nothing },
+  /** `notes` say what was left out. */
+  restoreDatabase: { input: v.object({ app, source: Source }), result: v.object({ notes: v.array(v.string()) }) },
+} as const;

@@ -1,0 +1,87 @@
+/** Splits a psql script as it arrives, so that text in strings and rows is never taken for a statement. */
+import { megabytes } from '../../system/files';
+import { badDump } from './dumpFile';
+
+/** A statement is held in memory. The rows of COPY are not, so they have no limit. */
+const MOST_STATEMENT_BYTES = 2 ** 24;
+
+/** `gap` is white space or a comment between statements. `command` is one of psql's own, with a backslash. */
+export interface Piece {
+  readonly kind: 'statement' | 'command' | 'gap' | 'rows';
+  readonly text: string;
+}
+
+const END_OF_ROWS = '\n\\.\n';
+const OPENING = /[;'"]|--|\/\*|(?<![\w$\x80-\xff])(?:e'|\$(?:[a-z_\x80-\xff][\w\x80-\xff]*)?\$)/gi;
+
+function find(pattern: RegExp, text: string, from: number): { token: string; end: number } | undefined {
+  pattern.lastIndex = from;
+  const token = pattern.exec(text)?.[0];
+  return token === undefined ? undefined : { token, end: pattern.lastIndex };
+}
+
+/** The end of the string, name or comment that `opening` has begun. Undefined if it has not arrived. */
+function findClosing(opening: string, text: string, from: number): number | undefined {
+  const inner = opening === '/*' ? /\/\*|\*\//g : /^e'/i.test(opening) ? /\\.|''?/gs : undefined;
+  if (inner === undefined) {
+    const closing = opening === '--' ? '\n' : opening;
+    const index = text.indexOf(closing, from);
+    return index < 0 ? undefined : index + closing.length;
+  }
+  let depth = 1;
+  for (let found = find(inner, text, from); found !== undefined; found = find(inner, text, found.end)) {
+    if (found.token === '/*') depth += 1;
+    if (['*/', "'"].includes(found.token) && --depth === 0) return found.end;
+  }
+  return undefined;
+}
+
+function findSemicolon(text: string): number | undefined {
+  for (let from: number | undefined = 0; from !== undefined;) {
+    const found = find(OPENING, text, from);
+    if (found === undefined || found.token === ';') return found?.end;
+    from = findClosing(found.token, text, found.end);
+  }
+  return undefined;
+}
+
+function findPiece(text: string): [kind: Piece['kind'], end: number | undefined] {
+  const [start] = /^(?:[ \t\r\n\f]+|--|\/\*|\\)/.exec(text) ?? [];
+  if (start === undefined) return ['statement', findSemicolon(text)];
+  if (start === '\\') return ['command', findClosing('--', text, 1)];
+  return ['gap', start.trim() === '' ? start.length : findClosing(start, text, 2)];
+}
+
+/** Yields batches of pieces that together are the whole script. */
+export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<Piece[]> {
+  const state = { rest: '', isInRows: false };
+  function* takeComplete(): Generator<Piece> {
+    for (;;) {
+      const { rest, isInRows } = state;
+      const endOfRows = isInRows ? findClosing(END_OF_ROWS, rest, 0) : undefined;
+      const [kind, end = 0] = isInRows
+        ? (['rows', endOfRows ?? rest.length - END_OF_ROWS.length] as const)
+        : findPiece(rest);
+      if (end <= 0) return;
+      const text = rest.slice(0, end);
+      state.rest = rest.slice(end);
+      state.isInRows = isInRows ? endOfRows === undefined : /^COPY\s.*\bFROM\s+stdin\b/is.test(text);
+      yield { kind, text };
+    }
+  }
+  let scanned = 0;
+  for await (const chunk of script) {
+    state.rest += chunk;
+    // A long statement is scanned again only when it has doubled.
+    if (state.rest.length < Math.min(2 * scanned, MOST_STATEMENT_BYTES)) continue;
+    yield [...takeComplete()];
+    scanned = state.rest.length;
+    if (scanned > MOST_STATEMENT_BYTES)
+      throw badDump(`A statement is longer than ${megabytes(MOST_STATEMENT_BYTES)}. Dump again without --inserts.`);
+  }
+  yield [...takeComplete()];
+  if (state.rest !== '')
+    throw badDump(
+      `The file is incomplete: it ends in ${state.isInRows ? 'the rows of a table' : 'a statement without a semicolon'}. Copy it again, or dump again.`,
+    );
+}

@@ -5,7 +5,6 @@ const DRILLS = [
   '/test/cluster/3-watch/',
   '/test/cluster/4-members/',
   '/test/integration/faults/broken',
-  '/test/integration/faults/powerOff.',
   '/test/integration/faults/ssh.',
   '/test/integration/faults/userData.',
   '/test/integration/members/changeNodes.',

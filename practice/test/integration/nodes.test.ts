@@ -230,6 +230,29 @@ describe('nodes of the practice cloud, by OpenSSH’s own client', { skip, ...SU
     await nodes.until('n-1', 'etcdctl get /split', /after/);
   });
 
+  it('An etcd member can be removed, and joins again without its data', async () => {
+    const shell = async (node: string, script: string, stdin = '') => (await nodes.run(node, script, stdin)).stdout;
+    await nodes.until('n-1', 'etcdctl set /lab 1', /^1/);
+    const name = (await shell('n-5', 'cat /etc/machine-id')).trim();
+    const members = await shell('n-1', 'etcdctl member list');
+    const [, member = '', url = ''] = new RegExp(`^(\\w+): name=${name} peerURLs=(\\S+)`, 'm').exec(members) ?? [];
+    assert.match(await shell('n-1', `etcdctl member remove ${member}`), /^Removed member/);
+    await nodes.until('n-5', 'journalctl -u etcd2 --no-pager -o cat', /permanently removed from the cluster/);
+    await shell('n-5', 'sudo systemctl stop etcd2; sudo rm -rf /var/lib/etcd2/member');
+    await nodes.until('n-1', 'etcdctl cluster-health', /^cluster is healthy$/m);
+    const settings = (await shell('n-1', `etcdctl member add ${name} ${url}`)).match(/^ETCD_.*/gm) ?? [];
+    assert.equal(settings.length, 3);
+    const lines = ['ETCD_DISCOVERY=', ...settings].map((line) => `Environment=${line.replaceAll('"', '')}\n`);
+    await shell(
+      'n-5',
+      'sudo tee /run/systemd/system/etcd2.service.d/99-join.conf; sudo systemctl daemon-reload; sudo systemctl start etcd2',
+      `[Service]\n${lines.join('')}`,
+    );
+
+    await nodes.until('n-1', 'etcdctl cluster-health', /^cluster is healthy$/m);
+    await nodes.until('n-5', 'etcdctl get /lab', /^1\n$/);
+  });
+
   it('Nodes hang on demand, and answer again afterwards', async () => {
     await broken({ kind: 'node-hangs', dropletId: ids[2] }, async () => {
       const { code, stderr } = await nodes.run('n-3', 'true', '', ['-o', 'ConnectTimeout=1']);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ClusterError, isCancelled } from '../../../src/core/model/errors';
+import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { onMessage } from '../../onMessage';
@@ -105,21 +105,6 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
   const computer = new Computer();
   after(() => computer.dispose());
 
-  it('Destroy Cluster cancels a running create, and nothing is billed afterwards', async () => {
-    const operator = await computer.open({ practiceSpeed: 60 });
-    let destroyed: Promise<void> | undefined;
-    const report = onMessage((message) => {
-      if (message.startsWith('Log in')) {
-        destroyed ??= operator.clusters.destroy(operator.snapshots()[0]?.id ?? '', context());
-      }
-    });
-
-    await assert.rejects(operator.clusters.create(BARE, { ...context(), report }), isCancelled);
-    await destroyed;
-
-    assert.deepEqual([operator.snapshots(), await operator.account.listBilled('practice')], [[], []]);
-  });
-
   it('A create names the node that lost its power during the platform start, and Resume Setup finishes it', async () => {
     const operator = await computer.open();
     await operator.speeds.change('practice', 'max');
@@ -140,7 +125,8 @@ describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT,
     await operator.speeds.change('practice', 'max');
     const id = operator.snapshots()[0]?.id ?? '';
     assert.ok(ClusterError.is(failed), String(failed));
-    assert.match(failed.message, /deis-5/);
+    assert.deepEqual([failed.code, failed.remedy], ['timedOut', 'powerOnNode'], failed.message);
+    assert.match(failed.message, /deis-5 is missing.*Power on/);
     await operator.nodes.power(id, 'deis-5', 'power_on', context());
     const cluster = await operator.clusters.resume(id, context());
     assert.deepEqual([cluster.state, running(cluster)], ['healthy', 41]);

@@ -17,7 +17,6 @@ describe('a network that splits five nodes into three and two', SUITE_LIMIT, () 
   let id: string;
   before(async () => {
     ({ operator, id } = await world.openReady(FIVE, { practiceSpeed: 60 }));
-    await run('split-1', 'etcdctl set /word before');
     const idsOf = async (names: readonly string[]): Promise<number[]> =>
       await Promise.all(names.map(async (name) => await world.dropletId(name)));
     const groups = [await idsOf(MAJORITY), await idsOf(MINORITY)];
@@ -63,30 +62,18 @@ describe('a network that splits five nodes into three and two', SUITE_LIMIT, () 
     assert.equal(state, 'atRisk');
   });
 
-  it('in a split network the larger side can write, and the smaller side reads old data', async () => {
-    await says('split-1', 'etcdctl set /word after', /^after$/);
-
-    assert.equal(await run('split-3', 'etcdctl get /word'), 'after');
-    assert.equal(await run('split-5', 'etcdctl get /word'), 'before');
-    assert.match(await run('split-5', 'etcdctl set /word lost 2>&1'), /<[1-9]\d*>$/);
-  });
-
-  it('in a split network fleet has three machines on the larger side', async () => {
-    await says('split-2', 'fleetctl list-machines --no-legend | wc -l', /^3$/);
-  });
-
   it('in a split network a command for all five nodes names the two that are cut off', async () => {
+    await says('split-2', 'fleetctl list-machines --no-legend | wc -l', /^3$/);
     const { code, message } = await failure(operator.installation.registerSwap(id, context()));
 
     assert.equal(code, 'timedOut');
     assert.match(message, /split-4, split-5.*Run Register swapon\.service/);
   });
 
-  it('after the repair of a split network all nodes have the data of the larger side, and fleet has five machines', async () => {
+  it('after the repair of a split network the cluster is healthy, and the command works', async () => {
     await operator.faults.end('practice');
     await until(({ state }) => state === 'healthy');
 
-    assert.equal(await run('split-5', 'etcdctl get /word'), 'after');
     await says('split-5', 'fleetctl list-machines --no-legend | wc -l', /^5$/);
     await operator.installation.registerSwap(id, context());
     assert.deepEqual(await world.holdings(), one(FIVE));

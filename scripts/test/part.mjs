@@ -58,7 +58,11 @@ const PARTS = {
     const page = await check('typescript/bin/tsc', ...options, '-p', 'src/pages');
     return [all, page];
   },
-  lint: () => check('eslint/bin/eslint.js', '.', '--max-warnings', '0'),
+  lint: async () => [
+    await check('dependency-cruiser/bin/dependency-cruise.mjs', 'src', 'scripts', 'practice/src'),
+    await check('knip/bin/knip.js', '--no-progress'),
+    await check('eslint/bin/eslint.js', '.', '--max-warnings', '0'),
+  ],
   format: () => check('prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '.'),
   unit: () => runNode('unit'),
   integration: () => runNode('integration'),

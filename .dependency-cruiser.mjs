@@ -1,0 +1,25 @@
+/** The rules on import cycles, checked by `npm run test:lint`. Imports of types count too. */
+
+/** The folders of core, from the bottom up. The rule on cycles treats a subfolder as a folder of its own; this order includes it. */
+const CORE =
+  'model ports parse plan ssh provision preflight watch jobs reservedIp dns maintenance lifecycle platformAdmin apps databases faultTolerance'.split(
+    ' ',
+  );
+
+export default {
+  forbidden: [
+    { name: 'no-cycle-of-files', from: {}, to: { circular: true } },
+    { name: 'no-cycle-of-folders', scope: 'folder', from: { path: '^(src|scripts)/' }, to: { circular: true } },
+    ...CORE.map((folder, index) => ({
+      name: 'core-imports-only-lower-folders',
+      from: { path: `^src/core/${folder}/` },
+      to: { path: '^src/core/', pathNot: `^src/core/(${CORE.slice(0, index + 1).join('|')})/` },
+    })),
+  ].map((rule) => ({ ...rule, severity: 'error' })),
+  options: {
+    includeOnly: '^(src|scripts|practice/src)/',
+    tsPreCompilationDeps: true,
+    parser: 'tsc',
+    skipAnalysisNotInRules: true,
+  },
+};

@@ -1,7 +1,6 @@
 import './providers/descriptors';
 import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
-import type { ClusterSnapshot } from './core/model/snapshot';
 import { createServices } from './services';
 import { showDeployTo } from './ui/deploy/lastDeploys';
 import { takeInterruptedDeploys } from './ui/deploy/unfinishedDeploys';
@@ -13,11 +12,12 @@ import { migrateSettings } from './ui/settings';
 import { registerContextKeys } from './ui/window/contextKeys';
 import { openGuideOnce } from './ui/window/openGuideOnce';
 import { ClusterStatusBar } from './ui/window/statusBar';
+import { toPublicResult, toPublicSnapshot, type PublicSnapshot } from './core/model/publicSnapshot';
 
 /** The API that `activate()` returns to other extensions: everything the tree shows, as plain JSON. */
 export interface Api {
   readonly apiVersion: 1;
-  snapshot(): ClusterSnapshot[];
+  snapshot(): PublicSnapshot[];
   readonly onDidChange: vscode.Event<void>;
 }
 
@@ -54,7 +54,7 @@ function start(context: vscode.ExtensionContext): Api {
   void migrateSettings().catch((error: unknown) => log.error('Could not convert a setting', error));
   return {
     apiVersion: 1,
-    snapshot: () => structuredClone([...operator.snapshots()]),
+    snapshot: () => structuredClone(operator.snapshots().map(toPublicSnapshot)),
     onDidChange: operator.onDidChangeWatched,
   };
 }
@@ -82,7 +82,7 @@ function registerCommands(services: Services, onRun: () => void): vscode.Disposa
       onRun();
       // Relative to the bundle: dist/commands.js is next to dist/extension.js.
       const { runCommand } = await import('./commands.js');
-      return await runCommand(services, command, argument);
+      return toPublicResult(await runCommand(services, command, argument));
     });
   return vscode.Disposable.from(...contributes.commands.map(register));
 }

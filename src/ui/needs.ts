@@ -1,5 +1,5 @@
 import { ABILITIES, hasAbility, type Ability } from '../core/model/abilities';
-import { isAppUnit, type ClusterApps } from '../core/model/apps';
+import type { ClusterApps } from '../core/model/apps';
 import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic, isSimulated } from '../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 
@@ -64,7 +64,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
-  apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || cluster.units.some(({ name }) => isAppUnit(name))),
+  apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),
 };
 
 /** The values of the context keys `deis.lacks.*`. */

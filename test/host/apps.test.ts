@@ -19,7 +19,7 @@ import { otherUnitsRow } from '../../src/ui/tree/platformRows';
 import type { Row } from '../../src/ui/tree/row';
 import { unitSeen } from '../samples';
 import { answerBoxes } from './window';
-import { DEIS } from '../software';
+import { DEIS, inFleet } from '../software';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -28,9 +28,11 @@ const cluster: ClusterSnapshot = {
   state: 'healthy',
   summary: '',
   domain: 'example.com',
-  nodes: [1, 2].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', etcd: 'follower' })),
-  units: [unitSeen('shop_v3.web.1.service', 'active running'), unitSeen('shop_v3.web.2.service', 'active running', 2)],
-  missingUnits: [],
+  nodes: [1, 2].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', vote: 'follower' })),
+  ...inFleet([
+    unitSeen('shop_v3.web.1.service', 'active running'),
+    unitSeen('shop_v3.web.2.service', 'active running', 2),
+  ]),
   software: DEIS,
   platform: { state: 'complete', missing: [], stopped: [] },
   steps: [],

@@ -4,20 +4,20 @@ import { rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { PublicSnapshot } from '../../src/core/model/publicSnapshot';
 import type { Api } from '../../src/extension';
 import { SUITE_LIMIT } from '../suiteLimit';
 import { activate, call, rejection, set, until } from './deis';
 
-const running = ({ units }: ClusterSnapshot, prefix: string): ClusterSnapshot['units'] =>
+const running = ({ units }: PublicSnapshot, prefix: string): PublicSnapshot['units'] =>
   units.filter(({ name, active, isStale }) => name.startsWith(prefix) && active === 'active' && !isStale);
 
 /** Creates, uses and destroys one practice cluster with argument objects only. */
 describe('A cluster in the practice cloud', function () {
   this.timeout(SUITE_LIMIT.timeout);
   let api: Api;
-  let cluster: ClusterSnapshot;
-  const now = (): ClusterSnapshot =>
+  let cluster: PublicSnapshot;
+  const now = (): PublicSnapshot =>
     api.snapshot().find(({ id }) => id === cluster.id) ?? assert.fail('the cluster does not exist');
 
   before(async () => {
@@ -36,7 +36,7 @@ describe('A cluster in the practice cloud', function () {
       swapSizeMb: 4096,
       installPlatform: true,
       confirmed: true,
-    })) as ClusterSnapshot;
+    })) as PublicSnapshot;
   });
   after(async () => {
     // Includes the remains of a failed create.

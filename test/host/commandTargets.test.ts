@@ -25,7 +25,7 @@ const createCluster = (id: string, ...states: NodeState[]): ClusterSnapshot => (
   provider: 'practice',
   state: 'creating',
   summary: 'Setup is running',
-  nodes: states.map((state, i) => ({ name: `deis-${i + 1}`, dropletId: i + 1, state, etcd: 'follower' })),
+  nodes: states.map((state, i) => ({ name: `deis-${i + 1}`, dropletId: i + 1, state, vote: 'follower' })),
   units: [],
   missingUnits: [],
   software: DEIS,
@@ -258,7 +258,7 @@ describe('The cluster that a command acts on', () => {
       name: 'deis-1',
       dropletId: 77,
       state: 'unreachable',
-      etcd: 'unknown',
+      vote: 'unknown',
       problem: 'Import Access.',
     } as const;
     window.clusters = [{ ...cluster, nodes: [...cluster.nodes, stray] }];

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { PublicSnapshot } from '../../src/core/model/publicSnapshot';
 import type { Api } from '../../src/extension';
 
 /** Activates the extension and returns its API. */
@@ -22,8 +22,8 @@ export async function set(key: string, value: unknown): Promise<void> {
 export async function until(
   api: Api,
   clusterId: string,
-  matches: (cluster: ClusterSnapshot) => boolean,
-): Promise<ClusterSnapshot> {
+  matches: (cluster: PublicSnapshot) => boolean,
+): Promise<PublicSnapshot> {
   return await new Promise((resolve) => {
     const check = (): void => {
       const cluster = api.snapshot().find(({ id }) => id === clusterId);

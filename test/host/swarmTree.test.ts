@@ -9,22 +9,22 @@ import type { Row } from '../../src/ui/tree/row';
 import { PRACTICE_SPEC } from '../samples';
 
 const nodes = [1, 2, 3].map((n): NodeSnapshot => ({
-  ...{ name: `home-${n}`, dropletId: n, state: 'ready', etcd: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
+  ...{ name: `home-${n}`, dropletId: n, state: 'ready', vote: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
   ...{ publicAddress: `10.213.0.${n}`, privateAddress: `10.213.0.${n}` },
 }));
 const idle: Report = { isOld: false, hasAgent: true, down: [], isLongDown: false, processes: [], missingImages: 0 };
 const reports: Record<string, Report> = {
-  1: { ...idle, processes: [{ unit: 'shop_v2.web.1.service', state: 'up' }] },
+  1: { ...idle, processes: [{ id: { app: 'shop', release: 'v2', type: 'web', number: 1 }, state: 'up' }] },
   2: { ...idle, down: ['haproxy.service'] },
   3: idle,
 };
-const { units } = describeUnits(
+const { units, processes } = describeUnits(
   { machines: [], wanted: [], reports },
   { spec: PRACTICE_SPEC, nodes, isCurrent: true, isRemembered: false },
 );
 const cluster: ClusterSnapshot = {
   ...{ id: 'home-aaaaa', name: 'home', provider: 'local', software: describeSoftware(swarmPlatform) },
-  ...{ state: 'degraded', summary: '', nodes, units, missingUnits: [], steps: [] },
+  ...{ state: 'degraded', summary: '', nodes, units, processes, missingUnits: [], steps: [] },
   cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
 };
 

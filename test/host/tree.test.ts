@@ -14,7 +14,7 @@ const node = (n: number, changes: Partial<NodeSnapshot> = {}): NodeSnapshot => (
   state: 'ready',
   publicAddress: `203.0.113.${n}`,
   privateAddress: `10.132.0.${n}`,
-  etcd: n === 1 ? 'leader' : 'follower',
+  vote: n === 1 ? 'leader' : 'follower',
   machineId: `${n}`.repeat(32),
   get seenAt() {
     return Date.now();
@@ -98,7 +98,7 @@ describe('The tree', () => {
 
   it('A droplet that is no member says so, and a click on the problem replaces the node', () => {
     const problem = 'deis-3 is no member of etcd.';
-    const nodes = NUMBERS.map((n) => node(n, n === 3 ? { etcd: 'proxy', isNoMember: true, problem } : {}));
+    const nodes = NUMBERS.map((n) => node(n, n === 3 ? { vote: 'proxy', isNoMember: true, problem } : {}));
     const root = clusterRow({ ...healthy, state: 'degraded', nodes, problem });
     const { command } = find(root, problem).facts;
 
@@ -176,7 +176,7 @@ describe('The tree', () => {
   });
 
   it('nodes without quorum are not shown as ready', () => {
-    const nodes = NUMBERS.map((n) => node(n, n > 3 ? { etcd: 'member', lacksQuorum: true } : {}));
+    const nodes = NUMBERS.map((n) => node(n, n > 3 ? { vote: 'member', lacksQuorum: true } : {}));
     const root = clusterRow({ ...healthy, nodes });
 
     assert.equal(find(root, 'Nodes').facts.description, '3 of 5 ready, 2 without quorum');
@@ -227,7 +227,7 @@ describe('The tree', () => {
   });
 
   it('a node that is not registered in fleet has no missing units', () => {
-    const stray: NodeSnapshot = { name: 'deis-9', dropletId: 1009, state: 'booting', etcd: 'unknown' };
+    const stray: NodeSnapshot = { name: 'deis-9', dropletId: 1009, state: 'booting', vote: 'unknown' };
     const root = clusterRow({ ...healthy, nodes: [...healthy.nodes, stray] });
 
     assert.equal(find(root, 'Platform').facts.description, '6 of 6 running');
@@ -238,7 +238,7 @@ describe('The tree', () => {
     const units = healthy.units.filter(
       ({ name, node: where }) => name !== 'deis-publisher.service' || where !== 'deis-2',
     );
-    const nodes = NUMBERS.map((n) => node(n, n === 2 ? { state: 'off', etcd: 'down' } : {}));
+    const nodes = NUMBERS.map((n) => node(n, n === 2 ? { state: 'off', vote: 'down' } : {}));
     const publisher = find(find(clusterRow({ ...healthy, units, nodes }), 'Platform'), 'deis-publisher');
 
     const absent = publisher.children().find(({ facts }) => facts.label === 'deis-2');
@@ -251,7 +251,7 @@ describe('The tree', () => {
     const worse: ClusterSnapshot = {
       ...healthy,
       state: 'degraded',
-      nodes: NUMBERS.map((n) => node(n, { state: n === 1 ? 'unreachable' : 'ready', etcd: 'unknown' })),
+      nodes: NUMBERS.map((n) => node(n, { state: n === 1 ? 'unreachable' : 'ready', vote: 'unknown' })),
       units: healthy.units.map((each) => ({ ...each, isStale: true })),
       cost: { hourly: 1, monthly: 2, sinceCreation: 3 },
     };
@@ -266,7 +266,7 @@ describe('The tree', () => {
       name: 'deis-3',
       dropletId: 2003,
       state: 'unreachable',
-      etcd: 'unknown',
+      vote: 'unknown',
       publicAddress: '203.0.113.33',
       problem: 'Unexpected droplet.',
     };

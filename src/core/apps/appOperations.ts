@@ -220,9 +220,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       refuse(appsOn(id).rules.commandProblem(command));
       return await parts.operations.beside(id, context.signal, async (signal) => {
         const run = { ...(await jobs.open(id, signal)), report: (text: string) => context.report(text) };
-        const { units } = parts.snapshotOf(id);
+        const { processes = [] } = parts.snapshotOf(id);
         return await appsOn(id)
-          .run(run, { app, command, terminal, units })
+          .run(run, { app, command, terminal, processes })
           .catch(explain(id, app, signal));
       });
     },

@@ -1,10 +1,11 @@
-import { hasPlatform, isAppUnit, parseProcessUnit, type App, type AppDetails, type ClusterApps } from '../model/apps';
+import { hasPlatform, type App, type AppDetails, type ClusterApps } from '../model/apps';
 import { ClusterError, isCancelled } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { Log } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { ClusterPoller, type Polling } from '../watch/clusterPoller';
 import { localPortOf } from './appAddresses';
+import { processName } from '../model/processes';
 
 /** One small request to each cluster. */
 const INTERVAL_MS = 10_000;
@@ -38,8 +39,8 @@ export class AppWatch extends ClusterPoller {
     super({
       ...deps,
       intervalMs: INTERVAL_MS,
-      // Each release starts new units, so their list, which is read anyway, shows most changes of apps at once.
-      markOf: (cluster) => (hasPlatform(cluster) ? markOf(cluster, isAppUnit) : undefined),
+      // Each release starts new processes, so their list, which is read anyway, shows most changes of apps at once.
+      markOf: (cluster) => (hasPlatform(cluster) ? markOf(cluster) : undefined),
       read: (cluster, signal) => this.#read(cluster, signal),
       forget: (id) => this.#known.delete(id),
     });
@@ -98,7 +99,7 @@ export class AppWatch extends ClusterPoller {
 
   async #readDetails(run: PlatformRun, cluster: ClusterSnapshot, { id, structure }: App): Promise<void> {
     const { details, changes } = this.#knownOf(cluster.id);
-    const mark = JSON.stringify([changes, structure, markOf(cluster, (name) => parseProcessUnit(name)?.app === id)]);
+    const mark = JSON.stringify([changes, structure, markOf(cluster, id)]);
     const [last, now] = [details.get(id), this.deps.time.now()];
     const isOrdering = last?.details.certificates?.some(({ state }) => state === 'ordering') === true;
     if (last?.mark === mark && !isOrdering && now - last.readAt < DETAILS_MS) return;
@@ -118,9 +119,9 @@ export class AppWatch extends ClusterPoller {
 const stateOf = ({ apps, details }: Known): string =>
   JSON.stringify([apps && { ...apps, seenAt: 0 }, [...details].map(([app, entry]) => [app, entry.details])]);
 
-const markOf = ({ units }: Pick<ClusterSnapshot, 'units'>, isIncluded: (unitName: string) => boolean): string =>
+const markOf = ({ processes = [] }: ClusterSnapshot, onlyApp?: string): string =>
   JSON.stringify(
-    units
-      .filter(({ name }) => isIncluded(name))
-      .map(({ name, machineId, active, sub }) => [name, machineId, active, sub]),
+    processes
+      .filter(({ app }) => onlyApp === undefined || app === onlyApp)
+      .map((process) => [processName(process), process.machineId, process.state]),
   );

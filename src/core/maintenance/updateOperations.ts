@@ -9,7 +9,7 @@ import { ClusterError, ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { describeMisfits, type Misfit } from '../model/misfits';
 import { describeProgress, type OperationContext } from '../model/requests';
-import { voteOf, type ClusterSnapshot, type NodeUpkeep } from '../model/snapshot';
+import type { ClusterSnapshot, NodeUpkeep } from '../model/snapshot';
 import { hasHostFirewall } from '../model/providers';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../plan/poll';
@@ -57,7 +57,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
     async update(clusterId, context, nodeName) {
       await deps.observer.refresh(clusterId);
       const { nodes } = parts.snapshotOf(clusterId);
-      const leader = nodes.find((node) => voteOf(node) === 'leader')?.name;
+      const leader = nodes.find((node) => node.vote === 'leader')?.name;
       const mayBeDone = (name: string): boolean =>
         nodeName === undefined && !nodes.some((node) => node.name === name && isDue(node.upkeep));
       const outcome: Outcome = { updated: [], skipped: [] };

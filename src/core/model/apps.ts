@@ -64,26 +64,8 @@ export interface ClusterApps {
   readonly needsLogin?: true;
 }
 
-/** A unit that runs one process of an app. */
-export interface ProcessUnit {
-  readonly app: string;
-  readonly release: string;
-  readonly type: string;
-  readonly number: number;
-}
-
-/** The units of processes are named `myapp_v2.web.1.service`. Undefined for any other unit. */
-export function parseProcessUnit(unitName: string): ProcessUnit | undefined {
-  const [, app, release, type, number] = /^([a-z0-9-]+)_(v\d+)\.([\w-]+)\.(\d+)\.service$/.exec(unitName) ?? [];
-  return app === undefined || release === undefined || type === undefined
-    ? undefined
-    : { app, release, type, number: Number(number) };
-}
-
 /** The process types that answer requests: `web` comes from a Procfile; an image without one runs as `cmd`. */
 export const WEB_TYPES: readonly string[] = ['web', 'cmd'];
-
-export const isAppUnit = (unitName: string): boolean => parseProcessUnit(unitName) !== undefined;
 
 /** Whether the cluster has a platform that can run apps. */
 export const hasPlatform = ({ platform }: Pick<ClusterSnapshot, 'platform'>): boolean =>

@@ -2,8 +2,9 @@ import type { ActiveFault } from '../../../practice/src/protocol';
 import type { AbilityFields } from './abilities';
 import type { PlatformName, ProviderName } from './cluster';
 import type { Exposure } from './exposure';
+import type { Process } from './processes';
 
-/** Everything that the tree shows, as plain JSON. Part of the public automation API (apiVersion 1). */
+/** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */
 export type ClusterState =
   | 'creating'
   | 'setupStopped'
@@ -31,10 +32,6 @@ export interface NodeVitals {
 /** `member`: it answers, but reports no quorum. `proxy`: it answers, but is no member. */
 export type Vote = 'leader' | 'follower' | 'member' | 'proxy' | 'down' | 'unknown';
 
-/** Programs read the vote as `etcd` on every platform. */
-export const voteOf = ({ etcd }: Pick<NodeSnapshot, 'etcd'>): Vote => etcd;
-export const withVote = (etcd: Vote): Pick<NodeSnapshot, 'etcd'> => ({ etcd });
-
 /** How stored timelines say that a node answers, but its member does not. */
 export const MEMBER_DOWN = 'etcdDown';
 
@@ -60,7 +57,7 @@ export interface NodeSnapshot {
   readonly state: NodeState;
   readonly publicAddress?: string;
   readonly privateAddress?: string;
-  readonly etcd: Vote;
+  readonly vote: Vote;
   /** The node answers, but its member can't reach enough others, so nothing can be changed through it. */
   readonly lacksQuorum?: boolean;
   /** The machine has the name of a member, but is another machine. Replace Node makes it a member. */
@@ -129,7 +126,7 @@ export interface ReservedIpSnapshot {
   readonly tokenProblem?: string;
 }
 
-/** A unit on one machine, with systemd's three states: a part of the platform, or a process of an app. */
+/** A unit on one machine, with systemd's three states. */
 export interface UnitInstance {
   readonly name: string;
   readonly machineId: string;
@@ -196,6 +193,8 @@ export interface ClusterSnapshot {
   readonly quorum?: QuorumSnapshot;
   readonly nodes: readonly NodeSnapshot[];
   readonly units: readonly ObservedUnit[];
+  /** The processes of all apps. Absent: none. */
+  readonly processes?: readonly Process[];
   /** Launched units without an instance: no node fits, or they are not scheduled yet. */
   readonly missingUnits: readonly string[];
   /** Units outside the platform that are no longer installed, such as `swapon.service`. Absent: none. */

@@ -1,11 +1,11 @@
-import { isAppUnit } from './apps';
 import type { ClusterSnapshot, ObservedUnit, UnitInstance } from './snapshot';
+import type { Process, ProcessState } from './processes';
 
 /** `deis-router@1` for `deis-router@1.service`. */
 export const withoutSuffix = (unit: string): string => unit.replace(/\.service$/, '');
 
-/** Whether the unit runs one of this product's own programs. An app may be called deis-shop. */
-export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') && !isAppUnit(name);
+/** Whether the unit runs one of this product's own programs. An app may be called deis-shop, but its units have an underscore. */
+export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') && !name.includes('_');
 
 /** Also true if it is stopped. During a setup, the units tell. */
 export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, 'platform' | 'units'>): boolean =>
@@ -65,3 +65,16 @@ export function healthOf(
   const condition = unit.isMoving === true ? 'starting' : conditionOf(unit);
   return condition === 'running' && unit.isRecovering === true ? 'starting' : condition;
 }
+
+const PROCESS_HEALTHS: Readonly<Record<ProcessState, UnitHealth>> = {
+  starting: 'starting',
+  running: 'running',
+  stopping: 'stopped',
+  stopped: 'stopped',
+  failing: 'failed',
+  pending: 'missing',
+  restarting: 'missing',
+};
+
+export const healthOfProcess = ({ state, isStale }: Process): UnitHealth =>
+  isStale ? 'stale' : PROCESS_HEALTHS[state];

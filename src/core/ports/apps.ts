@@ -1,7 +1,6 @@
 import type { AppRules } from '../model/appRules';
 import type { App, AppDetails, ConfigChanges } from '../model/apps';
 import type { ErrorCode } from '../model/errors';
-import type { ClusterSnapshot } from '../model/snapshot';
 import type { NodeConnection, ShellChannel } from './nodeConnection';
 import type { Run } from './step';
 import type { AppSettings } from '../model/appSettings';
@@ -9,6 +8,7 @@ import type { ValueUse } from '../model/buildValues';
 import type { OperationContext } from '../model/requests';
 import type { DeployTools } from './tools';
 import type { PublicKey } from '../model/publicKey';
+import type { Process } from '../model/processes';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -60,7 +60,7 @@ export interface AppCommand {
   /** With it, the output goes only there, and the command can ask questions. */
   readonly terminal: CommandTerminal | undefined;
   /** What ran where when the cluster was last seen. */
-  readonly units: ClusterSnapshot['units'];
+  readonly processes: readonly Process[];
 }
 
 export interface CommandOutput {

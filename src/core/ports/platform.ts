@@ -7,6 +7,7 @@ import type { Run, Step } from './step';
 import type { UnitWatch } from './unitWatch';
 import type { ClusterSpec } from '../model/cluster';
 import type { UnitInstance } from '../model/snapshot';
+import type { Process } from '../model/processes';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -125,7 +126,10 @@ export interface DrillSupport {
   /** The report's sentence on how the probes and the moves were measured. */
   readonly method: string;
   /** What runs now, as one node sees it. The names are those of the snapshot. */
-  listUnits(run: Run, node: NodeConnection): Promise<readonly UnitInstance[]>;
+  listRunning(
+    run: Run,
+    node: NodeConnection,
+  ): Promise<{ units: readonly UnitInstance[]; processes: readonly Process[] }>;
   /** For a part of the platform that runs on one node: "database", and how much its loss interrupts. An app's process counts 3. */
   readonly describeUnit?: (unit: string) => { readonly role: string; readonly weight: number } | undefined;
   readonly storage?: DrillStorage;

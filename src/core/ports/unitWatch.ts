@@ -42,7 +42,9 @@ export interface UnitView {
   readonly isRemembered: boolean;
 }
 
-export interface Units extends Required<Pick<ClusterSnapshot, 'units' | 'missingUnits' | 'missingRows' | 'lostUnits'>> {
+export interface Units extends Required<
+  Pick<ClusterSnapshot, 'units' | 'processes' | 'missingUnits' | 'missingRows' | 'lostUnits'>
+> {
   readonly platform?: ClusterSnapshot['platform'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;
@@ -62,6 +64,8 @@ export interface Units extends Required<Pick<ClusterSnapshot, 'units' | 'missing
 export interface UnitWatch<Seen extends UnitsSeen = UnitsSeen> {
   /** Validates what an earlier window has stored. */
   readonly schema: GenericSchema<unknown, Seen>;
+  /** The reverse of `schema`, if the stored form differs. */
+  toStored?(seen: Seen): unknown;
   /** Called for one node with quorum. If it rejects, it is called for the next one. */
   readCluster(look: Look<Seen>): Promise<void>;
   /** Called for every node that answers. */

@@ -32,8 +32,12 @@ export class Cache {
     return parsed.success ? { ...seen, units: parsed.output, isRemembered: true } : undefined;
   }
 
-  save(clusterId: string, { machines, ...rest }: Observation): Promise<void> {
-    const seen = { droplets: machines, ...rest };
+  save(
+    clusterId: string,
+    { machines, units, ...rest }: Observation,
+    watch: Pick<UnitWatch, 'toStored'>,
+  ): Promise<void> {
+    const seen = { droplets: machines, ...rest, ...(units && { units: watch.toStored?.(units) ?? units }) };
     return this.#enqueue(() => this.#files.write(clusterId, { version: VERSION, seen }));
   }
 

@@ -299,7 +299,7 @@ export class ClusterWatch implements Disposable {
     if (this.#isUnsaved && now - this.#savedAt >= SAVE_INTERVAL_MS && !this.#lifetime.signal.aborted) {
       this.#isUnsaved = false;
       this.#savedAt = now;
-      await this.#deps.cache.save(this.#cluster.id, this.#seen);
+      await this.#deps.cache.save(this.#cluster.id, this.#seen, this.#cluster.platform.watch);
     }
   }
 }

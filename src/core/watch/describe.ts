@@ -4,15 +4,13 @@ import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost'
 import { joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
 import { UNASSIGNED_COST, UNASSIGNED_PRICE } from '../model/reservedIp';
-import {
-  voteOf,
-  withVote,
-  type ClusterSnapshot,
-  type CostSnapshot,
-  type NodeSnapshot,
-  type QuorumSnapshot,
-  type ReservedIpSnapshot,
-  type Software,
+import type {
+  ClusterSnapshot,
+  CostSnapshot,
+  NodeSnapshot,
+  QuorumSnapshot,
+  ReservedIpSnapshot,
+  Software,
 } from '../model/snapshot';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
@@ -29,8 +27,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
   const described = markNamesakes(cluster, seen, describeNodes(cluster, seen, providerNow));
   const quorum = countQuorum(cluster, described, seen);
   // A leader notices only after some seconds that its majority is gone.
-  const nodes = described.map((node) =>
-    quorum.isLost && voteOf(node) === 'leader' ? { ...node, ...withVote('member') } : node,
+  const nodes = described.map((node): NodeSnapshot =>
+    quorum.isLost && node.vote === 'leader' ? { ...node, vote: 'member' } : node,
   );
   const { isRemembered, unitsAt, missedLooks = 0 } = seen;
   // Without quorum a platform may report an old state as if it were current. One failed check is normal.
@@ -67,6 +65,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
       return { ...node, ...(upkeep && { upkeep }), ...(notIn !== undefined && { notIn }) };
     }),
     units: units.units,
+    processes: units.processes,
     missingUnits: units.missingUnits,
     missingRows: units.missingRows,
     ...(isFinished && units.lostUnits.length > 0 ? { lostUnits: units.lostUnits } : {}),

@@ -1,5 +1,5 @@
 import type { ClusterNode } from '../model/cluster';
-import { withVote, type NodeSnapshot, type NodeState, type NodeVitals, type Vote } from '../model/snapshot';
+import type { NodeSnapshot, NodeState, NodeVitals, Vote } from '../model/snapshot';
 import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
@@ -43,7 +43,7 @@ function describeNode(view: View, node: ClusterNode): NodeSnapshot {
     name: node.name,
     dropletId: node.dropletId,
     state,
-    ...withVote(findVote(view, { state, seen, member: memberOf(view.seen.members, { privateAddress, machineId }) })),
+    vote: findVote(view, { state, seen, member: memberOf(view.seen.members, { privateAddress, machineId }) }),
     ...(lacksQuorum ? { lacksQuorum } : {}),
     ...(publicAddress === undefined ? {} : { publicAddress }),
     ...(privateAddress === undefined ? {} : { privateAddress }),
@@ -174,7 +174,7 @@ function describeUnexpected(cluster: TrackedCluster, machine: MachineSeen, membe
     name: machine.name,
     dropletId: machine.id,
     state: isExpected && state === 'unreachable' ? 'booting' : state,
-    ...withVote('unknown'),
+    vote: 'unknown',
     ...(machine.publicAddress === undefined ? {} : { publicAddress: machine.publicAddress }),
     ...(machine.privateAddress === undefined ? {} : { privateAddress: machine.privateAddress }),
     ...(isExpected ? {} : { problem }),

@@ -1,5 +1,5 @@
 import { describeTolerance, memberOf, quorumSize, remainingTolerance } from '../model/quorum';
-import { voteOf, type ClusterState, type NodeSnapshot } from '../model/snapshot';
+import type { ClusterState, NodeSnapshot } from '../model/snapshot';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -20,7 +20,7 @@ export interface Quorum {
 /** Counts the configured members, including dead ones but not proxies. A member that is cut off counts as down. */
 export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapshot[], seen: Observation): Quorum {
   const members = seen.members.length > 0 ? seen.members.length : cluster.spec.instances;
-  const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(voteOf(node)));
+  const answering = nodes.filter((node) => ['leader', 'follower', 'member'].includes(node.vote));
   const looksOf = (node: NodeSnapshot): number => seen.nodes[node.dropletId]?.vote?.unhealthyLooks ?? 0;
   const voting = answering.filter(({ lacksQuorum }) => lacksQuorum !== true);
   const up = voting.length;
@@ -36,7 +36,7 @@ export function countQuorum(cluster: TrackedCluster, nodes: readonly NodeSnapsho
 }
 
 export const countDown = (nodes: readonly NodeSnapshot[], seen: Observation): number =>
-  nodes.filter((node) => voteOf(node) === 'down' && isMember(node, seen)).length;
+  nodes.filter((node) => node.vote === 'down' && isMember(node, seen)).length;
 
 const isMember = (node: NodeSnapshot, seen: Observation): boolean =>
   seen.members.length === 0 || memberOf(seen.members, node) !== undefined;

@@ -30,7 +30,7 @@ export async function cutOff(core: Operator, cluster: ClusterSnapshot, machines:
 
 /** The largest minority, with the leader in it, so that the others have to elect a new one. */
 export function chooseMinority({ nodes }: ClusterSnapshot): number[] {
-  const rank = ({ etcd, state }: NodeSnapshot): number => (etcd === 'leader' ? 0 : state === 'ready' ? 1 : 2);
+  const rank = ({ vote, state }: NodeSnapshot): number => (vote === 'leader' ? 0 : state === 'ready' ? 1 : 2);
   const size = nodes.length - quorumSize(nodes.length);
   return nodes
     .filter(hasMachine)

@@ -84,12 +84,12 @@ const describeSide = (votes: number, hasMajority: boolean): string =>
   `${votes} ${votes === 1 ? 'vote' : 'votes'}: ${hasMajority ? 'the majority' : 'no majority'}`;
 
 function describeMember(cluster: ClusterSnapshot, node: NodeSnapshot, units: readonly UnitData[]): MemberData {
-  const { name, state, etcd } = node;
+  const { name, state } = node;
   const vote = !isVoting(node) ? 'down' : hasQuorum(cluster) && node.lacksQuorum !== true ? 'votes' : 'alone';
   const words =
     state !== 'ready'
       ? NODE_STATES[state]
-      : etcd === 'proxy'
+      : node.vote === 'proxy'
         ? 'no vote'
         : vote === 'alone'
           ? 'without quorum'
@@ -98,7 +98,7 @@ function describeMember(cluster: ClusterSnapshot, node: NodeSnapshot, units: rea
             : `${cluster.software.consensus} does not answer`;
   return {
     name,
-    isLeader: etcd === 'leader',
+    isLeader: node.vote === 'leader',
     vote,
     state: node.isNoMember === true ? NO_MEMBER : words,
     units: units.slice(0, MAX_UNITS),

@@ -1,17 +1,26 @@
-import { parseProcessUnit, type App, type AppProcess, type ProcessUnit } from '../../core/model/apps';
+import type { App, AppProcess } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { healthOf, type UnitHealth } from '../../core/model/units';
-import { describeUnitState, STOPPING, type Instance } from './unitSummary';
+import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/units';
+import { describeUnitState } from './unitSummary';
+import type { Process, ProcessId, ProcessState } from '../../core/model/processes';
 
-/** A process as shown: from fleet, which knows its node, or from the controller if fleet does not run it. */
-export interface ShownProcess extends ProcessUnit {
+/** A process as the tree shows it. */
+export interface ShownProcess extends ProcessId, Pick<Process, 'unit' | 'node' | 'machineId'> {
   readonly health: UnitHealth;
   /** `running`, `activating start-pre`. */
   readonly state: string;
-  readonly unitName?: string;
-  readonly node?: string;
-  readonly machineId?: string;
+  readonly isStopping?: boolean;
 }
+
+const STATES: Readonly<Record<ProcessState, string>> = {
+  starting: 'starting',
+  running: 'running',
+  stopping: 'stopping',
+  stopped: 'stopped',
+  failing: 'failing its health check',
+  pending: 'waiting for a node',
+  restarting: 'waiting to restart',
+};
 
 /** The controller's states. Others, such as `created`, come before `up`. */
 const HEALTHS: Readonly<Record<string, UnitHealth>> = {
@@ -21,40 +30,32 @@ const HEALTHS: Readonly<Record<string, UnitHealth>> = {
   error: 'failed',
 };
 
-type Units = Pick<ClusterSnapshot, 'units' | 'missingUnits'>;
+type Running = Pick<ClusterSnapshot, 'units' | 'processes'>;
 
-export function processesOf(
-  { units, missingUnits }: Units,
-  app: string,
-  known: readonly AppProcess[] = [],
-): ShownProcess[] {
-  const running = units.flatMap((unit) => fromInstance(unit, app) ?? []);
-  const waiting = missingUnits.flatMap((unitName): ShownProcess[] => {
-    const process = parseProcessUnit(unitName);
-    return process?.app === app ? [{ ...process, unitName, health: 'missing', state: 'waiting for a node' }] : [];
-  });
-  const inFleet = [...running, ...waiting];
+/** `known` are the processes in the app's details. They are shown if no node reports them. */
+export function processesOf(cluster: Running, app: string, known: readonly AppProcess[] = []): ShownProcess[] {
+  const observed = (cluster.processes ?? [])
+    .filter((each) => each.app === app)
+    .map((each) => showProcess(cluster, each));
   const others = known
     .filter(({ state }) => state !== 'destroyed')
-    .filter(({ type, number }) => !inFleet.some((process) => process.type === type && process.number === number))
+    .filter(({ type, number }) => !observed.some((process) => process.type === type && process.number === number))
     .map((process): ShownProcess => ({ ...process, app, health: HEALTHS[process.state] ?? 'starting' }));
-  return [...inFleet, ...others].sort(
+  return [...observed, ...others].sort(
     (a, b) => compare(a.type, b.type) || a.number - b.number || compare(a.release, b.release),
   );
 }
 
-function fromInstance(unit: Instance, app: string): ShownProcess | undefined {
-  const process = parseProcessUnit(unit.name);
-  return process?.app !== app
-    ? undefined
-    : {
-        ...process,
-        unitName: unit.name,
-        health: healthOf(unit),
-        state: describeUnitState(unit),
-        machineId: unit.machineId,
-        ...(unit.node === undefined ? {} : { node: unit.node }),
-      };
+/** If a unit runs the process, its state is shown, because it has more detail. */
+export function showProcess({ units }: Running, process: Process): ShownProcess {
+  const { state, isStale } = process;
+  const unit = units.find(({ name, machineId }) => name === process.unit && machineId === process.machineId);
+  return {
+    ...process,
+    health: unit === undefined ? healthOfProcess(process) : healthOf(unit),
+    state: unit === undefined ? `${isStale ? 'last seen ' : ''}${STATES[state]}` : describeUnitState(unit),
+    isStopping: state === 'stopping' && !isStale,
+  };
 }
 
 /** One for each process that there should be. One that is stopping has been replaced, or scaled away. */
@@ -64,7 +65,7 @@ export function healthsOf({ structure }: App, processes: readonly ShownProcess[]
     .filter((type) => only === undefined || type === only)
     .flatMap((type) => {
       const healths = processes
-        .filter((process) => process.type === type && process.state !== STOPPING)
+        .filter((process) => process.type === type && process.isStopping !== true)
         .map(({ health }) => health);
       const missing = Math.max(0, (structure[type] ?? 0) - healths.length);
       return [...healths, ...Array<UnitHealth>(missing).fill('missing')];
@@ -75,10 +76,10 @@ export function healthsOf({ structure }: App, processes: readonly ShownProcess[]
 export function appsToShow(
   listed: readonly App[],
   isCurrent: boolean,
-  { units }: Pick<Units, 'units'>,
+  { processes = [] }: Pick<Running, 'processes'>,
 ): readonly App[] {
   if (isCurrent) return listed;
-  const running = new Set(units.flatMap(({ name }) => parseProcessUnit(name)?.app ?? []));
+  const running = new Set(processes.map(({ app }) => app));
   const others = [...running].filter((id) => !listed.some((app) => app.id === id));
   return [...listed, ...others.map((id) => ({ id, owner: '', structure: {} }))].sort((a, b) => compare(a.id, b.id));
 }

@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -157,7 +156,7 @@ function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownP
 }
 
 function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
-  const { app, type, number, release, node, machineId, health, state, unitName } = process;
+  const { app, type, number, release, node, machineId, health, state, unit } = process;
   const place = [node, release].filter((part) => part !== undefined);
   return new Row({
     id: `${cluster.id}/app/${app}/process/${release}.${type}.${number}/${machineId ?? ''}`,
@@ -166,12 +165,12 @@ function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
     description: (health === 'running' ? place : [state, ...place]).join(' · '),
     icon: UNIT_ICONS[health],
     context: `appProcess${menuSuffix(cluster)}`,
-    target: new Target(cluster.id, node, unitName, { name: app, processType: type }),
+    target: new Target(cluster.id, node, unit, { name: app, processType: type }),
     tooltip: tooltip(`${app} ${type}.${number}`, [
       ['State', state],
       ['Node', node],
       ['Release', release],
-      ['Unit', hasAbility(cluster, 'units') ? unitName : undefined],
+      ['Unit', unit],
     ]),
     screenReaderText: `Process, ${state}`,
   });

@@ -14,9 +14,10 @@ import { faultsRow } from './faultRows';
 import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
-import { healthOf } from '../../core/model/units';
+import { healthOf, healthOfProcess } from '../../core/model/units';
 import { isSimulated } from '../../core/model/cluster';
 import { findLacks } from '../needs';
+import { processesWithoutUnit, processName } from '../../core/model/processes';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;
@@ -222,7 +223,10 @@ export function failuresOf(cluster: ClusterSnapshot): string[] {
   const units = cluster.units
     .filter((unit) => healthOf(unit) === 'failed')
     .map((unit) => `${unit.name}${unit.node === undefined ? '' : ` on ${unit.node}`}: failed`);
-  return [...steps, ...nodes, ...withoutQuorum, ...units];
+  const processes = processesWithoutUnit(cluster)
+    .filter((process) => healthOfProcess(process) === 'failed')
+    .map((process) => `${processName(process)}: failed`);
+  return [...steps, ...nodes, ...withoutQuorum, ...units, ...processes];
 }
 
 /** Sets the context keys with which the palette hides what no cluster can do. */

@@ -1,18 +1,19 @@
 import type * as vscode from 'vscode';
-import { isAppUnit } from '../../core/model/apps';
 import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
-import { healthOf, withoutSuffix } from '../../core/model/units';
+import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
 import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES } from '../words';
-import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON } from './icons';
+import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { nodeContext } from './rowContext';
 import { tooltip } from './tooltip';
-import { describeUnits, instanceRow } from './unitRows';
+import { instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from './upkeepRows';
+import { processesWithoutUnit, processName } from '../../core/model/processes';
+import { showProcess, type ShownProcess } from './appProcesses';
 
 /** A third would be cut off in a sidebar of the default width. */
 const MAX_PARTS = 2;
@@ -52,7 +53,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const stale = lastSeen(node);
   const { isNoMember = false } = node;
   const { consensus } = cluster.software;
-  const role = isNoMember || node.etcd === 'unknown' || node.state === 'off' ? undefined : ROLES[node.etcd];
+  const role = isNoMember || node.vote === 'unknown' || node.state === 'off' ? undefined : ROLES[node.vote];
   const failed = units.filter((unit) => healthOf(unit) === 'failed').length;
   // Most important first. The icon shows that a node is ready, and the tooltip has everything.
   const parts = [
@@ -60,9 +61,9 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
     ...upkeepWords(node),
     stale === undefined ? undefined : `seen ${stale}`,
     failed === 0 ? undefined : `${count(failed, cluster.software.nodeParts === undefined ? 'unit' : 'part')} failed`,
-    node.etcd === 'down' && role !== undefined ? `${consensus} ${role}` : role,
+    node.vote === 'down' && role !== undefined ? `${consensus} ${role}` : role,
     publicAddressOf(node),
-    units.length === 0 ? undefined : describeWork(cluster, units),
+    units.length === 0 ? undefined : describeWork(cluster, node, units),
   ];
   return new Row({
     id: rowId(cluster, node),
@@ -82,6 +83,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
       ...problemRows(cluster, node),
       ...upkeepRows(cluster, node, rowId(cluster, node)),
       ...unitsOf(cluster, node, units),
+      ...processRows(cluster, node),
       ...factRows(cluster, node),
     ],
   });
@@ -92,10 +94,15 @@ const publicAddressOf = ({ publicAddress, privateAddress }: NodeSnapshot): strin
   publicAddress === privateAddress ? undefined : publicAddress;
 
 /** Parts that are the same on every node are not counted. */
-const describeWork = ({ software }: ClusterSnapshot, units: readonly Instance[]): string =>
-  software.nodeParts === undefined
+const describeWork = (cluster: ClusterSnapshot, node: NodeSnapshot, units: readonly Instance[]): string =>
+  cluster.software.nodeParts === undefined
     ? count(units.length, 'unit')
-    : count(units.filter(({ name }) => isAppUnit(name)).length, 'process', 'processes');
+    : count(processesOn(cluster, node).length, 'process', 'processes');
+
+const processesOn = (cluster: ClusterSnapshot, node: NodeSnapshot): ShownProcess[] =>
+  processesWithoutUnit(cluster)
+    .filter(({ machineId }) => machineId === node.machineId)
+    .map((process) => showProcess(cluster, process));
 
 function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {
   if (isNoMember === true) return NO_MEMBER;
@@ -122,10 +129,10 @@ function nodeTooltip(
       ['State', NODE_STATES[node.state]],
       ['Public address', publicAddressOf(node)],
       ['Private address', node.privateAddress],
-      [cluster.software.consensus, ROLES[node.etcd]],
+      [cluster.software.consensus, ROLES[node.vote]],
       ['Machine ID', node.machineId],
       ...vitals(node),
-      ['Units', describeUnits(units, String(units.length))],
+      ['Units', countWithFailed(units.map(healthOf))],
       ['Droplet', node.dropletId === 0 || !hasDroplets(cluster) ? undefined : String(node.dropletId)],
       ['Last seen', stale],
     ],
@@ -162,7 +169,7 @@ function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
     ...vitals(node),
     ['Public IP', publicAddressOf(node)],
     ['Private IP', node.privateAddress],
-    [cluster.software.consensus, ROLES[node.etcd]],
+    [cluster.software.consensus, ROLES[node.vote]],
     ['Machine', node.machineId?.slice(0, 8)],
   ];
   return facts.flatMap(([label, value]) =>
@@ -181,22 +188,43 @@ function factRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
   );
 }
 
-function unitsOf(cluster: ClusterSnapshot, node: NodeSnapshot, all: readonly Instance[]): Row[] {
-  const groups: Record<string, readonly Instance[]> =
-    cluster.software.nodeParts === undefined
-      ? { Units: all }
-      : { Platform: all.filter(({ name }) => !isAppUnit(name)), Processes: all.filter(({ name }) => isAppUnit(name)) };
-  return Object.entries(groups)
-    .filter(([, units]) => units.length > 0)
-    .map(
-      ([label, units]) =>
-        new Row({
-          id: `${rowId(cluster, node)}/${label.toLowerCase()}`,
-          label,
-          description: describeUnits(units, String(units.length)),
-          icon: FACT_ICON,
-          context: 'nodeUnits',
-          children: () => units.map((unit) => instanceRow(cluster, unit, withoutSuffix(unit.name))),
-        }),
-    );
+function unitsOf(cluster: ClusterSnapshot, node: NodeSnapshot, units: readonly Instance[]): Row[] {
+  const label = cluster.software.nodeParts === undefined ? 'Units' : 'Platform';
+  return groupRows(rowId(cluster, node), label, units.map(healthOf), () =>
+    units.map((unit) => instanceRow(cluster, unit, withoutSuffix(unit.name))),
+  );
+}
+
+function processRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
+  const [parentId, processes] = [rowId(cluster, node), processesOn(cluster, node)];
+  const rowOf = (process: ShownProcess): Row =>
+    new Row({
+      id: `${parentId}/process/${processName(process)}`,
+      label: processName(process),
+      description: process.state,
+      icon: UNIT_ICONS[process.health],
+      context: 'part',
+      target: nodeTarget(cluster, node),
+      tooltip: tooltip(processName(process), [['State', process.state]]),
+    });
+  return groupRows(
+    parentId,
+    'Processes',
+    processes.map(({ health }) => health),
+    () => processes.map(rowOf),
+  );
+}
+
+function groupRows(parentId: string, label: string, healths: readonly UnitHealth[], children: () => Row[]): Row[] {
+  if (healths.length === 0) return [];
+  const id = `${parentId}/${label.toLowerCase()}`;
+  return [
+    new Row({ id, label, description: countWithFailed(healths), icon: FACT_ICON, context: 'nodeUnits', children }),
+  ];
+}
+
+/** `9, 2 failed`. */
+function countWithFailed(healths: readonly UnitHealth[]): string {
+  const failed = healths.filter((health) => health === 'failed').length;
+  return `${healths.length}${failed === 0 ? '' : `, ${failed} failed`}`;
 }

@@ -1,5 +1,4 @@
 import { hasAbility } from '../../core/model/abilities';
-import { isAppUnit } from '../../core/model/apps';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { groupIcon } from './icons';
@@ -86,7 +85,8 @@ function subsystemRow(cluster: ClusterSnapshot, subsystem: Subsystem): Row | und
 
 /** Units that belong neither to the platform nor to an app, such as swapon.service. */
 export function otherUnitsRow(cluster: ClusterSnapshot): Row | undefined {
-  const groups = groupUnits(cluster, (name) => !isOfPlatform(cluster, name) && !isAppUnit(name));
+  const ofApps = new Set(cluster.processes?.map(({ unit }) => unit));
+  const groups = groupUnits(cluster, (name) => !isOfPlatform(cluster, name) && !ofApps.has(name));
   if (groups.length === 0) {
     return undefined;
   }

@@ -2,7 +2,7 @@ import { hasAbility } from '../../core/model/abilities';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { nodeTarget, Target } from '../target';
-import { count, NODE_STATES } from '../words';
+import { NODE_STATES } from '../words';
 import { UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { machinesOf, type UnitGroup } from './subsystems';
@@ -130,9 +130,3 @@ function describeInstance(instance: Instance): string {
 }
 
 const systemdState = (instance: Instance): string => `${instance.load} ${instance.active} ${instance.sub}`;
-
-/** `9 units, 2 failed`. `number` replaces `9 units`. */
-export function describeUnits(instances: readonly Instance[], number = count(instances.length, 'unit')): string {
-  const failed = instances.filter((instance) => healthOf(instance) === 'failed').length;
-  return failed === 0 ? number : `${number}, ${failed} failed`;
-}

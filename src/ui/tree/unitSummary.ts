@@ -17,8 +17,6 @@ const WORST_FIRST: readonly UnitHealth[] = [
 export const worstHealth = (healths: readonly UnitHealth[]): UnitHealth | undefined =>
   WORST_FIRST.find((health) => healths.includes(health));
 
-export const STOPPING = 'stopping';
-
 /** `running` for `active running`, `stopping`, otherwise the states as systemd reports them. */
 export function describeUnitState(instance: Instance): string {
   const health = healthOf(instance);
@@ -32,7 +30,7 @@ export function describeUnitState(instance: Instance): string {
     return `restarting repeatedly since ${clockTime(instance.restartingSince)}`;
   }
   if (!instance.isStale && instance.active === 'deactivating') {
-    return STOPPING;
+    return 'stopping';
   }
   const state = instance.active === 'active' ? instance.sub : `${instance.active} ${instance.sub}`;
   return instance.isStale ? `last seen ${state}` : state;

@@ -117,7 +117,7 @@ function rankOf({ state, quorum }: ClusterSnapshot): ClusterState {
 }
 
 /** `deis: healthy · 2 may fail`. With several clusters, the worst one is named unless all are healthy. */
-function nameWithState(worst: ClusterSnapshot | undefined, total: number): string {
+export function nameWithState(worst: ClusterSnapshot | undefined, total: number): string {
   const clusters = count(total, 'cluster');
   if (worst === undefined || (total > 1 && rankOf(worst) === 'unknown')) {
     return clusters;

@@ -7,7 +7,6 @@ import { LABEL } from '../../../src/agent/docker/containers';
 import { APPS_SLICE } from '../../../src/agent/limits/groups';
 import { DAEMON_JSON } from '../../../src/agent/node/nodeFiles';
 import { AGENT_PATH, UNITS, VERSION } from '../../../src/agent/protocol';
-import { voteOf } from '../../../src/core/model/snapshot';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, readStatus, readStatusInQuorum, runJob } from '../../../src/platforms/swarm/client';
@@ -77,7 +76,7 @@ it(`A cluster of release ${RELEASE}`, { skip: process.env['CI'] !== 'true' && wh
   story.after(() => operator.clusters.destroy(id, context).finally(() => operator.dispose()));
   const cluster = openCluster(operator, id);
   const { nodes } = await cluster.look();
-  const findLeader = async () => (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader')?.name;
+  const findLeader = async () => (await cluster.look()).nodes.find((node) => node.vote === 'leader')?.name;
   const leader = (await findLeader()) ?? assert.fail('There is no leader.');
   const [first = assert.fail(), second = assert.fail()] = nodes.filter(({ name }) => name !== leader);
 

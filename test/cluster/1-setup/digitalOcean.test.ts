@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
-import { voteOf } from '../../../src/core/model/snapshot';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { run } from '../../base/program';
 import { startDigitalOcean } from '../rig/digitalOcean';
@@ -89,7 +88,7 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   );
 
   // The slowest case: the others must elect a leader first.
-  const lost = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader') ?? assert.fail('No leader.');
+  const lost = (await cluster.look()).nodes.find((node) => node.vote === 'leader') ?? assert.fail('No leader.');
 
   await story.test("moves the reserved IP within 45 s of the leader's death, with no editor running", async (test) => {
     if (holderId(rig) !== lost.dropletId) await api.assignReservedIp(addressOf(rig), lost.dropletId);

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { voteOf } from '../../../src/core/model/snapshot';
 import type { DigitalOcean } from '../rig/digitalOcean';
 import { eventually, eventuallyInCloud, whenFree } from '../rig/eventually';
 import { context, storageOf, type OpenCluster } from '../rig/window';
@@ -82,7 +81,7 @@ export async function movesOnceInSplit(
 ): Promise<void> {
   const { nodes } = await cluster.look();
   const rank = (node: (typeof nodes)[number]): number =>
-    node.dropletId === holderId(rig) ? 0 : voteOf(node) === 'leader' ? 1 : 2;
+    node.dropletId === holderId(rig) ? 0 : node.vote === 'leader' ? 1 : 2;
   const sorted = nodes.toSorted((a, b) => rank(a) - rank(b));
   const [two, three] = [sorted.slice(0, 2), sorted.slice(2)];
   const others = three.map(({ privateAddress }) => privateAddress).join();

@@ -1,6 +1,5 @@
 /** What a cluster does about updates and a full disk. Its nodes need small disks, and it has the app `site` with one process. */
 import assert from 'node:assert/strict';
-import { voteOf } from '../../../src/core/model/snapshot';
 import { onMessage } from '../../onMessage';
 import { deploy, siteOf } from '../2-apps/apps';
 import { eventuallyInCloud, whenFree } from '../rig/eventually';
@@ -98,7 +97,7 @@ const FILL = `test "$(stat -fc %T /var/lib/docker)" = tmpfs && { cat /dev/zero >
 export async function survivesFullLeader(cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
   const { nodes, domain = '' } = await cluster.look();
-  const leader = nodes.find((node) => voteOf(node) === 'leader')?.name ?? '';
+  const leader = nodes.find((node) => node.vote === 'leader')?.name ?? '';
   await cluster.onNode(leader, 'sudo', 'sh', '-c', FILL);
 
   await deploy(cluster, 'site', siteOf('second', { first: 'sleep 1' }));

@@ -10,6 +10,7 @@ import { eventually } from '../rig/eventually';
 import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { context, openOperator, secretsOf, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
 import { deploy, destroyApps, folderOf, siteOf, visit } from './apps';
+import { toPublicSnapshot } from '../../../src/core/model/publicSnapshot';
 
 const NODE_APP = {
   Dockerfile: `# syntax=docker/dockerfile:1
@@ -61,7 +62,7 @@ describe('Apps on Docker Swarm', () => {
     assert.match(site, /^http:\/\/site\.localhost:\d+$/);
     assert.deepEqual([deployed.release, deployed.isAnswering, await visit(site)], [1, true, '200 first']);
     await eventually(async () => {
-      const units = (await cluster.look()).units.filter(({ name }) => name.startsWith('site_v1.web.'));
+      const units = toPublicSnapshot(await cluster.look()).units.filter(({ name }) => name.startsWith('site_v1.web.'));
       assert.equal(new Set(units.map(({ node }) => node)).size, 3);
     }, 30_000);
     await apps.scale(id, 'site', { web: 1 }, context);
@@ -214,7 +215,7 @@ describe('Apps on Docker Swarm', () => {
 
   it("A Procfile's command gets SIGTERM, and time to end", async () => {
     const node = await eventually(
-      async () => (await cluster.look()).units.find(({ name }) => name.startsWith('snake_'))?.node ?? assert.fail(),
+      async () => (await cluster.look()).processes?.find(({ app }) => app === 'snake')?.node ?? assert.fail(),
     );
     const stop = 'docker logs "$(docker stop "$(docker ps --quiet --filter name=snake_)")"';
     assert.equal(await cluster.onNode(node, 'sh', '-c', stop), 'finished');

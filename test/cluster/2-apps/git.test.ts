@@ -14,7 +14,7 @@ it('git push to Docker Swarm', async (story) => {
   const { id, operator } = cluster;
   const { signal } = context;
   const nodes = await containers.list(clusterTag(id));
-  const leader = (await cluster.look()).nodes.find(({ etcd }) => etcd === 'leader')?.name;
+  const leader = (await cluster.look()).nodes.find(({ vote }) => vote === 'leader')?.name;
   // The death of the leader would add an election to the test's time.
   const [first = assert.fail(), second = assert.fail()] = nodes.filter(({ name }) => name !== leader);
   const remoteAt = ({ address }: { address: string }, app = 'pushed'): string =>

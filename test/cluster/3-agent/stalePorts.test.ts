@@ -16,7 +16,7 @@ it("A router that has missed a restart of Docker does not reach the next owner o
   await cluster.operator.apps.create(cluster.id, 'first', context);
   await deploy(cluster, 'first', siteOf('first'));
 
-  const followers = (await cluster.look()).nodes.filter(({ etcd }) => etcd !== 'leader');
+  const followers = (await cluster.look()).nodes.filter(({ vote }) => vote !== 'leader');
   const listed = await Promise.all(
     followers.map((node) => shell(node, 'docker ps --filter name=first --format "{{.Image}} {{.Ports}}"')),
   );

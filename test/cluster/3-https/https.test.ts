@@ -98,7 +98,7 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
     await deploy(cluster, app, folderOf({ Dockerfile, server: SERVER }));
     nodes = await eventually(async () => {
       const seen = (await cluster.look()).nodes;
-      const leader = seen.find(({ etcd }) => etcd === 'leader') ?? assert.fail('No leader.');
+      const leader = seen.find(({ vote }) => vote === 'leader') ?? assert.fail('No leader.');
       return [leader, ...seen.filter((each) => each !== leader)].map(({ name, dropletId, publicAddress }) => ({
         name,
         dropletId,

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { HAPROXY_CONFIG } from '../../../src/agent/routing/haproxyConfig';
-import { isAppUnit } from '../../../src/core/model/apps';
 import { nodesWithRouter } from '../../../src/core/model/routers';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
-import { healthOf } from '../../../src/core/model/units';
+import { healthOfProcess } from '../../../src/core/model/units';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { assertFormed } from '../1-setup/formed';
 import { deploy, destroyApps, siteOf } from '../2-apps/apps';
@@ -13,10 +12,10 @@ import { containers } from '../rig/nodes';
 import { context, sharedCluster, type OpenCluster } from '../rig/window';
 
 const namesOf = (nodes: readonly NodeSnapshot[]): string[] => nodes.map(({ name }) => name).sort();
-const leadersOf = ({ nodes }: ClusterSnapshot): NodeSnapshot[] => nodes.filter(({ etcd }) => etcd === 'leader');
-const placesOf = ({ units }: ClusterSnapshot): string[] =>
-  units
-    .filter((unit) => isAppUnit(unit.name) && unit.name.startsWith('watched_') && healthOf(unit) === 'running')
+const leadersOf = ({ nodes }: ClusterSnapshot): NodeSnapshot[] => nodes.filter(({ vote }) => vote === 'leader');
+const placesOf = ({ processes = [] }: ClusterSnapshot): string[] =>
+  processes
+    .filter((process) => process.app === 'watched' && healthOfProcess(process) === 'running')
     .map(({ node }) => node ?? '')
     .sort();
 
@@ -62,7 +61,9 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
       assert.ok(leadersOf(snapshot).length <= (snapshot.state === 'noQuorum' ? 0 : 1));
       const silent = namesOf(snapshot.nodes.filter(({ state }) => state !== 'ready'));
       assert.deepEqual(
-        snapshot.units.filter(({ node = '', isStale }) => silent.includes(node) && !isStale),
+        [...snapshot.units, ...(snapshot.processes ?? [])].filter(
+          ({ node = '', isStale }) => silent.includes(node) && !isStale,
+        ),
         [],
       );
     }
@@ -115,7 +116,7 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
   it('three off: no quorum, although the leader lives, and the processes that go on', async () => {
     await power(
       inState('ready')
-        .filter(({ etcd }) => etcd !== 'leader')
+        .filter(({ vote }) => vote !== 'leader')
         .slice(0, 1),
       'power_off',
     );
@@ -141,7 +142,7 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     await until(({ state }) => assert.equal(state, 'healthy'));
     const votes = shown
       .filter(({ state }) => state === 'healthy')
-      .flatMap(({ nodes }) => nodes.map(({ etcd }) => etcd));
+      .flatMap(({ nodes }) => nodes.map(({ vote }) => vote));
     assert.deepEqual(
       votes.filter((vote) => vote !== 'leader' && vote !== 'follower'),
       [],

@@ -10,7 +10,6 @@ import { deploy, destroyApps, siteOf, visit } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
 import { context, sharedCluster, type OpenCluster } from '../rig/window';
-import { voteOf } from '../../../src/core/model/snapshot';
 
 const NAMES = namesOf('shared', 5);
 /** grep takes a NUL for the end of a line, and must not find its own arguments. */
@@ -117,7 +116,9 @@ describe('The nodes of a Swarm cluster', () => {
 
   it('Replace Node gives a dead node a new machine, which serves the apps, although it is interrupted', async () => {
     // Right after its death it still counts as living, so the replace begins to drain it.
-    const dead = (await cluster.look()).units.find(({ name }) => name.startsWith('stays_v3'))?.node ?? assert.fail();
+    const dead =
+      (await cluster.look()).processes?.find(({ app, release }) => app === 'stays' && release === 'v3')?.node ??
+      assert.fail();
     const old = (await cluster.look()).nodes.find(({ name }) => name === dead);
     const { sentence } = await operator.nodes.forecastPowerOff(id, dead, context.signal);
     assert.equal(sentence, 'After this 4 of 5 Swarm members are up; 1 more may fail.');
@@ -137,7 +138,7 @@ describe('The nodes of a Swarm cluster', () => {
   });
 
   it('Remove Node takes the leader out, and Add Node brings a new one, although its first machine is lost', async () => {
-    const leader = (await cluster.look()).nodes.find((node) => voteOf(node) === 'leader')?.name ?? '';
+    const leader = (await cluster.look()).nodes.find((node) => node.vote === 'leader')?.name ?? '';
     const { sentence } = await operator.members.forecast(id, 'remove', leader);
     assert.equal(sentence, '4 Swarm members need 3 for a majority, so 1 may fail.');
 

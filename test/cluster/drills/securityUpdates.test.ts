@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { voteOf } from '../../../src/core/model/snapshot';
 import { eventually } from '../rig/eventually';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
@@ -21,7 +20,7 @@ it('Security updates', async (story) => {
   const { id } = await operator.clusters.create(swarmSpec('patch', { instances: 3 }), context);
   story.after(() => operator.clusters.destroy(id, context).finally(() => operator.dispose()));
   const cluster = openCluster(operator, id);
-  const followers = (await cluster.look()).nodes.filter((node) => voteOf(node) !== 'leader');
+  const followers = (await cluster.look()).nodes.filter((node) => node.vote !== 'leader');
   const [name = '', other = ''] = followers.map((node) => node.name);
 
   const shell = (script: string, ...words: string[]) =>

@@ -73,7 +73,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
   it('The snapshot of a healthy cluster has memory, swap and disk of every node', () => {
     assert.equal(cluster().state, 'healthy');
     assert.equal(cluster().summary, '5 of 5 etcd members are up; 2 may fail');
-    assert.equal(cluster().nodes.filter(({ etcd }) => etcd === 'leader').length, 1);
+    assert.equal(cluster().nodes.filter(({ vote }) => vote === 'leader').length, 1);
     for (const { vitals, machineId } of cluster().nodes) {
       assert.equal(vitals?.swapTotalMb, 4095);
       assert.ok(vitals.diskFreeMb > 0 && vitals.memoryTotalMb > 400);
@@ -102,7 +102,7 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
       await operator.nodes.power(id, home, 'power_off', context);
 
       assert.equal(node(home).state, 'off');
-      assert.equal(node(home).etcd, 'down');
+      assert.equal(node(home).vote, 'down');
       assert.equal(node(other).state, 'ready', 'the tree keeps answering');
       assert.deepEqual({ node: web()?.node, isStale: web()?.isStale }, { node: home, isStale: true });
     });

@@ -108,7 +108,7 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
   it('a node that loses its power is shown as off, and Power On ends the failure', async () => {
     await breaks({ kind: 'node-loses-power' });
     const cluster = await saysOfTheNode(/^Powered off\.$/);
-    assert.equal(nodeOf(cluster).etcd, 'down');
+    assert.equal(nodeOf(cluster).vote, 'down');
     await operator.nodes.power(id, 'small-2', 'power_on', context());
 
     await operator.refresh(id);

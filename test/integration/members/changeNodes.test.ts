@@ -21,7 +21,7 @@ const BARE = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
 
 /** Each node's part in etcd, by its name. */
 const members = ({ nodes }: ClusterSnapshot): string[] =>
-  nodes.filter(({ etcd }) => etcd === 'leader' || etcd === 'follower').map(({ name }) => name);
+  nodes.filter(({ vote }) => vote === 'leader' || vote === 'follower').map(({ name }) => name);
 
 async function runOn(operator: Operator, id: string, name: string, command: readonly string[]): Promise<string> {
   const node = await operator.nodes.connect(id, name);

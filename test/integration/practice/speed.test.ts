@@ -66,7 +66,7 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
         operator
           .snapshots()
           .forEach(({ nodes }) =>
-            nodes.forEach(({ state, etcd }) => states.add(etcd === 'down' ? 'etcd down' : state)),
+            nodes.forEach(({ state, vote }) => states.add(vote === 'down' ? 'etcd down' : state)),
           );
       await operator.refresh(id);
       const handles = [operator.watch(), operator.onDidChange(note)];

@@ -115,8 +115,8 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   });
 
   it('The timeline tells who leads after the loss of the leader since the moment of its election', async () => {
-    await until(() => snapshot().nodes.some(({ etcd }) => etcd === 'leader'));
-    const leader = snapshot().nodes.find(({ etcd }) => etcd === 'leader')?.name ?? '';
+    await until(() => snapshot().nodes.some(({ vote }) => vote === 'leader'));
+    const leader = snapshot().nodes.find(({ vote }) => vote === 'leader')?.name ?? '';
     await ready.operator.nodes.power(ready.id, leader, 'power_off', context());
 
     const { at: offAt } = await lineThat(new RegExp(`^${leader} off$`));
@@ -150,10 +150,10 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     assertSame(lost, await readActionEnd(third));
     await ready.operator.nodes.power(ready.id, third, 'power_on', context());
     const again = await lineThat(/^quorum again$/);
-    await until(() => namesOf(({ etcd }) => etcd === 'leader').length > 0);
-    const [leader = ''] = namesOf(({ etcd }) => etcd === 'leader');
+    await until(() => namesOf(({ vote }) => vote === 'leader').length > 0);
+    const [leader = ''] = namesOf(({ vote }) => vote === 'leader');
     assertSame(again, await readJournal(leader, 'etcd2', /became leader/));
-    await until(() => namesOf(({ etcd }) => etcd === 'leader' || etcd === 'follower').length === 3);
+    await until(() => namesOf(({ vote }) => vote === 'leader' || vote === 'follower').length === 3);
     assert.deepEqual(
       lines().filter(({ text }) => /cut off|reaches/.test(text)),
       [],
@@ -164,8 +164,8 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     for (const node of namesOf(({ state }) => state === 'off')) {
       await ready.operator.nodes.power(ready.id, node, 'power_on', context());
     }
-    await until(() => namesOf(({ etcd }) => etcd === 'follower').length === 4);
-    const cut = namesOf(({ etcd }) => etcd === 'follower').slice(0, 2);
+    await until(() => namesOf(({ vote }) => vote === 'follower').length === 4);
+    const cut = namesOf(({ vote }) => vote === 'follower').slice(0, 2);
     const idsOf = (isCut: boolean): number[] =>
       snapshot().nodes.flatMap(({ name, dropletId }) => (cut.includes(name) === isCut ? [dropletId] : []));
     const groups = [idsOf(false), idsOf(true)];
@@ -183,7 +183,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   });
 
   it('A droplet that was made again by hand is no member, and the timeline tells that the node is back after Replace Node', async () => {
-    const { name, dropletId } = snapshot().nodes.findLast(({ etcd }) => etcd === 'follower') ?? assert.fail();
+    const { name, dropletId } = snapshot().nodes.findLast(({ vote }) => vote === 'follower') ?? assert.fail();
     const droplet = at(await askCloud(`/v2/droplets/${dropletId}`), 'droplet');
     await askCloud(`/v2/droplets/${dropletId}`, 'DELETE');
     await until(() => namesOf(({ state }) => state === 'gone').includes(name));

@@ -49,7 +49,7 @@ export class FakeObserver implements Observer {
       provider: cluster.spec.provider,
       state: 'unknown',
       summary: '',
-      nodes: cluster.nodes.map((node) => ({ ...node, state: 'ready', etcd: 'member' })),
+      nodes: cluster.nodes.map((node) => ({ ...node, state: 'ready', vote: 'member' })),
       units: [],
       missingUnits: [],
       software: describeSoftware(cluster.platform),

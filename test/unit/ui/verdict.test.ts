@@ -81,7 +81,7 @@ describe('The verdict on a cluster with random observations', () => {
       states.add(state);
       const isWell = nodes.every(
         (each) =>
-          each.state === 'ready' && (each.etcd === 'proxy' || (each.etcd !== 'down' && each.lacksQuorum !== true)),
+          each.state === 'ready' && (each.vote === 'proxy' || (each.vote !== 'down' && each.lacksQuorum !== true)),
       );
       const praise = verdicts.filter((text) => /healthy|^(\d) of \1 [a-z ]*up[ ;·]+\d may fail$/.test(text));
 

@@ -1,5 +1,5 @@
 import { ClusterError, invalidInput } from '../../model/errors';
-import { voteOf, type ClusterSnapshot, type NodeSnapshot } from '../../model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot } from '../../model/snapshot';
 import { unitWords } from '../../model/units';
 import type { DrillSupport } from '../../ports/platform';
 import type { DrillApp, DrillUnit } from './drillUnit';
@@ -35,7 +35,7 @@ export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp
   return { nodes: worst.map(({ name }) => name), reason: describeNodes(cluster, worst, app) };
 }
 
-const isLeader = (node: NodeSnapshot): boolean => voteOf(node) === 'leader';
+const isLeader = (node: NodeSnapshot): boolean => node.vote === 'leader';
 
 /** Each node alone, or all pairs. */
 const groupsOf = (nodes: readonly NodeSnapshot[], count: number): (readonly NodeSnapshot[])[] =>

@@ -1,9 +1,10 @@
-import { parseProcessUnit, WEB_TYPES } from '../../model/apps';
+import { WEB_TYPES } from '../../model/apps';
 import { ClusterError } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import { isRouter } from '../../model/routers';
 import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../../model/snapshot';
 import { isRunning } from '../../model/units';
+import { isPlaced, publicProcessName, type Process } from '../../model/processes';
 
 /** A part of the platform or a process of an app, on its node. */
 export interface DrillUnit {
@@ -22,23 +23,42 @@ export interface DrillUnit {
   readonly isWeb: boolean;
 }
 
-/** Apps are known by the names of their units, so that a drill needs no login. */
-export function toDrillUnit(
+/** The platform's units and the apps' processes that are on a node, sorted by name. */
+export function toDrillUnits(
   cluster: Pick<ClusterSnapshot, 'software' | 'nodes'>,
-  unit: UnitInstance & Partial<ObservedUnit>,
-): DrillUnit {
-  const { name, isGlobal = false } = unit;
-  const process = parseProcessUnit(name);
-  return {
-    name,
-    node: unit.node ?? cluster.nodes.find(({ machineId }) => machineId === unit.machineId)?.name ?? 'an unknown node',
-    isRunning: isRunning(unit),
-    isGlobal,
-    isRouter: !isGlobal && isRouter(cluster, name),
-    app: process?.app,
-    kind: process === undefined ? name : `${process.app} ${process.type}`,
-    isWeb: process !== undefined && WEB_TYPES.includes(process.type),
-  };
+  {
+    units,
+    processes = [],
+  }: Pick<ClusterSnapshot, 'processes'> & { readonly units: readonly (UnitInstance & Partial<ObservedUnit>)[] },
+): DrillUnit[] {
+  const nodeOf = ({ node, machineId }: Pick<Process, 'node' | 'machineId'>): string =>
+    node ?? cluster.nodes.find((each) => each.machineId === machineId)?.name ?? 'an unknown node';
+  const ofPlatform = units
+    .filter(({ name }) => !processes.some(({ unit }) => unit === name))
+    .map((unit): DrillUnit => {
+      const { name, isGlobal = false } = unit;
+      return {
+        name,
+        node: nodeOf(unit),
+        isRunning: isRunning(unit),
+        isGlobal,
+        isRouter: !isGlobal && isRouter(cluster, name),
+        app: undefined,
+        kind: name,
+        isWeb: false,
+      };
+    });
+  const ofApps = processes.filter(isPlaced).map((process): DrillUnit => ({
+    name: publicProcessName(process),
+    node: nodeOf(process),
+    isRunning: process.state === 'running',
+    isGlobal: false,
+    isRouter: false,
+    app: process.app,
+    kind: `${process.app} ${process.type}`,
+    isWeb: WEB_TYPES.includes(process.type),
+  }));
+  return [...ofPlatform, ...ofApps].sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
 }
 
 export interface DrillApp {

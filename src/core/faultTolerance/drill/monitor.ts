@@ -5,7 +5,7 @@ import type { NodeConnection } from '../../ports/nodeConnection';
 import type { PlatformRun } from '../../ports/platform';
 import type { Run } from '../../ports/step';
 import { AdaptiveTimeout } from './adaptiveTimeout';
-import { toDrillUnit, type DrillUnit } from './drillUnit';
+import { toDrillUnits, type DrillUnit } from './drillUnit';
 import { findMoved } from './moves';
 import { partsOf } from './parts';
 import type { PreparedDrill } from './prepareDrill';
@@ -194,8 +194,8 @@ export class Monitor {
     const { log, platform } = this.#run;
     const { cluster, placement } = this.#input;
     try {
-      const rows = await this.#askStaying((run, node) => platform.drill.listUnits(run, node));
-      this.units = rows.map((row) => toDrillUnit(cluster, row));
+      const running = await this.#askStaying((run, node) => platform.drill.listRunning(run, node));
+      this.units = toDrillUnits(cluster, running);
       const fresh = [...findMoved(placement, this.units)].filter(([name, node]) => this.moved.get(name)?.node !== node);
       await Promise.all(fresh.map(([name, node]) => this.#noteMove(name, node)));
     } catch (error) {

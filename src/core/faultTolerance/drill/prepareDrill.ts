@@ -10,7 +10,7 @@ import { domainOf, readDomain } from '../../ssh/readDomain';
 import type { PlatformRun, StoredDataState } from '../../ports/platform';
 import type { Run } from '../../ports/step';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
-import { chooseApp, findApps, toDrillUnit } from './drillUnit';
+import { chooseApp, findApps, toDrillUnits } from './drillUnit';
 import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from './moves';
 import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
@@ -76,7 +76,7 @@ export async function prepareDrill(
 ): Promise<PreparedDrill> {
   ensurePossible(cluster);
   const { drill } = run.platform;
-  const units = cluster.units.map((unit) => toDrillUnit(cluster, unit));
+  const units = toDrillUnits(cluster, cluster);
   const running = { ...cluster, units, drill };
   const apps = findApps(units.filter(({ isRunning }) => isRunning));
   const app = chooseApp(apps, request.app);

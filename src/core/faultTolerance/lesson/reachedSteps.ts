@@ -1,9 +1,7 @@
 import { hasFinished } from '../../jobs/finishedSetup';
-import { isAppUnit } from '../../model/apps';
 import { isBilled } from '../../model/cluster';
 import { failureTolerance } from '../../model/quorum';
 import type { ClusterSnapshot } from '../../model/snapshot';
-import { isRunning } from '../../model/units';
 
 /**
  * The steps of the guide that are done when something has happened. VS Code ticks the step `deploy` when the context key
@@ -76,7 +74,7 @@ function stepsOf(cluster: ClusterSnapshot, last: Condition): LessonStep[] {
   const hasSplit = cluster.faults?.some(({ fault }) => fault.kind === 'network-split') === true;
   const isReached: Readonly<Partial<Record<LessonStep, boolean>>> = {
     create: true,
-    deploy: cluster.units.some((unit) => isAppUnit(unit.name) && !unit.isStale && isRunning(unit)),
+    deploy: (cluster.processes ?? []).some(({ state, isStale }) => state === 'running' && !isStale),
     powerOff: isHeld && countOff(cluster) >= Math.max(1, toleranceOf(cluster)),
     thirdOff: hasLostQuorum(cluster),
     repair: last === 'quorumLost' && cluster.state === 'healthy',

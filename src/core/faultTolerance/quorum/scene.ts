@@ -1,7 +1,7 @@
-import { MEMBER_DOWN, voteOf, type ClusterSnapshot, type NodeSnapshot } from '../../model/snapshot';
+import { MEMBER_DOWN, type ClusterSnapshot, type NodeSnapshot } from '../../model/snapshot';
 import { isRunning } from '../../model/units';
 import { isElecting } from './sides';
-import { parseProcessUnit } from '../../model/apps';
+import { publicProcessName } from '../../model/processes';
 
 /**
  * `up`: it votes. `cutOff`: it answers, but can't reach the majority. `silent`: it has power, but does not answer. `MEMBER_DOWN`: only
@@ -48,7 +48,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const { quorum } = cluster;
   if (quorum === undefined && before === undefined) return undefined;
   if (['creating', 'destroying', 'unknown'].includes(cluster.state)) return before;
-  const seenLeader = cluster.nodes.find((node) => voteOf(node) === 'leader')?.name;
+  const seenLeader = cluster.nodes.find((node) => node.vote === 'leader')?.name;
   // Nothing is known while no member answers, and an election changes nothing.
   const isUncertain = isElecting(cluster) || isLeaderAwaited(cluster, before, seenLeader);
   const isHeld = (isUncertain ? undefined : quorum?.isHeld) ?? before?.isHeld ?? true;
@@ -57,7 +57,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const nodes = cluster.nodes
     // Of two machines with one name, the first is the node.
     .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
-    .filter((node) => node.state !== 'missing' && voteOf(node) !== 'proxy')
+    .filter((node) => node.state !== 'missing' && node.vote !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
   const former = [
     ...new Set([
@@ -126,29 +126,36 @@ function conditionOf(node: NodeSnapshot, { isHeld, heldAt = -1 }: SceneQuorum): 
     case 'ready':
       break;
   }
-  if (voteOf(node) === 'down') return MEMBER_DOWN;
+  if (node.vote === 'down') return MEMBER_DOWN;
   // Without quorum anywhere, members that reach each other lack it too.
   if (node.lacksQuorum === true) return isHeld && (node.seenAt ?? Infinity) > heldAt ? 'cutOff' : undefined;
-  return voteOf(node) === 'leader' || voteOf(node) === 'follower' ? 'up' : undefined;
+  return node.vote === 'leader' || node.vote === 'follower' ? 'up' : undefined;
 }
 
 /** Units that should still run. The units of a deleted app are forgotten. */
 function findWaiting(cluster: ClusterSnapshot, before: Scene | undefined): Scene['units'] {
   const isCurrent = cluster.quorum?.isHeld === true && cluster.unitsSeenAt === undefined;
-  const wanted = new Set([...cluster.missingUnits, ...cluster.units.map(({ name }) => name)]);
+  const wanted = new Set([
+    ...cluster.missingUnits,
+    ...cluster.units.map(({ name }) => name),
+    ...(cluster.processes ?? []).map(publicProcessName),
+  ]);
   return Object.fromEntries(
     Object.entries(before?.units ?? {}).filter(([, { unit }]) => !isCurrent || wanted.has(unit)),
   );
 }
 
 /** Where key units and processes of apps run, by the name in the picture: `database`, `shop web.1`. */
-export function runningUnits({ units, software }: ClusterSnapshot): Record<string, UnitInScene> {
+export function runningUnits({ units, processes = [], software }: ClusterSnapshot): Record<string, UnitInScene> {
   const shown = units.flatMap((row): [string, UnitInScene][] => {
-    const process = parseProcessUnit(row.name);
-    const name =
-      process === undefined ? software.keyUnits?.[row.name] : `${process.app} ${process.type}.${process.number}`;
+    const name = software.keyUnits?.[row.name];
     const isThere = name !== undefined && row.node !== undefined && !row.isStale && isRunning(row);
     return isThere ? [[name, { unit: row.name, node: row.node }]] : [];
   });
-  return Object.fromEntries(shown);
+  const ofApps = processes.flatMap((process): [string, UnitInScene][] => {
+    const { app, type, number, node, state, isStale } = process;
+    const isThere = node !== undefined && state === 'running' && !isStale;
+    return isThere ? [[`${app} ${type}.${number}`, { unit: publicProcessName(process), node }]] : [];
+  });
+  return Object.fromEntries([...shown, ...ofApps]);
 }

@@ -1,5 +1,5 @@
 import { quorumSize } from '../../model/quorum';
-import { voteOf, type ClusterSnapshot, type NodeSnapshot, type QuorumSnapshot } from '../../model/snapshot';
+import type { ClusterSnapshot, NodeSnapshot, QuorumSnapshot } from '../../model/snapshot';
 
 /** Nodes that reach each other, apart from those that are down. */
 export interface Side {
@@ -35,7 +35,7 @@ export const areSplit = (
 
 /** Whether the node's member answers. */
 export const isVoting = (node: NodeSnapshot): boolean =>
-  node.state === 'ready' && ['leader', 'follower', 'member'].includes(voteOf(node));
+  node.state === 'ready' && ['leader', 'follower', 'member'].includes(node.vote);
 
 /** Whether two members reach each other, as far as it is known. */
 export function reach(cluster: Cluster, a: NodeSnapshot, b: NodeSnapshot): boolean {

@@ -1,9 +1,9 @@
-import { parseProcessUnit } from '../../../core/model/apps';
 import { isStarted } from '../../../core/model/routers';
 import type { Routing } from '../../../core/ports/platformTraits';
 import type { Clients } from '../clients/clients';
 import { isRouter } from '../model/platformUnits';
 import { DOMAIN_KEY } from '../clients/storedConfig';
+import { parseProcessUnit } from '../model/processUnits';
 
 export const createRouting = (clients: Clients): Routing => ({
   async readDomain(node, signal) {

@@ -1,5 +1,4 @@
 import { lostCommand } from '../../../core/apps/runInTerminal';
-import { parseProcessUnit } from '../../../core/model/apps';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { isNodeFailure, nodesToAsk, withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
@@ -53,8 +52,8 @@ export async function runInApp(run: Run, command: AppCommand): Promise<CommandOu
 }
 
 /** The nodes of the app's processes come first: they have most layers of the image. */
-function nodesToRunOn(run: Run, { app, units }: AppCommand): string[] {
-  const own = units.filter(({ name, sub }) => parseProcessUnit(name)?.app === app && sub === 'running');
+function nodesToRunOn(run: Run, { app, processes }: AppCommand): string[] {
+  const own = processes.filter((process) => process.app === app && process.state === 'running');
   const hasImage = (name: string): number => Number(own.some(({ node }) => node === name));
   return nodesToAsk(run).sort((a, b) => hasImage(b) - hasImage(a));
 }

@@ -3,6 +3,7 @@ import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 import { cephHealth } from '../members/ceph';
 import { ceph, hasCeph } from '../members/cephClient';
+import { findProcesses } from '../model/processUnits';
 
 const storage: DrillStorage = {
   name: 'Ceph',
@@ -80,7 +81,10 @@ export const drillSupport: DrillSupport = {
   ],
   method:
     'The controller and etcd were asked over SSH, through nodes that stayed on. Start times of units are from systemd on their new nodes.',
-  listUnits: (run, node) => clientsOf(run).fleet.listInstances(node, run.signal),
+  async listRunning(run, node) {
+    const units = await clientsOf(run).fleet.listInstances(node, run.signal);
+    return { units, processes: findProcesses(units) };
+  },
   describeUnit(unit) {
     const role = ROLE.exec(unit)?.[1]?.replace('-', ' ');
     return role === undefined ? undefined : { role, weight: WEIGHTS[unit] ?? 0 };

@@ -1,4 +1,3 @@
-import { voteOf } from '../../../core/model/snapshot';
 import type { ClusterSpec } from '../../../core/model/cluster';
 import type { Membership } from '../../../core/ports/maintenance';
 import { inScope, type Step } from '../../../core/ports/step';
@@ -31,7 +30,7 @@ export const membership: Membership = {
     const own = nodes.find(({ name }) => name === node);
     const address = (await findOldAddresses(run, members)).get(node) ?? own?.privateAddress;
     const isNodeMember = memberAt(members, address) !== undefined;
-    const up = nodes.filter((each) => ['leader', 'follower', 'member'].includes(voteOf(each)));
+    const up = nodes.filter((each) => ['leader', 'follower', 'member'].includes(each.vote));
     const routers = highestRouter([...units.map(({ name }) => name), ...missingUnits]);
     const staying = run.journal.data.nodes.filter(({ name, dropletId }) => name !== node && dropletId !== undefined);
     return {

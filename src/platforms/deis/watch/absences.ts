@@ -1,6 +1,5 @@
 import type { NodeSnapshot } from '../../../core/model/snapshot';
 import type { Look, UnitView } from '../../../core/ports/unitWatch';
-import { voteOf } from '../../../core/model/snapshot';
 import type { FleetSeen } from './fleetSeen';
 
 /** After a boot or a loss of quorum, a node needs some seconds to register with fleet again. */
@@ -33,7 +32,7 @@ export const keepAbsences = (
 /** The nodes that have left fleet although their etcd member works. They run no units. */
 export const findAbsent = (fleet: FleetSeen, { nodes, isCurrent, activity }: UnitView): NodeSnapshot[] =>
   isCurrent && activity === undefined
-    ? nodes.filter((node) => ['leader', 'follower'].includes(voteOf(node)) && !isListed(fleet, node.machineId))
+    ? nodes.filter((node) => ['leader', 'follower'].includes(node.vote) && !isListed(fleet, node.machineId))
     : [];
 
 export const describeAbsent = (nodes: readonly NodeSnapshot[]): string | undefined =>

@@ -1,4 +1,3 @@
-import { isAppUnit } from '../../../core/model/apps';
 import { hasWholeSwap } from '../../../core/model/cluster';
 import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
 import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/units';
@@ -11,6 +10,7 @@ import { describePlatform, describePlatformTrouble } from './describePlatform';
 import type { FleetSeen } from './fleetSeen';
 import { fits } from './unitSeen';
 import { describeAbsent, findAbsent } from './absences';
+import { findProcesses, isAppUnit } from '../model/processUnits';
 
 const NOTHING: FleetSeen = { machines: [], units: [], instances: [] };
 
@@ -56,6 +56,7 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
   };
   return {
     ...found,
+    processes: findProcesses(rows, found.missingUnits),
     isInstalled: seen?.units.some(({ name }) => isDeisUnit(name)) ?? view.spec.installPlatform,
     outsiders: new Map(absent.map(({ dropletId }) => [dropletId, 'fleet'])),
     trouble: describeAbsent(absent) ?? describeTrouble(nodes, found, wanted),

@@ -1,8 +1,9 @@
 import { UNITS } from '../../../agent/protocol';
 import type { DrillSupport } from '../../../core/ports/platform';
 import { callAgent, readStatus } from '../client';
-import { processUnit } from '../watch/unitNames';
+import { toProcessId } from '../watch/unitNames';
 import type { UnitInstance } from '../../../core/model/snapshot';
+import type { Process } from '../../../core/model/processes';
 
 const running = (name: string, machineId: string): UnitInstance => ({
   name,
@@ -22,15 +23,20 @@ export const swarmDrill: DrillSupport = {
     'Swarm and the processes were asked over SSH, through the agents of nodes that stayed on. An agent notices a change up to 4 s late.',
 
   /** The power-on has checked the parts of each node, so a manager that answers stands for them. */
-  async listUnits({ signal }, node) {
+  async listRunning({ signal }, node) {
     const [{ members }, { apps }] = await Promise.all([readStatus(node, signal), callAgent(node, 'apps', {}, signal)]);
-    return members
-      .filter(({ answers }) => answers)
-      .flatMap(({ id, address, isReachable }) => {
-        const processes = apps.flatMap(({ name, processes: all }) =>
-          all.filter((each) => each.node === address && each.state === 'up').map((each) => processUnit(name, each)),
-        );
-        return [...(isReachable ? Object.values(UNITS) : []), ...processes].map((unit) => running(unit, id));
-      });
+    const answering = members.filter(({ answers }) => answers);
+    return {
+      units: answering.flatMap(({ id, isReachable }) =>
+        isReachable ? Object.values(UNITS).map((unit) => running(unit, id)) : [],
+      ),
+      processes: apps.flatMap(({ name, processes }) =>
+        processes.flatMap((each): Process[] => {
+          const machineId = answering.find(({ address }) => address === each.node)?.id;
+          if (machineId === undefined || each.state !== 'up') return [];
+          return [{ ...toProcessId(name, each), state: 'running', isStale: false, machineId }];
+        }),
+      ),
+    };
   },
 };

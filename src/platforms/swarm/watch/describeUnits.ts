@@ -1,17 +1,9 @@
 import { UNITS } from '../../../agent/protocol';
 import { joinNames } from '../../../core/model/format';
-import { voteOf, type NodeSnapshot, type NodeUpkeep, type ObservedUnit } from '../../../core/model/snapshot';
+import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
-
-/** In systemd's words, which programs read in a snapshot. */
-const STATES = {
-  starting: { active: 'activating', sub: 'start' },
-  up: { active: 'active', sub: 'running' },
-  stopping: { active: 'deactivating', sub: 'stop' },
-  failing: { active: 'failed', sub: 'health-check' },
-  down: { active: 'failed', sub: 'failed' },
-} as const;
+import { processName, type Process } from '../../../core/model/processes';
 
 const PARTS: readonly string[] = Object.values(UNITS);
 
@@ -30,23 +22,11 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       ? []
       : [{ node, report, isCurrent: node.state === 'ready' && !report.isOld && !isRemembered }];
   });
-  const processes = reported.flatMap((each) =>
-    each.report.processes.map(({ unit, state, isFailing }) =>
-      toRow(each, unit, isFailing === true ? 'failing' : state),
-    ),
-  );
-  const running = new Set(processes.filter(({ isStale }) => !isStale).map(({ name }) => name));
-  const awaited = new Set(wanted.map(({ unit }) => unit).filter((unit) => !running.has(unit)));
-  // The process of a silent node stays until it runs elsewhere or is no longer wanted.
-  const kept = processes.filter(({ name, isStale }) => !isStale || awaited.has(name));
-  const shown = new Set(kept.map(({ name }) => name));
-  const parts = reported.flatMap((each) =>
-    PARTS.map((unit) => toRow(each, unit, each.report.down.includes(unit) ? 'down' : 'up')),
-  );
   const current = reported.filter(({ isCurrent }) => isCurrent);
   return {
-    units: [...parts, ...kept].sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
-    missingUnits: wanted.filter(({ unit, isDown }) => isDown && !shown.has(unit)).map(({ unit }) => unit),
+    units: [...PARTS].sort().flatMap((name) => reported.map((each) => describePart(each, name))),
+    processes: describeProcesses(reported, wanted),
+    missingUnits: [],
     missingRows: nodes
       .filter(({ dropletId }) => reports[dropletId] === undefined)
       .flatMap(({ name: node, machineId = '' }) => PARTS.map((name) => ({ name, machineId, node }))),
@@ -61,10 +41,36 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
   };
 }
 
-function toRow({ node, report, isCurrent }: Reported, name: string, state: keyof typeof STATES): ObservedUnit {
-  const place = { node: node.name, machineId: node.machineId ?? '', isGlobal: PARTS.includes(name) };
+const placeOf = ({ name, machineId = '' }: NodeSnapshot) => ({ node: name, machineId });
+
+function describePart({ node, report, isCurrent }: Reported, name: string): ObservedUnit {
+  const state = report.down.includes(name) ? { active: 'failed', sub: 'failed' } : { active: 'active', sub: 'running' };
   const isStale = !isCurrent || (!report.hasAgent && name !== UNITS.agent);
-  return { name, load: 'loaded', ...STATES[state], hash: '', ...place, isStale };
+  return { name, load: 'loaded', ...state, hash: '', ...placeOf(node), isGlobal: true, isStale };
+}
+
+function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wanted']): Process[] {
+  const placed = reported.flatMap(({ node, report, isCurrent }) =>
+    report.processes.map(({ id, state, isFailing }): Process => ({
+      ...id,
+      state: isFailing === true ? 'failing' : state === 'up' ? 'running' : state,
+      isStale: !isCurrent || !report.hasAgent,
+      ...placeOf(node),
+    })),
+  );
+  const confirmed = new Set(placed.filter(({ isStale }) => !isStale).map(processName));
+  const awaited = new Set(wanted.map(({ id }) => processName(id)).filter((name) => !confirmed.has(name)));
+  // The process of an unreachable node stays until it runs elsewhere or is no longer wanted.
+  const kept = placed.filter((process) => !process.isStale || awaited.has(processName(process)));
+  const shown = new Set(kept.map(processName));
+  const unplaced = wanted
+    .filter(({ id, isDown }) => isDown && !shown.has(processName(id)))
+    .map(({ id, hasCrashed }): Process => ({
+      ...id,
+      state: hasCrashed === true ? 'restarting' : 'pending',
+      isStale: false,
+    }));
+  return [...kept.sort((a, b) => processName(a).localeCompare(processName(b), 'en')), ...unplaced];
 }
 
 const listDown = (reported: readonly Reported[]): string[] =>
@@ -81,7 +87,7 @@ function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[])
   const unreadable = [...new Set(current.flatMap(({ report }) => report.unreadableRecords ?? []))];
   if (unreadable.length > 0) return `unreadable record${unreadable.length > 1 ? 's' : ''}: ${joinNames(unreadable)}`;
   // Its vote may be known before its report.
-  const late = nodes.find((node) => node.state === 'ready' && voteOf(node) === 'member' && node.lacksQuorum !== true);
+  const late = nodes.find((node) => node.state === 'ready' && node.vote === 'member' && node.lacksQuorum !== true);
   if (late !== undefined) return `${late.name} has not found the leader yet`;
   if (having('drainedFor') !== '') return `drained: ${having('drainedFor')}`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);

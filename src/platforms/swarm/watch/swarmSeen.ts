@@ -1,6 +1,16 @@
 import * as v from 'valibot';
 import { Container } from '../../../agent/protocol';
 import { nodeUpkeep } from './nodeUpkeep';
+import { publicProcessName, type ProcessId } from '../../../core/model/processes';
+
+const STORED_NAME = /^([a-z0-9-]+)_(v\d+)\.(.+)\.(\d+)\.service$/;
+const storedName = v.pipe(v.string(), v.regex(STORED_NAME));
+
+/** The cache file identifies a process by its public name, in the field `unit`. */
+function readId<T extends { unit: string }>({ unit, ...rest }: T): Omit<T, 'unit'> & { id: ProcessId } {
+  const [, app = '', release = '', type = '', number] = STORED_NAME.exec(unit) ?? [];
+  return { id: { app, release, type, number: Number(number) }, ...rest };
+}
 
 /** What a node says about itself. Swarm goes on calling the tasks of a dead node running, so it is not asked. */
 const report = v.object({
@@ -16,7 +26,10 @@ const report = v.object({
   /** True if that is longer than a boot takes. */
   isLongDown: v.boolean(),
   processes: v.array(
-    v.object({ unit: v.string(), state: Container.entries.state, isFailing: v.optional(v.boolean()) }),
+    v.pipe(
+      v.object({ unit: storedName, state: Container.entries.state, isFailing: v.optional(v.boolean()) }),
+      v.transform((stored) => readId(stored)),
+    ),
   ),
   missingImages: v.number(),
   unreadableRecords: v.optional(v.array(v.string())),
@@ -24,13 +37,35 @@ const report = v.object({
 });
 export type Report = v.InferOutput<typeof report>;
 
+interface Wanted {
+  readonly id: ProcessId;
+  /** It runs on no node that the other nodes can reach. */
+  readonly isDown: boolean;
+  /** A process of its type has crashed recently, so Swarm delays the restart. Not cached. */
+  readonly hasCrashed?: boolean;
+}
+
 export const swarmSeen = v.object({
   machines: v.array(v.object({ id: v.string(), primaryIp: v.string() })),
-  /** The processes that should run, by unit name. `isDown`: on no node that the others reach. */
-  wanted: v.array(v.object({ unit: v.string(), isDown: v.boolean() })),
+  /** The processes that should run. */
+  wanted: v.array(
+    v.pipe(
+      v.object({ unit: storedName, isDown: v.boolean() }),
+      v.transform((stored): Wanted => readId(stored)),
+    ),
+  ),
   /** By machine id. */
   reports: v.record(v.string(), report),
 });
 export type SwarmSeen = v.InferOutput<typeof swarmSeen>;
 
 export const NOTHING_SEEN: SwarmSeen = { machines: [], wanted: [], reports: {} };
+
+export function toStored(seen: SwarmSeen): v.InferInput<typeof swarmSeen> {
+  const reports = Object.entries(seen.reports).map(([node, each]) => {
+    const processes = each.processes.map(({ id, ...rest }) => ({ unit: publicProcessName(id), ...rest }));
+    return [node, { ...each, processes }] as const;
+  });
+  const wanted = seen.wanted.map(({ id, isDown }) => ({ unit: publicProcessName(id), isDown }));
+  return { ...seen, wanted, reports: Object.fromEntries(reports) };
+}

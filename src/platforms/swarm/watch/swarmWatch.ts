@@ -2,14 +2,20 @@ import { UNITS, type NodeStatus, type Part } from '../../../agent/protocol';
 import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
 import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
 import { describeUnits } from './describeUnits';
-import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen } from './swarmSeen';
-import { processUnit } from './unitNames';
+import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen, toStored } from './swarmSeen';
+import { toProcessId } from './unitNames';
 import { readUpkeep } from './nodeUpkeep';
 
 /** Without quorum, Docker answers only 25 to 38 s after a boot. */
 const BOOT_MS = 45_000;
 
-export const swarmWatch: UnitWatch<SwarmSeen> = { schema: swarmSeen, readCluster, readNode, describe: describeUnits };
+export const swarmWatch: UnitWatch<SwarmSeen> = {
+  schema: swarmSeen,
+  toStored,
+  readCluster,
+  readNode,
+  describe: describeUnits,
+};
 
 /** Two calls, however many apps there are. */
 async function readCluster(look: Look<SwarmSeen>): Promise<void> {
@@ -20,7 +26,7 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
   ]);
   const machines = members.filter(({ answers }) => answers).map(({ id, address }) => ({ id, primaryIp: address }));
   const wanted = apps.flatMap(({ name, processes }) =>
-    processes.map((process) => ({ unit: processUnit(name, process), isDown: process.state === 'down' })),
+    processes.map((process) => ({ id: toProcessId(name, process), isDown: process.state === 'down' })),
   );
   look.update((seen = NOTHING_SEEN) => ({ ...seen, machines, wanted }));
 }
@@ -57,7 +63,7 @@ function toReport(status: NodeStatus | undefined, before: Report | undefined, no
     isLongDown: now - (downSince ?? now) >= BOOT_MS,
     processes:
       status?.containers.map((container) => ({
-        unit: processUnit(container.app, container),
+        id: toProcessId(container.app, container),
         state: container.state,
         isFailing: container.health === 'failing' && container.state !== 'stopping',
       })) ??

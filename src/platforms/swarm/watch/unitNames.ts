@@ -1,6 +1,7 @@
 import { UNITS, type Process } from '../../../agent/protocol';
 import type { UnitNames } from '../../../core/model/snapshot';
 import { withoutSuffix } from '../../../core/model/units';
+import type { ProcessId } from '../../../core/model/processes';
 
 export const SWARM_UNIT_NAMES: UnitNames = {
   work: 'processes',
@@ -14,8 +15,7 @@ export const SWARM_UNIT_NAMES: UnitNames = {
   },
 };
 
-/** `shop_v2.web.1.service`: a snapshot names processes alike on every platform. */
-export const processUnit = (
+export const toProcessId = (
   app: string,
   { version, type, number }: Pick<Process, 'version' | 'type' | 'number'>,
-): string => `${app}_v${version}.${type}.${number}.service`;
+): ProcessId => ({ app, release: `v${version}`, type, number });

@@ -9,6 +9,7 @@ import { unitSeen } from '../../../samples';
 import { FakeTime } from '../watch/fakeTime';
 import { silentLog } from '../watch/fakeWorld';
 import { FakeController } from '../../platforms/deis/apps/fakeController';
+import { inFleet } from '../../../software';
 
 describe('The apps that the tree shows', () => {
   let time: FakeTime;
@@ -30,7 +31,7 @@ describe('The apps that the tree shows', () => {
     };
     watch = new AppWatch({
       // Nothing else of the snapshot and the run is used.
-      clusters: () => [{ id: 'c', platform: { state: 'complete' }, units }] as unknown as ClusterSnapshot[],
+      clusters: () => [{ id: 'c', platform: { state: 'complete' }, ...inFleet(units) }] as unknown as ClusterSnapshot[],
       open: () => Promise.resolve({ platform: { apps }, provider: {}, journal: { data: { nodes: [] } } } as never),
       time,
       log: silentLog,

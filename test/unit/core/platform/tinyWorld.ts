@@ -13,6 +13,7 @@ import { inScope, type Step } from '../../../../src/core/ports/step';
 import type { UnitWatch } from '../../../../src/core/ports/unitWatch';
 import { FakeClock } from '../../fakes/fakeClock';
 import type { UnitInstance } from '../../../../src/core/model/snapshot';
+import type { Process } from '../../../../src/core/model/processes';
 
 /** Fails the test if core reads anything of it. */
 export const unused = <T extends object>(name: string): T =>
@@ -43,8 +44,22 @@ export class TinyWorld {
     return [...this.machines.values()].some((each) => each.publicAddress === address && each.status === 'active');
   }
 
-  #units(): UnitInstance[] {
+  #processes(): Process[] {
     if (!this.#up.includes(this.#processAt)) this.#processAt = this.#up.at(-1) ?? '';
+    return [
+      {
+        app: 'shop',
+        release: 'v1',
+        type: 'web',
+        number: 1,
+        state: 'running',
+        isStale: false,
+        machineId: this.#processAt,
+      },
+    ];
+  }
+
+  #units(): UnitInstance[] {
     const running = (name: string, machineId: string) => ({
       name,
       machineId,
@@ -53,10 +68,7 @@ export class TinyWorld {
       sub: 'running',
       hash: '',
     });
-    return [
-      ...this.#up.map((address) => running('door.service', address)),
-      running('shop_v1.web.1.service', this.#processAt),
-    ];
+    return this.#up.map((address) => running('door.service', address));
   }
 
   readonly #cloud: Machines = {
@@ -176,6 +188,7 @@ export class TinyWorld {
         isGlobal: unit.name === 'door.service',
         isStale: false,
       })),
+      processes: this.#processes(),
       ...{ missingUnits: [], missingRows: [], lostUnits: [], losses: [], isCurrent: true, isInstalled: true },
     }),
   };
@@ -231,7 +244,7 @@ export class TinyWorld {
       minutes: [1, 2],
       probes: [],
       method: 'The club was asked.',
-      listUnits: () => Promise.resolve(this.#units()),
+      listRunning: () => Promise.resolve({ units: this.#units(), processes: this.#processes() }),
     },
     recovery: unused('recovery'),
     repairs: unused('repairs'),

@@ -31,7 +31,7 @@ describe('A dead node', () => {
     await bench.nextLook();
 
     assert.equal(bench.node('deis-3').state, 'off');
-    assert.equal(bench.node('deis-3').etcd, 'down');
+    assert.equal(bench.node('deis-3').vote, 'down');
     assert.equal(bench.node('deis-3').seenAt, lastSeen);
     assert.equal(bench.node('deis-3').problem, 'Powered off.', 'a practice cluster is free');
     assert.deepEqual(
@@ -60,7 +60,7 @@ describe('A dead node', () => {
     await bench.world.time.advance(60_000);
 
     assert.equal(bench.node('deis-4').state, 'unreachable');
-    assert.equal(bench.node('deis-4').etcd, 'unknown');
+    assert.equal(bench.node('deis-4').vote, 'unknown');
     assert.ok((bench.node('deis-4').seenAt ?? Infinity) < bench.world.time.now() - 20_000);
     assert.ok(bench.node('deis-4').vitals !== undefined);
     assert.equal(bench.cluster.state, 'degraded');
@@ -133,7 +133,7 @@ describe('A dead node', () => {
     bench.world.node('deis-2').etcd = 'down';
     await bench.nextLook();
     assert.equal(bench.node('deis-2').state, 'ready');
-    assert.equal(bench.node('deis-2').etcd, 'down');
+    assert.equal(bench.node('deis-2').vote, 'down');
     assert.equal(bench.cluster.summary, '4 of 5 etcd members are up; 1 more may fail');
   });
 

@@ -108,7 +108,7 @@ describe('The snapshot of a cluster with random observations', () => {
         const snapshot = describeCluster(cluster, seen, 10);
         const isWhole =
           !seen.isRemembered &&
-          snapshot.nodes.every(({ state, etcd }) => state === 'ready' && etcd !== 'down' && etcd !== 'unknown') &&
+          snapshot.nodes.every(({ state, vote }) => state === 'ready' && vote !== 'down' && vote !== 'unknown') &&
           snapshot.units.every(({ isStale }) => !isStale) &&
           snapshot.missingUnits.length === 0;
         assert.ok(snapshot.state !== 'healthy' || isWhole, JSON.stringify(snapshot));
@@ -136,7 +136,7 @@ describe('The snapshot of a cluster with random observations', () => {
       fc.property(observations, (seen) => {
         const ids = Object.entries(seen.nodes).map(([id, one]) => [id, { ...one, ...memberOn(id, one.vote) }] as const);
         const { nodes } = describeCluster(cluster, { ...seen, nodes: Object.fromEntries(ids) }, 10);
-        assert.ok(nodes.filter(({ etcd }) => etcd === 'leader').length <= 1);
+        assert.ok(nodes.filter(({ vote }) => vote === 'leader').length <= 1);
       }),
       { seed: 2016, numRuns: 1000 },
     );

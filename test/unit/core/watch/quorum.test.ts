@@ -31,7 +31,7 @@ describe('The quorum of a cluster', () => {
 
     assert.equal(bench.cluster.state, 'noQuorum');
     assert.match(bench.cluster.summary, /^2 of 5 etcd members are up; 3 are needed/);
-    assert.equal(bench.node('deis-4').etcd, 'member');
+    assert.equal(bench.node('deis-4').vote, 'member');
     assert.equal(bench.cluster.units.length, 6);
     assert.ok(bench.cluster.units.every(({ isStale }) => isStale));
     assert.equal(bench.cluster.unitsSeenAt, before);
@@ -81,13 +81,13 @@ describe('The quorum of a cluster', () => {
 
   it('the leader is the member that the others follow, not a hanging one that still claims it', async () => {
     await bench.watch();
-    assert.equal(bench.node('deis-1').etcd, 'leader');
+    assert.equal(bench.node('deis-1').vote, 'leader');
     bench.world.node('deis-1').ssh = 'mute';
     bench.world.leader = 'deis-3';
     await bench.world.time.advance(3_000);
 
     assert.deepEqual(
-      bench.cluster.nodes.map(({ etcd }) => etcd),
+      bench.cluster.nodes.map(({ vote }) => vote),
       ['follower', 'follower', 'leader', 'follower', 'follower'],
     );
   });
@@ -178,7 +178,7 @@ describe('The quorum of a cluster', () => {
   it('proxies are not counted as members', async () => {
     bench.world.members = bench.world.members.slice(0, 3);
     await bench.watch();
-    assert.equal(bench.node('deis-5').etcd, 'proxy');
+    assert.equal(bench.node('deis-5').vote, 'proxy');
     assert.equal(bench.cluster.summary, '3 of 3 etcd members are up; 1 may fail');
   });
 
@@ -210,7 +210,7 @@ describe('A healthy cluster', () => {
     assert.equal(bench.cluster.summary, '5 of 5 etcd members are up; 2 may fail');
     assert.equal(bench.cluster.problem, undefined);
     assert.deepEqual(
-      bench.cluster.nodes.map(({ state, etcd }) => `${state} ${etcd}`),
+      bench.cluster.nodes.map(({ state, vote }) => `${state} ${vote}`),
       ['ready leader', 'ready follower', 'ready follower', 'ready follower', 'ready follower'],
     );
     assert.equal(bench.node('deis-3').machineId, machineId(3));

@@ -29,7 +29,7 @@ async function costInNewWindow(): Promise<string> {
   const cache = new Cache(bench.cacheFolder, silentLog);
   const before = (await cache.load('c', world.cluster().platform.watch))?.machines ?? [];
   const droplets = await readCloud(world.provider(), world.cluster(), before, new AbortController().signal);
-  await cache.save('c', { ...NOTHING_SEEN, machines: droplets });
+  await cache.save('c', { ...NOTHING_SEEN, machines: droplets }, {});
   return formatCostSoFar(describeCost(droplets, world.time.now()));
 }
 

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
 import { describeQuorum } from '../../../../src/ui/quorum/describeQuorum';
 import { ALONE, clusterOf, OFF, SILENT } from '../../core/faultTolerance/quorum/cluster';
 
-const FOLLOWS = { etcd: 'member' } as const;
+const FOLLOWS = { vote: 'member' } as const;
 
 /** What a class sees of the members: `deis-1 ✕ powered off`. */
 const seen = (cluster: ClusterSnapshot): { headline: string; members: string[] } => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { appsToShow, healthsOf, processesOf } from '../../../../src/ui/tree/appProcesses';
 import { unitSeen } from '../../../samples';
+import { inFleet } from '../../../software';
 
 describe('The processes of an app', () => {
   it('fleet tells node and release, and what waits for a node', () => {
@@ -11,7 +12,7 @@ describe('The processes of an app', () => {
       unitSeen('shop-2_v1.web.1.service', 'active running', 2),
       unitSeen('deis-router@1.service', 'active running', 2),
     ];
-    const shown = processesOf({ units, missingUnits: ['shop_v3.worker.1.service'] }, 'shop');
+    const shown = processesOf(inFleet(units, ['shop_v3.worker.1.service']), 'shop');
 
     assert.deepEqual(
       shown.map(({ type, number, release, node, health }) => [type, number, release, node, health]),
@@ -31,7 +32,7 @@ describe('The processes of an app', () => {
     ];
     const units = [unitSeen('shop_v2.web.1.service', 'active running')];
 
-    const shown = processesOf({ units, missingUnits: [] }, 'shop', known);
+    const shown = processesOf(inFleet(units), 'shop', known);
 
     assert.deepEqual(
       shown.map(({ number, health, node }) => [number, health, node]),
@@ -48,7 +49,7 @@ describe('The processes of an app', () => {
       unitSeen('shop_v2.web.1.service', 'active running'),
     ];
 
-    const shown = processesOf({ units, missingUnits: [] }, 'shop');
+    const shown = processesOf(inFleet(units), 'shop');
 
     assert.equal(shown[0]?.state, 'stopping');
     assert.deepEqual(healthsOf({ id: 'shop', owner: '', structure: { web: 1 } }, shown), ['running']);
@@ -58,9 +59,9 @@ describe('The processes of an app', () => {
     const units = [unitSeen('shop_v2.web.1.service', 'active running')];
 
     assert.deepEqual(
-      appsToShow([], false, { units }).map(({ id }) => id),
+      appsToShow([], false, inFleet(units)).map(({ id }) => id),
       ['shop'],
     );
-    assert.deepEqual(appsToShow([], true, { units }), [], 'its last process is being stopped');
+    assert.deepEqual(appsToShow([], true, inFleet(units)), [], 'its last process is being stopped');
   });
 });

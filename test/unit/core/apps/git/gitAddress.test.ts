@@ -9,7 +9,7 @@ const nodes = (['off', 'ready', 'gone'] as const).map((state, index): NodeSnapsh
   name: '',
   dropletId: index,
   state,
-  etcd: 'unknown',
+  vote: 'unknown',
   publicAddress: `192.0.2.${index}`,
 }));
 const reservedIp = { address: '192.0.2.9', state: 'assigned', movesByItself: false } as const;

@@ -16,13 +16,13 @@ import { unit } from './units';
 
 const node = (
   number: number,
-  etcd: NodeSnapshot['etcd'] = 'follower',
+  vote: NodeSnapshot['vote'] = 'follower',
   state: NodeSnapshot['state'] = 'ready',
 ): NodeSnapshot => ({
   name: `deis-${number}`,
   dropletId: number,
   state,
-  etcd,
+  vote,
   machineId: String(number).repeat(32),
 });
 const CLUSTER = {

@@ -13,7 +13,7 @@ const nodes = [1, 2, 3, 4, 5].map((n): NodeSnapshot => ({
   name: `deis-${n}`,
   dropletId: n,
   state: 'ready',
-  etcd: 'follower',
+  vote: 'follower',
   publicAddress: `203.0.113.${n}`,
 }));
 const routersOn = (...numbers: number[]) =>

@@ -1,6 +1,7 @@
-import { toDrillUnit, type DrillUnit } from '../../../../../src/core/faultTolerance/drill/drillUnit';
+import assert from 'node:assert/strict';
+import { toDrillUnits, type DrillUnit } from '../../../../../src/core/faultTolerance/drill/drillUnit';
 import { unitSeen } from '../../../../samples';
-import { DEIS } from '../../../../software';
+import { DEIS, inFleet } from '../../../../software';
 
 export const unit = (name: string, node: number, words = 'active running'): DrillUnit =>
-  toDrillUnit({ software: DEIS, nodes: [] }, unitSeen(name, words, node));
+  toDrillUnits({ software: DEIS, nodes: [] }, inFleet([unitSeen(name, words, node)]))[0] ?? assert.fail();

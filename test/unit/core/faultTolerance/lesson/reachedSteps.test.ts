@@ -43,7 +43,7 @@ function cluster({ state, nodes: all, isFinished = true }: Seen): ClusterSnapsho
       name: `deis-${i + 1}`,
       dropletId: i + 1,
       state: node === 'cut' ? 'ready' : node,
-      etcd: node === 'ready' ? 'follower' : node === 'cut' ? 'member' : 'down',
+      vote: node === 'ready' ? 'follower' : node === 'cut' ? 'member' : 'down',
       ...(node === 'cut' ? { lacksQuorum: true } : {}),
     })),
     units: [],

@@ -10,6 +10,7 @@ import {
 } from '../../../../../src/core/faultTolerance/quorum/lines';
 import { toScene, type Scene } from '../../../../../src/core/faultTolerance/quorum/scene';
 import { ALONE, clusterOf, OFF, SILENT, unit } from './cluster';
+import { inFleet } from '../../../../software';
 
 const WORDS = { consensus: 'etcd', machine: 'droplet' };
 
@@ -32,9 +33,9 @@ function tell(...states: readonly ClusterSnapshot[]): string[] {
 
 describe('The timeline of Show Quorum', () => {
   it('The timeline tells that a node is off, who leads then, and where the database moves', () => {
-    const isElecting = clusterOf({ 1: OFF, 3: { etcd: 'member' } });
+    const isElecting = clusterOf({ 1: OFF, 3: { vote: 'member' } });
     const away = { units: [], missingUnits: ['deis-database.service'] };
-    const led = { 1: OFF, 3: { etcd: 'leader' } } as const;
+    const led = { 1: OFF, 3: { vote: 'leader' } } as const;
 
     assert.deepEqual(
       tell(
@@ -49,11 +50,11 @@ describe('The timeline of Show Quorum', () => {
   });
 
   it('The timeline tells no loss of quorum while the members elect a leader', () => {
-    const waiting = { etcd: 'member' } as const;
+    const waiting = { vote: 'member' } as const;
     const quorum = { members: 5, up: 4, needed: 3, mayFail: 0, isHeld: false };
     const electing = clusterOf({ 1: OFF, 2: waiting, 3: waiting, 4: waiting, 5: waiting }, { quorum });
 
-    assert.deepEqual(tell(clusterOf(), electing, clusterOf({ 1: OFF, 3: { etcd: 'leader' } })), [
+    assert.deepEqual(tell(clusterOf(), electing, clusterOf({ 1: OFF, 3: { vote: 'leader' } })), [
       'deis-1 off',
       'deis-3 leads',
     ]);
@@ -65,14 +66,14 @@ describe('The timeline of Show Quorum', () => {
     const two = { 1: OFF, 2: OFF } as const;
     const lost = { ...two, 3: OFF, 4: ALONE, 5: ALONE } as const;
 
-    assert.deepEqual(tell(clusterOf({ ...two, 4: { etcd: 'leader' } }), clusterOf(lost), clusterOf(lost)), [
+    assert.deepEqual(tell(clusterOf({ ...two, 4: { vote: 'leader' } }), clusterOf(lost), clusterOf(lost)), [
       'deis-3 off',
       'no quorum: nothing can be changed or moved',
     ]);
   });
 
   it('The timeline tells that quorum is back and who leads, also if it is the node that led before', () => {
-    const two = { 1: OFF, 2: OFF, 4: { etcd: 'leader' } } as const;
+    const two = { 1: OFF, 2: OFF, 4: { vote: 'leader' } } as const;
     const lost = { 1: OFF, 2: OFF, 3: OFF, 4: ALONE, 5: ALONE } as const;
 
     assert.deepEqual(tell(clusterOf(two), clusterOf(lost), clusterOf(two)).slice(2), [
@@ -87,10 +88,10 @@ describe('The timeline of Show Quorum', () => {
     const two = { 1: OFF, 2: OFF } as const;
     const lost = clusterOf({ ...two, 3: OFF, 4: ALONE, 5: ALONE });
     const quorum = { members: 5, up: 3, needed: 3, mayFail: 0, isHeld: true };
-    const leaderBoots = clusterOf({ ...two, 3: { state: 'booting', etcd: 'unknown' } }, { quorum });
+    const leaderBoots = clusterOf({ ...two, 3: { state: 'booting', vote: 'unknown' } }, { quorum });
 
     assert.deepEqual(tell(lost, leaderBoots), ['deis-3 on']);
-    assert.deepEqual(tell(lost, leaderBoots, clusterOf({ ...two, 3: { etcd: 'leader' } })).slice(1), [
+    assert.deepEqual(tell(lost, leaderBoots, clusterOf({ ...two, 3: { vote: 'leader' } })).slice(1), [
       'deis-3 votes again',
       'quorum again',
       'deis-3 leads',
@@ -104,8 +105,8 @@ describe('The timeline of Show Quorum', () => {
     const quorum = { members: 5, up: 1, needed: 3, mayFail: 0, isHeld: true };
     const two = { 1: OFF, 2: OFF, 3: later } as const;
     const oneAnswer = clusterOf({ ...two, 4: alone, 5: alone }, { quorum });
-    const leaderAnswers = clusterOf({ ...two, 4: { etcd: 'leader', ...later }, 5: alone }, { quorum });
-    const isCut = clusterOf({ ...two, 4: { etcd: 'leader', ...later }, 5: { ...ALONE, seenAt: 3_000 } }, { quorum });
+    const leaderAnswers = clusterOf({ ...two, 4: { vote: 'leader', ...later }, 5: alone }, { quorum });
+    const isCut = clusterOf({ ...two, 4: { vote: 'leader', ...later }, 5: { ...ALONE, seenAt: 3_000 } }, { quorum });
 
     assert.deepEqual(tell(lost, oneAnswer, leaderAnswers), [
       'deis-3 on',
@@ -149,15 +150,15 @@ describe('The timeline of Show Quorum', () => {
   });
 
   it('The timeline tells that a replaced node is back, whatever it has seen of the replacement', () => {
-    const gone = clusterOf({ 2: { state: 'gone', etcd: 'down' } });
+    const gone = clusterOf({ 2: { state: 'gone', vote: 'down' } });
     const [, old] = gone.nodes;
     assert.ok(old);
     const between = [
       { ...gone, nodes: [...gone.nodes, { ...old, dropletId: 9, ...SILENT }] },
       { ...gone, nodes: gone.nodes.filter((node) => node !== old) },
-      clusterOf({ 2: { dropletId: 9, state: 'booting', etcd: 'unknown' } }),
-      clusterOf({ 2: { dropletId: 9, etcd: 'proxy' } }),
-      clusterOf({ 2: { dropletId: 9, etcd: 'member' } }),
+      clusterOf({ 2: { dropletId: 9, state: 'booting', vote: 'unknown' } }),
+      clusterOf({ 2: { dropletId: 9, vote: 'proxy' } }),
+      clusterOf({ 2: { dropletId: 9, vote: 'member' } }),
     ];
     for (let seen = 0; seen < 2 ** between.length; seen += 1) {
       const states = between.filter((_, i) => (seen >> i) % 2 === 1);
@@ -170,16 +171,16 @@ describe('The timeline of Show Quorum', () => {
   });
 
   it('The timeline tells that an added node joins when it votes', () => {
-    const withSixth = (sixth: Pick<NodeSnapshot, 'state' | 'etcd'>): ClusterSnapshot =>
+    const withSixth = (sixth: Pick<NodeSnapshot, 'state' | 'vote'>): ClusterSnapshot =>
       clusterOf({}, { nodes: [...clusterOf().nodes, { name: 'deis-6', dropletId: 6, ...sixth }] });
-    const steps = [clusterOf(), withSixth(SILENT), withSixth({ state: 'ready', etcd: 'proxy' })];
+    const steps = [clusterOf(), withSixth(SILENT), withSixth({ state: 'ready', vote: 'proxy' })];
 
     assert.deepEqual(tell(...steps), []);
-    assert.deepEqual(tell(...steps, withSixth({ state: 'ready', etcd: 'follower' })), ['deis-6 joins']);
+    assert.deepEqual(tell(...steps, withSixth({ state: 'ready', vote: 'follower' })), ['deis-6 joins']);
   });
 
   it('The timeline tells that a process of an app moves, but not that a new release starts on another node', () => {
-    const runs = (name: string, node: string) => clusterOf({}, { units: [unit(`hello_${name}.cmd.1.service`, node)] });
+    const runs = (name: string, node: string) => clusterOf({}, inFleet([unit(`hello_${name}.cmd.1.service`, node)]));
 
     assert.deepEqual(tell(runs('v2', 'deis-1'), runs('v2', 'deis-3'), runs('v3', 'deis-4')), [
       'hello cmd.1 moved to deis-3',

@@ -9,11 +9,11 @@ export function clusterOf(changes: Changes = {}, rest: Partial<ClusterSnapshot> 
     name: `deis-${i}`,
     dropletId: i,
     state: 'ready',
-    etcd: i === 1 ? 'leader' : 'follower',
+    vote: i === 1 ? 'leader' : 'follower',
     ...changes[i],
   }));
   const up = nodes.filter(
-    ({ etcd, lacksQuorum }) => ['leader', 'follower'].includes(etcd) && lacksQuorum !== true,
+    ({ vote, lacksQuorum }) => ['leader', 'follower'].includes(vote) && lacksQuorum !== true,
   ).length;
   return {
     id: 'deis-a',
@@ -37,6 +37,6 @@ export const unit = (name: string, node: string): ClusterSnapshot['units'][numbe
   ...{ isGlobal: false, isStale: false },
 });
 
-export const OFF = { state: 'off', etcd: 'down' } as const;
-export const SILENT = { state: 'unreachable', etcd: 'unknown' } as const;
-export const ALONE = { etcd: 'member', lacksQuorum: true } as const;
+export const OFF = { state: 'off', vote: 'down' } as const;
+export const SILENT = { state: 'unreachable', vote: 'unknown' } as const;
+export const ALONE = { vote: 'member', lacksQuorum: true } as const;

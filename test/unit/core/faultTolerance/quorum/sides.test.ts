@@ -31,7 +31,7 @@ describe('The sides of a cluster', () => {
 
     assert.deepEqual(aloneIn(clusterOf({}, split([4, 5], [1, 2, 3]))), []);
     assert.deepEqual(aloneIn(clusterOf({}, split([5], [1, 2, 3, 4]))), [5]);
-    const gone = { 4: { state: 'gone', etcd: 'down' } } as const;
+    const gone = { 4: { state: 'gone', vote: 'down' } } as const;
     assert.deepEqual(aloneIn(clusterOf(gone, split([5], [1, 2, 3]))), [5]);
   });
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
 import type { Container, NodeStatus } from '../../../../../src/agent/protocol';
 import { describeApps } from '../../../../../src/agent/daemon/status';
@@ -8,6 +10,7 @@ import type { NodeConnection } from '../../../../../src/core/ports/nodeConnectio
 import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
 import { Bench } from '../../../core/watch/bench';
 import type { UpkeepStatus } from '../../../../../src/agent/upkeepProtocol';
+import { toPublicSnapshot } from '../../../../../src/core/model/publicSnapshot';
 
 const bench = new Bench();
 const NUMBERS = [1, 2, 3, 4, 5];
@@ -81,15 +84,15 @@ describe('Watching a Swarm cluster', () => {
     await bench.watch({ platform: swarmPlatform, connect });
   });
   const processes = (): string[] =>
-    bench.cluster.units
-      .filter(({ isGlobal }) => !isGlobal)
+    toPublicSnapshot(bench.cluster)
+      .units.filter(({ isGlobal }) => !isGlobal)
       .map(({ name, node, isStale }) => `${name} ${node ?? ''}${isStale ? ' stale' : ''}`);
 
   it('a healthy cluster has a leader, four parts and a router on each node, and its processes', () => {
     const { state, summary, nodes, units } = bench.cluster;
     assert.deepEqual([state, summary], ['healthy', '5 of 5 Swarm members are up; 2 may fail']);
     assert.deepEqual(
-      nodes.map(({ etcd }) => etcd),
+      nodes.map(({ vote }) => vote),
       ['leader', 'follower', 'follower', 'follower', 'follower'],
     );
     assert.equal(units.filter(({ machineId }) => machineId === bench.node('deis-3').machineId).length, 4);
@@ -101,7 +104,10 @@ describe('Watching a Swarm cluster', () => {
     bench.world.powerOff('deis-2');
     agents.sides = [[1, 3, 4, 5]];
     await bench.nextLook();
-    assert.deepEqual([processes(), bench.cluster.missingUnits], [['shop_v2.web.1.service deis-2 stale'], []]);
+    assert.deepEqual(
+      [processes(), toPublicSnapshot(bench.cluster).missingUnits],
+      [['shop_v2.web.1.service deis-2 stale'], []],
+    );
 
     agents.home = 4;
     await bench.nextLook();
@@ -125,7 +131,10 @@ describe('Watching a Swarm cluster', () => {
   it('a process that runs nowhere is missing, and is no trouble of the cluster', async () => {
     agents.home = undefined;
     await bench.nextLook();
-    assert.deepEqual([bench.cluster.missingUnits, bench.cluster.state], [['shop_v2.web.1.service'], 'healthy']);
+    assert.deepEqual(
+      [toPublicSnapshot(bench.cluster).missingUnits, bench.cluster.state],
+      [['shop_v2.web.1.service'], 'healthy'],
+    );
   });
 
   it('a quiet cluster shows a split within seconds, and the processes of both sides', async () => {
@@ -145,7 +154,7 @@ describe('Watching a Swarm cluster', () => {
   it('a leader that has not noticed the loss of its majority is not shown as leader', async () => {
     ['deis-3', 'deis-4', 'deis-5'].forEach((name) => bench.world.powerOff(name));
     await bench.nextLook();
-    assert.deepEqual([bench.cluster.state, bench.node('deis-1').etcd], ['noQuorum', 'member']);
+    assert.deepEqual([bench.cluster.state, bench.node('deis-1').vote], ['noQuorum', 'member']);
   });
 
   it('members that reach each other again are electing', async () => {
@@ -197,9 +206,39 @@ describe('Watching a Swarm cluster', () => {
       Object.assign(agents, { apps: Array.from({ length: apps }, (_, i) => `app-${i}`), calls: 0 });
       await bench.observer.refresh();
       await bench.world.time.settle();
-      assert.equal(bench.cluster.missingUnits.length, apps);
+      assert.equal(toPublicSnapshot(bench.cluster).missingUnits.length, apps);
       return agents.calls;
     };
     assert.equal(await countCalls(10), await countCalls(100));
+  });
+
+  it('programs and the cache file get the names of apiVersion 1', async () => {
+    const published = toPublicSnapshot(bench.cluster);
+    const [name, place] = [
+      'shop_v2.web.1.service',
+      { node: 'deis-2', machineId: 'n2', isGlobal: false, isStale: false },
+    ];
+    assert.deepEqual(published.units.at(-1), {
+      name,
+      load: 'loaded',
+      active: 'active',
+      sub: 'running',
+      hash: '',
+      ...place,
+    });
+    assert.equal(published.nodes[0]?.etcd, 'leader');
+    assert.doesNotMatch(JSON.stringify(published), /"(vote|processes)":/);
+
+    const file = path.join(bench.cacheFolder, `${published.id}.seen.json`);
+    await bench.until(() => existsSync(file));
+    const stored = readFileSync(file, 'utf8');
+    assert.ok(stored.includes(`"wanted":[{"unit":"${name}","isDown":false}]`), stored);
+    assert.ok(stored.includes(`"processes":[{"unit":"${name}","state":"up","isFailing":false}]`), stored);
+
+    bench.observer.dispose();
+    bench.observer = bench.open();
+    bench.observer.track(bench.world.cluster({ platform: swarmPlatform }));
+    await bench.until(() => processes().length > 0);
+    assert.deepEqual(processes(), [`${name} deis-2 stale`]);
   });
 });

@@ -2,6 +2,7 @@ import js from '@eslint/js';
 import prettier from 'eslint-config-prettier';
 import security from 'eslint-plugin-security';
 import tseslint from 'typescript-eslint';
+import { noReadingMessages } from './scripts/lint/noReadingMessages.mjs';
 
 /** Who may import whom: ui -> core <- platforms, providers, adapters; the practice cloud stands apart (docs/architecture.md). */
 const forbid = (paths, patterns) => ({ 'no-restricted-imports': ['error', { paths, patterns }] });
@@ -98,6 +99,11 @@ export default tseslint.config(
     files: ['src/ui/**/*.ts', 'src/*.ts'],
     ignores: ['src/ui/dialogs.ts', 'src/ui/progress.ts'],
     rules: { 'no-restricted-syntax': ['error', ...TEXTS_WITH_LINKS] },
+  },
+  {
+    files: ['src/**/*.ts'],
+    plugins: { local: { rules: { 'no-reading-messages': noReadingMessages } } },
+    rules: { 'local/no-reading-messages': 'error' },
   },
   { files: ['src/pages/**/*.ts'], rules: forbid(['vscode', ...CLIENTS], [...BEHIND_PORTS, ...PRACTICE_INSIDE]) },
   {

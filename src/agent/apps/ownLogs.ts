@@ -42,9 +42,9 @@ async function sendContainer(
   const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
   const query = { stdout: true, stderr: true, timestamps: true, ...range };
   const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, signal });
-  for await (const message of logMessages(stream)) {
-    const space = message.indexOf(' ');
-    const [time, text] = [message.slice(0, space), message.slice(space + 1).replace(/\r?\n$/, '')];
+  for await (const entry of logMessages(stream)) {
+    const space = entry.indexOf(' ');
+    const [time, text] = [entry.slice(0, space), entry.slice(space + 1).replace(/\r?\n$/, '')];
     if (v.is(Time, time) && time > (after ?? '')) await send({ time, process: `${type}.${number}`, version, text });
   }
 }

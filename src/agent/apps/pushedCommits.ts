@@ -3,6 +3,7 @@ import type { AppRecord, Push, ReleaseEntry } from '../cluster/records';
 
 /** Agents of version 1 name a pushed commit only in the summary, where a folder's deploy has the start of its image's tag instead. */
 function pushOf({ push, summary, tag, version }: ReleaseEntry): Push | undefined {
+  // eslint-disable-next-line local/no-reading-messages -- records of version 1 no longer change
   const commit = /^Deploy ([\da-f]{7})$/.exec(summary)?.[1];
   return push ?? (commit !== undefined && tag?.startsWith(commit) === false ? { commit, version } : undefined);
 }

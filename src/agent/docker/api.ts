@@ -27,6 +27,7 @@ export class DockerError extends Error {
 export const isMissing = (error: unknown): boolean => error instanceof DockerError && error.status === 404;
 /** The name is in use, or the object has changed since it was read. */
 export const isConflict = (error: unknown): boolean =>
+  // eslint-disable-next-line local/no-reading-messages -- these are Docker's words
   error instanceof DockerError && (error.status === 409 || error.message.includes('out of sequence'));
 
 export function ignoreMissing(error: unknown): undefined {
@@ -52,11 +53,11 @@ export async function openDocker(path: string, ask: DockerAsk = {}): Promise<Inc
   });
   const status = reply.statusCode ?? 500;
   if (status < 400) return reply;
-  const { message } = v.parse(v.object({ message: v.string() }), await readJson(reply));
-  if (SWARM_PATH.test(path) && NO_LEADER.test(message)) throw noQuorum();
-  if (message.includes('not a swarm manager'))
+  const { message: refusal } = v.parse(v.object({ message: v.string() }), await readJson(reply));
+  if (SWARM_PATH.test(path) && NO_LEADER.test(refusal)) throw noQuorum();
+  if (refusal.includes('not a swarm manager'))
     throw new AgentError('notMember', 'This node is not a manager of the cluster. Repair the cluster.');
-  throw new DockerError(status, message);
+  throw new DockerError(status, refusal);
 }
 
 export async function readDocker<T>(schema: v.GenericSchema<unknown, T>, path: string, ask?: DockerAsk): Promise<T> {

@@ -33,6 +33,7 @@ export class AcmeFailure extends AgentError {
     readonly isRefused = false,
     readonly notBefore?: number,
   ) {
+    // eslint-disable-next-line local/no-reading-messages -- it only removes control characters from the authority's words
     super('failed', message.replace(/\p{Cc}/gu, ' ').slice(0, MOST_MESSAGE));
   }
 }

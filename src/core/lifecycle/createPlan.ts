@@ -25,7 +25,7 @@ export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platfo
     tagStep,
     firewallStep,
     ...(setup.beforeMachines?.(spec) ?? []),
-    ...(createsMachines(spec) ? [machinesStep(setup), activeStep, hostKeyStep] : setupSteps),
+    ...(createsMachines(spec) ? [machinesStep(spec, setup), activeStep(spec), hostKeyStep] : setupSteps),
     ...(hasHostFirewall(spec) ? [hostFirewallStep] : []),
     ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
     ...setup.form(spec),

@@ -48,7 +48,7 @@ export async function destroyCluster(
       createsMachines(data.spec)
         ? [
             ...(mayHaveReservedIp(data) ? [deleteReservedIpStep(deletions, addresses, teller)] : []),
-            ...destroyPlan(deletions, addresses),
+            ...destroyPlan(data.spec, deletions, addresses),
           ]
         : [undoServersStep(deletions, context), deleteSecrets],
     async before(run) {

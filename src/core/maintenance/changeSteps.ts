@@ -46,7 +46,7 @@ export function changePlan(
   const { verb, node } = wanted;
   const { leave, between = [], join, settle = [] } = platform.members.steps(wanted, spec);
   const makeMachine = createsMachines(spec)
-    ? [machinesStep(platform.setup), activeStep, hostKeyStep].map((step) => inScope([node], step))
+    ? [machinesStep(spec, platform.setup), activeStep(spec), hostKeyStep].map((step) => inScope([node], step))
     : arriveSteps(node);
   const endMachine = createsMachines(spec)
     ? [deleteMachineStep(node, spec)]

@@ -164,7 +164,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
 
     async previewServer(clusterId, server, replacedNode, { signal }) {
       const checked = await checkNewServer(await jobs.open(clusterId, signal), server, replacedNode);
-      return { obstacles: checked.obstacles, markdown: renderNewServerPlan(clusterId, checked) };
+      return { obstacles: checked.obstacles, markdown: renderNewServerPlan(checked) };
     },
 
     async finish(clusterId, context) {

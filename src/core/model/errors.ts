@@ -81,6 +81,8 @@ export interface ErrorFacts {
   readonly remedy?: StepRemedy;
   /** What the program that failed has printed, for code that must tell its failures apart. */
   readonly output?: string;
+  /** The server that the message names, so that a list of errors need not name it again. */
+  readonly host?: string;
   readonly cause?: unknown;
 }
 

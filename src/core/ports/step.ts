@@ -64,13 +64,11 @@ export const record = (run: Pick<Run, 'journal'>, fields: Partial<Journal>): Pro
 /** The `verify` of a step whose result `observe` can't tell. Each use says why. */
 export const unverified = (): Promise<void> => Promise.resolve();
 
-/** The steps that apply to the provider, in its words. */
+/** The steps that apply to the provider. */
 export const stepsFor = ({ cloud, computer }: Provider, steps: readonly Step[]): Step[] =>
-  steps
-    .filter(
-      ({ needs }) => needs === undefined || (needs === 'computer' ? computer !== undefined : offers(cloud, needs)),
-    )
-    .map((step) => (computer === undefined ? step : { ...step, title: step.title.replace('droplet', 'container') }));
+  steps.filter(
+    ({ needs }) => needs === undefined || (needs === 'computer' ? computer !== undefined : offers(cloud, needs)),
+  );
 
 export async function verifyStep(step: Step, run: Run): Promise<void> {
   if (step.verify !== undefined) {

@@ -1,6 +1,8 @@
 import type { Account, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
+import { capitalize } from '../model/format';
+import { listPorts } from '../model/network';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import { UNASSIGNED_COST } from '../model/reservedIp';
 import type { Obstacle, Verdict } from '../model/obstacles';
@@ -15,8 +17,8 @@ export interface PlanFacts {
   readonly obstacles: readonly Obstacle[];
   readonly verdicts: readonly Verdict[];
   readonly texts: PlanTexts;
-  /** The public ports: "ports 80 and 443". */
-  readonly ports: string;
+  /** The public ports. */
+  readonly ports: readonly number[];
   /** Undefined when the API did not return the account. */
   readonly account: Account | undefined;
   /** Undefined when the size is unknown. */
@@ -173,7 +175,9 @@ function renderCalls({ spec, texts, ports }: PlanFacts): string {
     `POST /v2/droplets: create ${spec.instances} droplets with user data`,
     ...(spec.reservedIp === true ? ['POST /v2/reserved_ips: create a reserved IP, assigned to a droplet'] : []),
     ...texts.calls,
-    ...(spec.openPorts && spec.installPlatform ? [`POST /v2/firewalls/…/rules: allow ${ports} from anywhere`] : []),
+    ...(spec.openPorts && spec.installPlatform
+      ? [`POST /v2/firewalls/…/rules: allow ${listPorts(ports)} from anywhere`]
+      : []),
     ...(spec.dnsZone !== undefined && spec.installPlatform
       ? [`POST /v2/domains/${spec.dnsZone}/records: create an A record for each node with a router, and a wildcard`]
       : []),
@@ -186,8 +190,8 @@ export function renderSteps(steps: readonly string[]): string {
 }
 
 function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string {
-  const [are, stay] = ports.startsWith('ports') ? ['are', 'stay'] : ['is', 'stays'];
-  const subject = ports.replace('port', 'Port');
+  const [are, stay] = ports.length > 1 ? ['are', 'stay'] : ['is', 'stays'];
+  const subject = capitalize(listPorts(ports));
   const firewall = spec.openPorts
     ? `${subject} ${are} open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`
     : `${subject} ${stay} closed until you run **Open Router Ports**.`;

@@ -20,7 +20,7 @@ export async function previewPlan(
   const { account, sizes } = survey ?? {};
   const size = sizes && 'value' in sizes ? sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;
   const texts = known.platform.planning.describe(spec);
-  const ports = listPorts(known.platform.ports.public);
+  const ports = known.platform.ports.public;
   const facts = {
     spec: lacksReservedIp(verdicts) ? { ...spec, reservedIp: false } : spec,
     obstacles,
@@ -38,7 +38,7 @@ export async function previewPlan(
     obstacles,
     markdown,
     ...(size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances)),
-    ...(canClosePorts && { ports: { list: ports, purpose: texts.portUse.inQuestion } }),
+    ...(canClosePorts && { ports: { list: listPorts(ports), purpose: texts.portUse.inQuestion } }),
     isPlatformRuledOut: verdicts.some(({ rulesOutPlatform }) => rulesOutPlatform === true),
   };
 }

@@ -1,3 +1,4 @@
+import { listPorts } from '../model/network';
 import { DRILL_TIMER_MINUTES, UNDO_COMMAND } from '../model/servers';
 import type { ServerCheck } from '../ports/servers';
 import {
@@ -30,17 +31,16 @@ export const renderServersPlan = (facts: PlanFacts, checked: ServerCheck): strin
     '## After the setup',
     bullets([
       ...facts.texts.afterwards,
-      `Your vendor's firewall must allow ${facts.ports}.`,
+      `Your vendor's firewall must allow ${listPorts(facts.ports)}.`,
       `The extension can't power a server on. A fault drill stops the services of a node, and a timer on it starts them again after ${DRILL_TIMER_MINUTES} minutes at the latest.`,
       'You can cancel the setup at any time. Run Resume Setup to continue.',
       LEAVING,
     ]),
   ]);
 
-/** The plan of a server for Add or Replace Node. */
-export const renderNewServerPlan = (clusterId: string, checked: ServerCheck): string =>
+/** The plan of a server for Add or Replace Node. The command adds a heading and an introduction. */
+export const renderNewServerPlan = (checked: ServerCheck): string =>
   join([
-    `# A server for ${clusterId}`,
     renderObstacles(checked.obstacles),
     checked.table,
     renderChanges(checked),

@@ -1,6 +1,7 @@
 import type { Machine } from '../model/cloud';
-import { billedNote } from '../model/cluster';
+import { billedNote, type ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { machineWord } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
@@ -10,9 +11,9 @@ import { noticeLostQuorum } from './noticeLostQuorum';
 const TIMEOUT_MS = 10 * 60_000;
 
 /** Waits until every machine is active and has a public and a private address, which a new machine lacks. */
-export const activeStep: Step = {
+export const activeStep = (spec: ClusterSpec): Step => ({
   id: 'active',
-  title: 'Wait for the droplets',
+  title: `Wait for the ${machineWord(spec)}s`,
 
   observe: async (run) => (await findInactive(run)).length === 0,
 
@@ -32,7 +33,7 @@ export const activeStep: Step = {
         },
       },
     ),
-};
+});
 
 async function findInactive(run: Run): Promise<string[]> {
   const found = await findMachines(run);

@@ -1,7 +1,8 @@
 import type { Machine } from '../model/cloud';
-import { clusterTag, isBilled, machineWord } from '../model/cluster';
+import { clusterTag, isBilled, type ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
+import { machineWord } from '../model/providers';
 import { clusterSecrets } from '../model/secretKeys';
 import { waitFor } from '../plan/poll';
 import { partOf } from '../ports/cloud';
@@ -35,9 +36,9 @@ async function isGone(run: Run, found: unknown): Promise<boolean> {
 }
 
 /** Deletes the machines by id. Done when the account shows none of them twice in a row. */
-const deleteMachines = (deletions: Deletions, addresses: Set<string>): Step => ({
+const deleteMachines = (spec: ClusterSpec, deletions: Deletions, addresses: Set<string>): Step => ({
   id: 'deleteDroplets',
-  title: 'Delete the droplets',
+  title: `Delete the ${machineWord(spec)}s`,
 
   observe: () => Promise.resolve(false),
 
@@ -180,8 +181,8 @@ export const deleteSecrets: Step = {
  * Works without the SSH key and while no node answers. The caller deletes the journal afterwards. `addresses` gets the public addresses
  * of the machines.
  */
-export const destroyPlan = (deletions: Deletions, addresses: Set<string>): Step[] => [
-  deleteMachines(deletions, addresses),
+export const destroyPlan = (spec: ClusterSpec, deletions: Deletions, addresses: Set<string>): Step[] => [
+  deleteMachines(spec, deletions, addresses),
   deleteNetwork(deletions),
   deleteFirewall(deletions),
   deleteTag(deletions),

@@ -1,5 +1,5 @@
 import type { Machine } from '../model/cloud';
-import { clusterTag } from '../model/cluster';
+import { clusterTag, type ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { isPublic, machineWord, vendorWord } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
@@ -13,9 +13,9 @@ import { adoptMachines, deleteDuplicates, findMachines, mayStillAppear } from '.
 const POLL_MS = 2_000;
 
 /** Creates all missing machines in one call. Existing ones are adopted. */
-export const machinesStep = (setup: Pick<PlatformSetup, 'userData'>): Step => ({
+export const machinesStep = (spec: ClusterSpec, setup: Pick<PlatformSetup, 'userData'>): Step => ({
   id: 'droplets',
-  title: 'Create the droplets',
+  title: `Create the ${machineWord(spec)}s`,
 
   observe: async (run) => missing(run, await findMachines(run)).length === 0,
 

@@ -137,6 +137,7 @@ function describe(request: Request, reply: RawReply): string {
     return `status ${reply.status}`;
   }
   const { message, request_id } = parsed.output;
+  // eslint-disable-next-line local/no-reading-messages -- these are the API's words
   const details = message.replaceAll(request.token, '[token]').replace(/\s+/g, ' ').trim().slice(0, MAX_MESSAGE_LENGTH);
   return request_id === undefined ? details : `${details} (request ${request_id.slice(0, 64)})`;
 }

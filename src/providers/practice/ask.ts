@@ -40,6 +40,7 @@ export function parse<T extends v.GenericSchema>(schema: T, reply: PracticeReply
 export function refused({ status, body }: PracticeReply, path: string): ClusterError {
   const words = v.safeParse(ErrorReply, body);
   if (!words.success || status < 400 || status >= 500) return unexpected(path, status);
+  // eslint-disable-next-line local/no-reading-messages -- it only completes the simulator's reply
   const message = /[.!?]$/.test(words.output.message) ? words.output.message : `${words.output.message}.`;
   return new ClusterError(message, { code: status === 404 ? 'notFound' : 'invalidInput' });
 }

@@ -14,6 +14,7 @@ import {
   machineWord,
 } from '../../core/model/cluster';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
+import { capitalize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
 import { routerName } from '../../core/model/routers';
@@ -114,7 +115,7 @@ function costSoFar({ provider, cost }: ClusterSnapshot): string {
   if (cost.isUnknown === true) {
     return 'The price is unknown until the account has been read. The droplets are billed.';
   }
-  const soFar = formatCostSoFar(cost).replace(/^a/, 'A');
+  const soFar = capitalize(formatCostSoFar(cost));
   return `${soFar} since the cluster was created. Now ${price ?? 'nothing is billed'}.`;
 }
 
@@ -174,19 +175,23 @@ function describeClosest(cluster: ClusterSnapshot, closest: ClosestNode): NonNul
   return {
     node,
     isHigh: true,
-    text: `Closest to a limit is ${use} ${help.text.replace('droplet', machineWord(cluster))}`,
+    text: `Closest to a limit is ${use} ${help.text(machineWord(cluster))}`,
     ...(canResize ? { action: help.action } : {}),
   };
 }
 
-const REMEDIES: Record<NonNullable<ClosestNode['remedy']>, { readonly text: string; readonly action: Action }> = {
+const REMEDIES: Record<
+  NonNullable<ClosestNode['remedy']>,
+  { text(machine: string): string; readonly action: Action }
+> = {
   removeImages: {
-    text: `To remove unused images of apps, run this on the node: ${REMOVE_APP_IMAGES}`,
+    text: () => `To remove unused images of apps, run this on the node: ${REMOVE_APP_IMAGES}`,
     action: 'openTerminal',
   },
-  registerSwap: { text: 'It has no swap. Register swapon.service to add it.', action: 'registerSwap' },
+  registerSwap: { text: () => 'It has no swap. Register swapon.service to add it.', action: 'registerSwap' },
   largerSize: {
-    text: 'The apps need larger nodes: resize one droplet after the other, or create a cluster of a larger size.',
+    text: (machine) =>
+      `The apps need larger nodes: resize one ${machine} after the other, or create a cluster of a larger size.`,
     action: 'openControlPanel',
   },
 };

@@ -94,8 +94,7 @@ async function review(question: ServerQuestion, server: ServerLogin): Promise<'u
     { label: '$(close) Cancel', description: 'nothing is changed' },
   ];
   const placeHolder = `See the plan below${obstacles.length === 0 ? '' : ` · ${count(obstacles.length, 'warning')}`}`;
-  // The sentences follow the heading.
-  const plan = markdown.replace('\n\n', () => `\n\n${sentences.join(' ')}\n\n`);
+  const plan = [`# A server for ${cluster.name}`, sentences.join(' '), markdown].join('\n\n');
   const chosen = await documents.showWhile(title, plan, () => choose(items, { title: `${title}?`, placeHolder }));
   return chosen === items[0] ? 'use' : undefined;
 }

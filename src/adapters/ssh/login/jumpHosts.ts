@@ -108,6 +108,7 @@ export class JumpHosts {
         throw new ClusterError(message, { code: 'sshUnreachable' });
       }
       // The protocol has one code for all failures to connect.
+      // eslint-disable-next-line local/no-reading-messages -- these are the jump host's words
       throw error instanceof Error && /refused/i.test(error.message)
         ? unreachable(place, `refuses the connection from the jump host ${jump}`, 'ECONNREFUSED')
         : unreachable(place, `cannot be reached from the jump host ${jump}`, 'EHOSTUNREACH');

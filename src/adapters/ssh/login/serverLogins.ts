@@ -47,7 +47,7 @@ class Logins implements SshLogins {
         // Without its cause: a jump host that refuses the connection does not show that the server is on.
         if (!ClusterError.is(error, 'sshUnreachable')) throw error;
         const message = `Jump host unreachable: ${error.message}`;
-        throw new ClusterError(message, { code: 'sshUnreachable', remedy: 'refresh' });
+        throw new ClusterError(message, { code: 'sshUnreachable', remedy: 'refresh', host: hop.host });
       }
     });
   }
@@ -102,7 +102,7 @@ class Logins implements SshLogins {
       ...{ hop, answers, user: this.#user, passphrases: this.#passphrases },
       open: (offer) => trust.verify((pinned) => this.#open({ endpoint, hop, jumps, offer, pinned }, signal)),
     }).catch((error: unknown) => {
-      throw withAdvice(error, hop);
+      throw withHost(withAdvice(error, hop), hop);
     });
     transport.client.end();
     transport.socket.destroy();
@@ -135,6 +135,12 @@ interface Attempt {
   readonly offer: Offer;
   readonly pinned?: PinnedKeys;
 }
+
+/** All errors of a login name its host, except those about a key file or about the jump host before it. */
+const withHost = (error: unknown, { host }: SshHop): unknown =>
+  ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'hostKeyChanged', 'invalidInput')
+    ? new ClusterError(error.message, { host, ...error.facts })
+    : error;
 
 /** At a first login, the likely cause is a typing error. */
 function withAdvice(error: unknown, { host }: SshHop): unknown {

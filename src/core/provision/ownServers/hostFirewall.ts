@@ -5,6 +5,7 @@ import type { Admitted, Server } from '../../ports/servers';
 import { unverified, type Run, type Step } from '../../ports/step';
 import { serverNodes, withServer } from './withServer';
 
+/** Part of the stored format, so it must not be reworded: released versions, too, recognize this problem in a journal by it. */
 const BEHIND = "The host firewall may not admit the cluster's present nodes on";
 
 /** Without a node that is being removed. */
@@ -44,6 +45,7 @@ async function protectAll(run: Run): Promise<void> {
     (name) => isFormed !== true || name === nodeChange?.node,
   );
   await run.journal.change((journal) => {
+    // eslint-disable-next-line local/no-reading-messages -- the journal has no other mark of this problem
     if (journal.problem?.startsWith(BEHIND) === true) delete journal.problem;
     if (silent.length > 0 && nodeChange !== undefined) {
       journal.problem ??= `${BEHIND} ${silent.join(', ')}, which did not answer. Run Repair Cluster when the server is back, or Replace Node.`;

@@ -104,7 +104,7 @@ async function logInToEach(
     } catch (error) {
       context.signal.throwIfAborted();
       if (!ClusterError.is(error)) throw error;
-      const message = error.message.includes(server.host) ? error.message : `${server.host}: ${error.message}`;
+      const message = error.facts.host === server.host ? error.message : `${server.host}: ${error.message}`;
       problems.push({ server, code: error.code, message });
     }
   }

@@ -29,7 +29,7 @@ interface Wait {
 
 const WAITS: Readonly<Record<string, Wait>> = {
   'a droplet that does not become active': {
-    steps: [inScope(['deis-1'], activeStep)],
+    steps: [inScope(['deis-1'], activeStep(SPEC))],
     arrange: ({ cloud, clock }) => {
       cloud.droplets = cloud.droplets.map((one) =>
         one.name === 'deis-1' ? { ...one, createdAt: clock.now() + 60 * 60_000 } : one,

@@ -2,7 +2,7 @@ import './providers/descriptors';
 import * as vscode from 'vscode';
 import { messageOf } from './core/model/errors';
 import { createServices } from './services';
-import { showDeployTo } from './ui/deploy/lastDeploys';
+import { showDeployTo } from './ui/apps/lastDeploys';
 import { takeInterruptedDeploys } from './ui/deploy/unfinishedDeploys';
 import type { Services } from './ui/calls/services';
 import { showError, showInfo } from './ui/dialogs';

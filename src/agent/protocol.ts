@@ -57,8 +57,6 @@ export const PORTS = {
 } as const;
 /** The only user at `PORTS.git`. */
 export const GIT_USER = 'deis-git';
-/** Where Docker publishes the processes of apps, on the private address. */
-export const TASK_PORTS = { first: 32_768, last: 60_999 } as const;
 
 /** The systemd unit of each part of a node. */
 export const UNITS = {

@@ -12,7 +12,7 @@ import { refresh } from '../../src/ui/commands/refresh';
 import { resumeSetup } from '../../src/ui/commands/resumeSetup';
 import { showJournal } from '../../src/ui/commands/units';
 import { runSetup } from '../../src/ui/create/runSetup';
-import { createSplit } from '../../src/ui/faults/askForFault';
+import { createSplit } from '../../src/ui/practice/askForFault';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { nodeTarget, Target, type Call } from '../../src/ui/target';
 import { answerBoxes } from './window';

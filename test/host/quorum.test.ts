@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { Services } from '../../src/ui/calls/services';
-import { askForSplit } from '../../src/ui/faults/askForFault';
+import { askForSplit } from '../../src/ui/practice/askForFault';
 import { showNodeMenu } from '../../src/ui/quorum/nodeMenu';
 import { clusterOf, OFF } from '../unit/core/faultTolerance/quorum/cluster';
 import { answerBoxes } from './window';

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import * as v from 'valibot';
 import { readApp, readRelease, type ReleaseData } from '../cluster/records';
 import { readDocker, removeFromDocker } from '../docker/api';
-import { LABEL, listContainers } from '../docker/containers';
+import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers } from '../docker/containers';
 import { hasImage, pullImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageName } from '../images/registry';
@@ -13,10 +13,9 @@ import { outputTo, type Job } from '../job';
 import { LIMITS } from '../rules';
 import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, within } from '../system/timing';
-import { BUSYBOX_MOUNT, environment, shellCommand } from './serviceSpec';
+import { environment, shellCommand } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
-const KILLED = 137;
 const describeEnd = (code: number): string =>
   `ended with exit code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
 

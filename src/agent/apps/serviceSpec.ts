@@ -1,12 +1,9 @@
 import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
-import { BUSYBOX, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
+import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
 import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../images/registry';
 import { LIMITS } from '../rules';
-
-/** The node's static busybox checks health and stands in for a missing shell, so an image needs no tool of its own. */
-export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {

@@ -32,7 +32,7 @@ import { publishVersion } from '../cluster/versions';
 import { readReported } from '../cluster/reported';
 import { HealthWatch } from '../health/healthWatch';
 import { Incidents } from '../cluster/incidents';
-import { startLimits } from '../limits/startLimits';
+import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
 
 /** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */

@@ -5,6 +5,10 @@ import { ignoreMissing, Labels, readDocker, tellDocker } from './api';
 export const NANOSECONDS = 1e9;
 /** Where every container has the node's BusyBox. */
 export const BUSYBOX = '/.deis/busybox';
+/** The node's static busybox checks health and stands in for a missing shell, so an image needs no tool of its own. */
+export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
+/** The exit code after SIGKILL. */
+export const KILLED = 137;
 /** Makes Docker's init signal a command and all that it has started. */
 export const SIGNAL_GROUP = 'TINI_KILL_PROCESS_GROUP=1';
 

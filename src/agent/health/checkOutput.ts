@@ -1,8 +1,7 @@
-import { inspectContainer } from '../docker/containers';
+import { inspectContainer, KILLED } from '../docker/containers';
 import { NOT_LISTENING } from './checkSpec';
 
 const MOST_LINES = 10;
-const KILLED = 137;
 
 /** What the last health check of a container printed, if it ran and failed. */
 export const readCheckOutput = async (id: string): Promise<string[]> =>

@@ -29,8 +29,6 @@ const DOWNLOADS: Chain = {
   entry: ['OUTPUT', '-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', REGISTRY_USER, '--suppl-groups'],
 };
 
-export const CHAINS: readonly Chain[] = [APPS, DOWNLOADS];
-
 /** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. Of a node they reach only the router. */
 function appRules(members: readonly string[]): string[] {
   const nodes = ['-m addrtype --dst-type LOCAL', ...members.map((address) => `-d ${address}`)];

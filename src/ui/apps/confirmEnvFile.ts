@@ -11,7 +11,7 @@ import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Call, type Target } from '../target';
 import { findApp, type FoundApp } from './findApp';
-import { lastDeploys } from '../deploy/lastDeploys';
+import { lastDeploys } from './lastDeploys';
 import { isInside } from './localFiles';
 
 const MAX_BYTES = 1024 * 1024;

@@ -1,5 +1,5 @@
 import type { Command } from '../calls/services';
-import { confirmByTyping } from '../commands/confirmLoss';
+import { confirmByTyping } from '../confirmLoss';
 import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { findApp } from './findApp';

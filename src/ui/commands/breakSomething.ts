@@ -13,7 +13,7 @@ import {
   createNodeFault,
   forecastSplit,
   stopsMember,
-} from '../faults/askForFault';
+} from '../practice/askForFault';
 import { describeFault } from '../faults/faultWords';
 import { askForOutsideFault, isOutsideFault } from '../faults/outsideFaults';
 import { findPracticeCloud, readProvider } from '../practice/findPracticeCloud';
@@ -21,7 +21,7 @@ import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget, type Call } from '../target';
 import { nodeNamer } from '../tree/faultRows';
-import { confirmLoss, confirmSplit } from './confirmLoss';
+import { confirmLoss, confirmSplit } from '../confirmLoss';
 
 /** Starts a simulated failure in the practice cloud. */
 export const breakSomething: Command = async (services, call) => {

@@ -11,7 +11,7 @@ import { reportError } from '../reportError';
 import { describeKept } from '../servers/describeKept';
 import { clusterItem, resolveTarget, Target } from '../target';
 import { count } from '../words';
-import { confirmByTyping } from './confirmLoss';
+import { confirmByTyping } from '../confirmLoss';
 
 const QUESTION = 'Which cluster do you want to destroy?';
 

@@ -11,7 +11,7 @@ import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
-import { confirmLoss } from './confirmLoss';
+import { confirmLoss } from '../confirmLoss';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */

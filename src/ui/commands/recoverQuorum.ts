@@ -6,7 +6,7 @@ import type { Command } from '../calls/services';
 import { confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, Target } from '../target';
-import { confirmByTyping } from './confirmLoss';
+import { confirmByTyping } from '../confirmLoss';
 
 const BUTTON = 'Recover Quorum';
 const REPLACE = 'Replace Node';

@@ -21,7 +21,7 @@ import { planDeploy, type DeployPlan } from './planDeploy';
 import { stripColours } from '../../core/parse/lines';
 import type { OperationContext } from '../../core/model/requests';
 import path from 'node:path';
-import { findLastDeploy, lastDeploys, rememberDeploy } from './lastDeploys';
+import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import { recordingDeploy, type UnfinishedDeploy } from './unfinishedDeploys';
 
 const deployCommand =

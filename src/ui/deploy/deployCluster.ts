@@ -7,7 +7,7 @@ import type { Place } from '../create/places';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { clusterItem, resolveTarget, Target, type Call } from '../target';
-import type { LastDeploy } from './lastDeploys';
+import type { LastDeploy } from '../apps/lastDeploys';
 
 const QUESTION = 'Where do you want to deploy the app?';
 const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Place;

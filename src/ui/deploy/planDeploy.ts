@@ -7,7 +7,7 @@ import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './deployQuestions';
-import { findLastDeploy } from './lastDeploys';
+import { findLastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../apps/localFiles';
 import { offerDockerfile } from './offerDockerfile';
 import { askForWay, wayOf, type Way } from './ways';

@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { samplePath } from './deployArguments';
-import { lastDeploys, type LastDeploy } from './lastDeploys';
+import { lastDeploys, type LastDeploy } from '../apps/lastDeploys';
 import { pathOf } from '../apps/localFiles';
 
 /** `bare`: the folder has no Dockerfile yet. */

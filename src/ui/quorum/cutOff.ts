@@ -1,9 +1,9 @@
 import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import { confirmSplit } from '../commands/confirmLoss';
+import { confirmSplit } from '../confirmLoss';
 import { hasMachine } from '../calls/nodes';
-import { createSplit, forecastSplit } from '../faults/askForFault';
+import { createSplit, forecastSplit } from '../practice/askForFault';
 
 /** The ids of the network splits of a practice cluster. */
 const splitsOf = ({ faults = [] }: ClusterSnapshot): string[] =>

@@ -6,7 +6,7 @@ import type { Line } from '../../core/faultTolerance/quorum/lines';
 import type { QuorumRecord } from '../../core/faultTolerance/quorum/quorumFiles';
 import { runningUnits } from '../../core/faultTolerance/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/faultTolerance/quorum/sides';
-import { describeSlowdown } from '../practice/speedWords';
+import { describeSlowdown } from '../speedWords';
 import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, PROVIDER_NAMES } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 

@@ -16,7 +16,7 @@ import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { tooltip } from './tooltip';
 import * as vscode from 'vscode';
-import { describeSlowdown, describeSpeed } from '../practice/speedWords';
+import { describeSlowdown, describeSpeed } from '../speedWords';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
   const stale = lastSeen(cluster);

@@ -12,6 +12,7 @@ import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { partOf } from '../../../src/core/ports/cloud';
 import { describeSoftware } from '../../../src/core/watch/describe';
@@ -85,6 +86,12 @@ export class Harness {
     readonly world: FakeWorld,
     readonly folder: string,
   ) {}
+
+  static async withCluster(spec: ClusterSpec): Promise<{ harness: Harness; operator: Operator; id: string }> {
+    const harness = await Harness.create();
+    const { operator } = await harness.open();
+    return { harness, operator, id: (await operator.clusters.create(spec, context(), OWN_KEY)).id };
+  }
 
   /** Another folder in the same world acts as another computer. */
   static async create(world = new FakeWorld()): Promise<Harness> {

@@ -94,5 +94,3 @@ export function dockerTable(rows: readonly (readonly string[])[]): string {
     )
     .join('');
 }
-
-export const notRunning = (inside: HostInside, name: string): boolean => !dockerOf(inside.host).running.has(name);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../src/core/operator';
-import { context, Harness, OWN_KEY } from '../../fakes/harness';
+import { context, Harness } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
 describe('Finished setup', () => {
@@ -9,13 +9,7 @@ describe('Finished setup', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../src/core/operator';
-import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
+import { code, context, Harness } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
 describe('Administrator commands', () => {
@@ -9,9 +9,7 @@ describe('Administrator commands', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, openPorts: false }, context(), OWN_KEY));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 

@@ -5,7 +5,7 @@ import type { MemberStatus } from '../../../../src/core/provision/memberStatus';
 import { forecastPowerOff } from '../../../../src/core/provision/powerForecast';
 import { privateKeySecret } from '../../../../src/core/model/secretKeys';
 import { onMessage } from '../../../onMessage';
-import { code, context, Harness, OWN_KEY } from '../../fakes/harness';
+import { code, context, Harness } from '../../fakes/harness';
 import { SPEC } from '../../../samples';
 
 describe('Power commands', () => {
@@ -13,13 +13,7 @@ describe('Power commands', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 
@@ -202,13 +196,7 @@ describe('Power commands that would break the quorum', () => {
       .map(({ name }) => name)
       .toSorted();
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 

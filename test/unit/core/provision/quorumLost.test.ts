@@ -14,9 +14,7 @@ describe('Cluster without quorum', () => {
   let operator: Operator;
   let id: string;
   before(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, openPorts: false }, context(), OWN_KEY));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, openPorts: false }));
     for (const droplet of harness.world.cloud.droplets) {
       if (/-[345]$/.test(droplet.name)) droplet.isOn = false;
     }
@@ -74,9 +72,7 @@ describe('Cluster that loses its quorum during a command', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create({ ...SPEC, openPorts: false }, context(), OWN_KEY));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { DrillRecords } from '../../../../../src/core/faultTolerance/drill/recordDrill';
 import type { Operator } from '../../../../../src/core/operator';
 import { SPEC } from '../../../../samples';
-import { context, Harness, OWN_KEY } from '../../../fakes/harness';
+import { context, Harness } from '../../../fakes/harness';
 
 describe('A fault drill whose window was killed', () => {
   let harness: Harness;
@@ -11,13 +11,7 @@ describe('A fault drill whose window was killed', () => {
   let records: DrillRecords;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
     records = new DrillRecords(harness.folder);
   });
   afterEach(() => harness.dispose());

@@ -31,13 +31,7 @@ describe('Repair Cluster on a platform that its owner installed with "deisctl in
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
     for (const { name, isGlobal } of platformUnits(5).filter((unit) => !isStateful(unit.name))) {
       const options = isGlobal ? [{ section: 'X-Fleet', name: 'Global', value: 'true' }] : [];
       harness.world.cluster.units.set(name, { desiredState: 'launched', options });

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { BUILDER } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { Operator } from '../../../../../src/core/operator';
 import { SPEC } from '../../../../samples';
-import { context, Harness, OWN_KEY } from '../../../fakes/harness';
+import { context, Harness } from '../../../fakes/harness';
 
 const GATEWAY = 'deis-store-gateway@1.service';
 
@@ -12,13 +12,7 @@ describe('A unit whose main process dies during ExecStartPost', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
     await operator.installation.run(id, 'configure', context());
     await operator.installation.run(id, 'install', context());
   });

@@ -13,13 +13,7 @@ describe('Platform commands', () => {
   let operator: Operator;
   let id: string;
   beforeEach(async () => {
-    harness = await Harness.create();
-    ({ operator } = await harness.open());
-    ({ id } = await operator.clusters.create(
-      { ...SPEC, installPlatform: false, openPorts: false },
-      context(),
-      OWN_KEY,
-    ));
+    ({ harness, operator, id } = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false }));
   });
   afterEach(() => harness.dispose());
 

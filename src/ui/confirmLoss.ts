@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { PowerOffForecast } from '../../core/model/requests';
-import { breakLinks } from '../breakLinks';
-import { confirm } from '../dialogs';
+import type { PowerOffForecast } from '../core/model/requests';
+import { breakLinks } from './breakLinks';
+import { confirm } from './dialogs';
 
 interface Question {
   readonly node: string;

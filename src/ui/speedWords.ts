@@ -1,4 +1,4 @@
-import type { Speed } from '../../core/ports/provider';
+import type { Speed } from '../core/ports/provider';
 
 /** Such as "60 times real time". */
 export function describeSpeed(speed: Speed): string {

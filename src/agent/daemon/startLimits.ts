@@ -2,13 +2,13 @@
 import type { Agent } from '../apps/agent';
 import { mustRun } from '../system/program';
 import { log, repeat, SECOND } from '../system/timing';
-import { readBudget, readNodeKind, type Budget } from './budget';
-import { DiskGuard } from './disk';
-import { APPS, APPS_SLICE, IS_V2 } from './groups';
-import { MemoryGuard } from './memory';
-import { ProcessIdGuard } from './processIds';
-import { ProcessorGuard } from './processor';
-import { findWorkloads, type Report } from './workloads';
+import { readBudget, readNodeKind, type Budget } from '../limits/budget';
+import { DiskGuard } from '../limits/disk';
+import { APPS, APPS_SLICE, IS_V2 } from '../limits/groups';
+import { MemoryGuard } from '../limits/memory';
+import { ProcessIdGuard } from '../limits/processIds';
+import { ProcessorGuard } from '../limits/processor';
+import { findWorkloads, type Report } from '../limits/workloads';
 
 /** Through systemd, which would undo a direct write when it reloads. */
 async function applyBudget({ memory, swap, tasks }: Budget): Promise<void> {

@@ -25,7 +25,7 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       name: 'healthCheck',
       label: 'Health check',
       description: healthCheck === 'image' ? 'from the image' : healthCheck,
-      detail: 'A web process gets visitors once it passes, and is replaced if it fails later.',
+      detail: 'A web process receives requests once it passes the check, and is replaced if it fails later.',
     },
     {
       name: 'buildValues',

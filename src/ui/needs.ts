@@ -45,7 +45,7 @@ export function menuSuffix(cluster: ClusterSnapshot): string {
 export interface KnownCluster {
   readonly cluster: ClusterSnapshot;
   readonly apps: ClusterApps | undefined;
-  /** False while it is not polled: its state may then be any. */
+  /** False while the cluster is not polled, so that its state is unknown. */
   readonly isCurrent: boolean;
 }
 

@@ -27,7 +27,7 @@ const WORDS: Record<PlatformName, PlatformWords> = {
     appsUnavailable: 'no answer',
     publicServices: 'Apps and git push',
     privateServices: [],
-    afterSetup: () => 'Next: run Deploy App on a folder with a Dockerfile.',
+    afterSetup: () => 'Next: run Deploy App on the folder of your app.',
   },
 };
 

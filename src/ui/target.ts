@@ -166,7 +166,7 @@ async function findTarget(
   return node && { cluster, node };
 }
 
-/** Nothing is polled while the Clusters view is hidden, so what does not match may match by now. */
+/** Nothing is polled while the Clusters view is hidden, so the last known state may be out of date. */
 async function refreshChoices(
   operator: LazyOperator,
   target: Target | undefined,
@@ -255,7 +255,7 @@ async function pickCluster(operator: LazyOperator, options: TargetOptions): Prom
   return (await choose(items, { title: options.question, placeHolder: 'Cluster' }))?.cluster;
 }
 
-/** An information, not an error: there is nothing to choose from. */
+/** Having nothing to choose from is not an error. */
 async function showNoMatch(message: string, isEmpty: boolean): Promise<void> {
   const create = 'Create Cheap Cluster';
   if ((await showInfo(message, ...(isEmpty ? [create] : []))) === create) {

@@ -313,7 +313,7 @@ describe('Apps in the window', () => {
 
     await assert.rejects(apps.run('deis.app.destroy', args), /"confirmed": true/);
     await assert.rejects(apps.run('deis.app.scale', { ...args, processes: { web: '1' } }), /a number for each type/);
-    await assert.rejects(apps.run('deis.app.setConfig', { ...args, values: { A: 1 } }), /must be an object of texts/);
+    await assert.rejects(apps.run('deis.app.setConfig', { ...args, values: { A: 1 } }), /must be an object of strings/);
     assert.deepEqual(await apps.run('deis.app.run', { ...args, command: 'x' }), { exitCode: 3, output: 'oops\n' });
     assert.deepEqual(boxes.shown, []);
   });

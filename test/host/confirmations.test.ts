@@ -241,7 +241,7 @@ describe('Confirmation dialogs', () => {
     await destroyCluster(core.services, { by: 'user', target: new Target('deis-aaaaa') });
     assert.deepEqual(core.done, []);
     assert.match(boxes.shown[0]?.text ?? '', /permanently deletes 3 droplets and all their data/);
-    assert.match(boxes.shown[0]?.text ?? '', /stops the cost of \$0\.037 an hour \(\$25 a month\)/);
+    assert.match(boxes.shown[0]?.text ?? '', /ends the charges of \$0\.037 an hour \(\$25 a month\)/);
     boxes.restore();
 
     answer('deis-aaaa', ' deis-aaaaa ');
@@ -266,7 +266,7 @@ describe('Confirmation dialogs', () => {
 
     await destroyCluster(core.services, { by: 'user', target: new Target('deis-aaaaa') });
 
-    assert.match(boxes.shown[0]?.text ?? '', /stops the cost of its droplets\. Their price is unknown\./);
+    assert.match(boxes.shown[0]?.text ?? '', /ends the charges for its droplets\. Their price is unknown\./);
   });
 
   it('Destroy Cluster needs the name of a cluster from another computer, too', async () => {

@@ -105,7 +105,7 @@ describe('Another server for a cluster', () => {
 
     await replaceNode(services(), { by: 'user', target: new Target(cluster.id, 'deis-2') });
 
-    assert.deepEqual(boxes.shown[0]?.complaints, ['Name one server.']);
+    assert.deepEqual(boxes.shown[0]?.complaints, ['Enter exactly one server.']);
     assert.match(boxes.shown[1]?.text ?? '', /Can't use small: 1 problem\n.*too little memory/);
     assert.match(plans.join(), /old server is not deleted[^]*container db[^]*1 may fail[^]*Changes on large/);
     assert.deepEqual(done, ['deis-2 on large']);

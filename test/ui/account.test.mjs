@@ -61,6 +61,6 @@ describe('A DigitalOcean account', { timeout: 900_000 }, () => {
   it('Remove DigitalOcean Token removes the token', async () => {
     await ui.runCommand(page, 'Deis: Remove DigitalOcean Token');
     await ui.notification(page, 'DigitalOcean token removed.');
-    await page.getByText('For real droplets, store a DigitalOcean token first.').waitFor();
+    await page.getByText('For real droplets, set a DigitalOcean token.').waitFor();
   });
 });

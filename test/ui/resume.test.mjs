@@ -53,7 +53,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     await ui.changeAnswer(page, 'Domain');
     await ui.pick(page, 'DNS records at DigitalOcean…');
     await ui.pick(page, 'practice.example');
-    await page.getByText('Apps get addresses below this name').waitFor();
+    await page.getByText('Apps get subdomains of this name').waitFor();
     await ui.answer(page, 'apps.practice.example');
     await ui.acceptDefault(page, ui.ANSWERS);
     await ui.question(page, 'Create 5 simulated droplets? Free');

@@ -109,7 +109,7 @@ describe('npm start in the browser', { timeout: 900_000 }, () => {
   });
 
   it('a window stores a token', async () => {
-    await page.getByText('For real droplets, store a DigitalOcean token first.').waitFor();
+    await page.getByText('For real droplets, set a DigitalOcean token.').waitFor();
     await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
     await ui.answer(page, TOKEN);
     await ui.notification(page, 'Token stored. It belongs to the account');

@@ -72,7 +72,7 @@ async function askForPassword(
   for (;;) {
     const kind = await pick<'generated' | 'own'>({
       ...info,
-      placeholder: `Which password does "${username}" get?`,
+      placeholder: `How do you want to set the password of "${username}"?`,
       items: [
         { label: '$(key) Generate a password', description: '20 characters', value: 'generated' },
         { label: '$(edit) Enter a password…', value: 'own' },
@@ -95,7 +95,7 @@ async function askForPassword(
 export async function offerLogin(cluster: string, invitation: Invitation): Promise<void> {
   const copy = 'Copy Login';
   const message = `Added "${invitation.username}" to ${cluster}.`;
-  const detail = 'Copy the login now and send it to your colleague: its password is not shown again.';
+  const detail = 'Copy the login now and send it to your colleague. The password is not shown again.';
   if ((await showInfo(message, { modal: true, detail }, copy)) === copy) {
     await vscode.env.clipboard.writeText(describeInvitation(invitation));
   }

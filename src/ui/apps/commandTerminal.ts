@@ -21,7 +21,7 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
   readonly #typed = new TypedAhead();
   #hasEnded = false;
   #onOpen: () => void = () => undefined;
-  /** VS Code drops what is written before. */
+  /** VS Code drops output that is written before the terminal has opened. */
   readonly #opened = new Promise<void>((resolve) => (this.#onOpen = resolve));
 
   /** `work` resolves with the exit code. Its error is shown, and thrown again. */

@@ -5,7 +5,7 @@ import { breakLinks } from '../breakLinks';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';
 
-const PROMPT = 'Type a name, or paste NAME=value, also several lines of an .env file.';
+const PROMPT = 'Type a name, or paste NAME=value or several lines of an .env file.';
 
 /** An .env file may also have `NAME: value`. */
 const hasValue = (text: string): boolean => /[=:]/.test(text);

@@ -24,7 +24,7 @@ interface Confirmed {
   readonly values: Readonly<Record<string, string>>;
 }
 
-/** Lists by name what the file would do to an app, first to that of its folder. Undefined: cancelled, or nothing would change. */
+/** Lists the names that the file would add or change. The app of the file's folder is offered first. Undefined: cancelled, or nothing would change. */
 export async function confirmEnvFile(
   services: Services,
   call: Extract<Call, { by: 'user' }>,
@@ -60,13 +60,14 @@ export async function confirmEnvFile(
       ].flat();
       const chosen = await showInfo(
         names.length === 0
-          ? `${app} on ${cluster.name} has all values of ${name} already.`
+          ? `${app} on ${cluster.name} already has all the values in ${name}.`
           : `Configure ${app} on ${cluster.name} with ${name}?`,
         {
           modal: true,
-          detail: [...lists, ...(names.length === 0 ? [] : ['This makes one release. All processes restart.'])].join(
-            '\n\n',
-          ),
+          detail: [
+            ...lists,
+            ...(names.length === 0 ? [] : ['This creates one release and restarts all processes.']),
+          ].join('\n\n'),
         },
         ...(names.length === 0 ? [] : [SET]),
         ...(remembered === undefined ? [] : [OTHER]),
@@ -94,14 +95,14 @@ async function findRemembered(services: Services, file: string): Promise<Target 
   return cluster && appTarget(cluster, { name: last.app });
 }
 
-/** As its editor shows it. */
+/** Reads the file, including unsaved changes in its editor. */
 async function readText(file: string): Promise<string> {
   const edited = vscode.workspace.textDocuments.find(
     ({ uri, isDirty }) => isDirty && uri.scheme === 'file' && uri.fsPath === file,
   );
   if (edited !== undefined) return edited.getText();
   const unreadable = (): never => {
-    throw invalidInput(`Can't read ${file}. Check that it is a file, and its permissions.`);
+    throw invalidInput(`Can't read ${file}. Check that it is a file and that you have permission to read it.`);
   };
   const found = await stat(file).catch(unreadable);
   if (!found.isFile()) unreadable();
@@ -111,6 +112,6 @@ async function readText(file: string): Promise<string> {
 
 function parse(rules: AppRules, name: string, text: string): Readonly<Record<string, string>> {
   const parsed = parseConfigLines(rules, text);
-  if ('problem' in parsed) throw invalidInput(`Nothing of ${name} was set. ${parsed.problem}`);
+  if ('problem' in parsed) throw invalidInput(`No values from ${name} were set. ${parsed.problem}`);
   return parsed.values;
 }

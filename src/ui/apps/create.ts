@@ -19,7 +19,7 @@ export const createApp: Command = async (services, call) => {
   const title = name === undefined ? 'Creating an app' : `Creating ${name}`;
   const { id } = await withProgress(title, (context) => core.apps.create(cluster.id, name, context));
   if (call.by === 'program') return id;
-  void offerDeploy(`${id} is created. It has no address until you deploy it.`, appTarget(cluster, { name: id }));
+  void offerDeploy(`Created ${id}. It has no address until you deploy it.`, appTarget(cluster, { name: id }));
   return undefined;
 };
 

@@ -38,7 +38,7 @@ async function offerHttps({ core, cluster, app }: FoundApp, domain: string, mess
 const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
   showInputBox({
     title: `Add Domain to ${app}`,
-    prompt: 'The full domain, in addition to the address below the domain of the platform.',
+    prompt: 'Enter the full domain name. The app also keeps its current address.',
     placeHolder: 'www.example.com',
     ignoreFocusOut: true,
     validateInput: (text) => rules.domainProblem(cleanDomain(text)),
@@ -68,6 +68,6 @@ export const removeDomain: Command = async (services, call) => {
 };
 
 async function isRemovalConfirmed(app: string, cluster: string, domain: string): Promise<boolean> {
-  const detail = `${app} no longer answers requests for ${domain}. Its DNS record stays.`;
+  const detail = `${app} will no longer answer requests for ${domain}. The DNS record is not deleted.`;
   return await confirm(`Remove ${domain} from ${app} on ${cluster}?`, detail, 'Remove Domain');
 }

@@ -21,7 +21,7 @@ const CHOICE = {
 };
 
 const STAGING =
-  'This authority is for trials: browsers reject its certificates, so visitors will see a security error.';
+  'This certificate authority is for testing: browsers reject its certificates, so visitors will see a security error.';
 const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.https.directoryUrl.';
 
 export const enableHttps: Command = async ({ operator }, call) => {
@@ -88,7 +88,7 @@ async function askForConsent(
   if (email === undefined) return undefined;
   const detail = [
     ...(isStaging(directory) ? [`${STAGING} ${CHECK_SETTING}`] : []),
-    termsUrl === undefined ? `${title} names no terms.` : `The terms: ${termsUrl}`,
+    termsUrl === undefined ? `${title} has no terms of service.` : `The terms: ${termsUrl}`,
     `${cluster.name} will order and renew a certificate for every domain of its apps, and redirect HTTP to HTTPS. The names appear in public certificate logs.`,
     ...(/\.(sslip|nip)\.io$/.test(cluster.domain ?? '') ? [SHARED_QUOTA] : []),
   ].join('\n\n');
@@ -106,10 +106,14 @@ async function askForConsent(
 
 export const disableHttps: Command = async ({ operator }, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Disable HTTPS');
-  const found = await resolveTarget(operator, call, { question: 'Which cluster should lose HTTPS?', ...CHOICE });
+  const found = await resolveTarget(operator, call, {
+    question: 'On which cluster do you want to disable HTTPS?',
+    ...CHOICE,
+  });
   if (found === undefined) return;
   const { id, name } = found.cluster;
-  const detail = 'All its apps answer over HTTP only: links with https:// fail, and no certificate is renewed.';
+  const detail =
+    'All its apps will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
   if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
   const core = await operator.get();
   await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
@@ -129,7 +133,7 @@ export const showCertificates: Command = async (services, call) => {
     const { short, long } = describeCertificate(cluster, certificate);
     return { label: certificate.domain, description: short, detail: long };
   });
-  if (items.length === 0) tell(call, `${cluster.name} orders no certificates.`);
+  if (items.length === 0) tell(call, `${cluster.name} does not order certificates.`);
   else await choose(items, { title: `Certificates of ${app}` });
   return undefined;
 };

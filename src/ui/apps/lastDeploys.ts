@@ -47,7 +47,7 @@ export async function rememberDeploy(
   showDeployTo(services);
 }
 
-/** Until a folder is remembered, Deploy App asks too, so menus need only that. */
+/** Shows Deploy App Elsewhere once a folder is remembered. Until then, Deploy App asks the same questions. */
 export function showDeployTo(services: State): void {
   if (lastDeploys(services).length > 0) void vscode.commands.executeCommand('setContext', 'deis.hasDeployed', true);
 }

@@ -66,7 +66,7 @@ export class LogTerminal implements vscode.Pseudoterminal {
     const { app, log } = this.options;
     if (this.#end.signal.aborted) return;
     if (ClusterError.is(error, 'notFound')) {
-      this.#output.fire(dim(`There is no app ${app} any more.`));
+      this.#output.fire(dim(`The app ${app} no longer exists.`));
       this.#end.abort();
       return;
     }

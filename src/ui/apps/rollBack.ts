@@ -43,6 +43,6 @@ const releaseItem = ({ version, summary, createdAt }: AppRelease): vscode.QuickP
 });
 
 async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {
-  const detail = `This makes a new release with the image and the configuration of v${version}, and restarts all processes.`;
+  const detail = `This creates a new release with the image and the configuration of v${version}, and restarts all processes.`;
   return await confirm(`Roll back ${app} to v${version} on ${cluster}?`, detail, 'Roll Back');
 }

@@ -21,7 +21,7 @@ export const runInApp: Command = async (services, call) => {
     );
   }
   const pty = new AppCommandTerminal();
-  // The name has no command, which may contain a secret.
+  // The terminal's name leaves out the command, which may contain a secret.
   const options = { name: `Command in ${app}`, pty, iconPath: new vscode.ThemeIcon('play'), isTransient: true };
   openClusterTerminal(core, { clusterId: cluster.id }, options);
   await pty.run(async (context) => (await core.apps.run(cluster.id, app, command, context, pty)).exitCode);

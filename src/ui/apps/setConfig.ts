@@ -53,7 +53,7 @@ function readValues(args: Arguments): Values {
   const texts = entries.filter((entry): entry is [string, string | null] => typeof (entry[1] ?? '') === 'string');
   if (texts.length === 0 || texts.length < entries.length) {
     throw invalidInput(
-      '"values" must be an object of texts, such as { "LOG_LEVEL": "debug" }. Use null to remove a value.',
+      '"values" must be an object of strings, such as { "LOG_LEVEL": "debug" }. Use null to remove a value.',
     );
   }
   return Object.fromEntries(texts);
@@ -72,7 +72,7 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
   const value = await askForValue(rules, app, name);
   return value === undefined ? undefined : { [name]: value };
 
-  /** Not those that the tree knows: another program may have added some since. */
+  /** Reads the names again, because another program may have added some since the tree was refreshed. */
   async function readNames(): Promise<readonly string[]> {
     const details = await withProgress(`Reading the configuration of ${app}`, ({ signal }) =>
       core.apps.readDetails(cluster.id, app, signal),
@@ -81,7 +81,7 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
   }
 }
 
-/** Not a possible name. */
+/** No variable can have this name. */
 const NEW = '+';
 
 /** Without existing values there is nothing to choose. */

@@ -29,9 +29,9 @@ export const SETTING_QUESTIONS: {
   async memoryMb({ app, settings }) {
     const megabytes = (text: string): number => Number(text.replace(/MB?\s*$/i, ''));
     const answer = await showInputBox({
-      title: `Memory Limit of ${app}`,
+      title: `Memory Limit for ${app}`,
       prompt:
-        'Megabytes for each process. Leave it empty to share the memory of a node with the other apps. A change replaces the processes.',
+        'Megabytes for each process. Leave it empty to share the memory of a node with the other apps. Changing it restarts the processes.',
       value: String(settings.memoryMb ?? ''),
       ignoreFocusOut: true,
       validateInput: (text) => (text.trim() === '' ? undefined : memoryProblem(megabytes(text))),
@@ -41,7 +41,7 @@ export const SETTING_QUESTIONS: {
   },
 
   async healthCheck({ app, settings: { healthCheck } }) {
-    const title = `Health Check of ${app}`;
+    const title = `Health Check for ${app}`;
     const path = healthCheck.startsWith('/') ? healthCheck : '/';
     const chosen = await chooseValue(title, healthCheck, [
       { label: 'Request a path…', detail: 'A process that hangs is replaced within 30 seconds.', value: path },
@@ -51,7 +51,7 @@ export const SETTING_QUESTIONS: {
     if (chosen !== path) return chosen;
     const answer = await showInputBox({
       title,
-      prompt: 'A path that answers with a status from 200 to 399, such as /up. A change replaces the web processes.',
+      prompt: 'A path that answers with a status from 200 to 399, such as /up. Changing it restarts the web processes.',
       value: path,
       ignoreFocusOut: true,
       validateInput: (text) => healthCheckProblem(text.trim()),
@@ -68,7 +68,7 @@ export const SETTING_QUESTIONS: {
     const chosen = await vscode.window.showQuickPick(
       names.map((label) => ({ label, picked: buildValues.includes(label) })),
       {
-        title: `Build Values of ${app}`,
+        title: `Build Values for ${app}`,
         placeHolder: 'An ARG stays in the image. A mounted secret does not.',
         canPickMany: true,
         ignoreFocusOut: true,
@@ -77,7 +77,7 @@ export const SETTING_QUESTIONS: {
     return chosen?.map(({ label }) => label);
   },
 
-  stickySessions: ({ app, settings }) => chooseValue(`Sticky Sessions of ${app}`, settings.stickySessions, ON_OR_OFF),
+  stickySessions: ({ app, settings }) => chooseValue(`Sticky Sessions for ${app}`, settings.stickySessions, ON_OR_OFF),
   compression: ({ app, settings }) => chooseValue(`Compression for ${app}`, settings.compression, ON_OR_OFF),
   refuseStalePushes: ({ app, settings }) =>
     chooseValue(`Refuse Stale Pushes to ${app}`, settings.refuseStalePushes, ON_OR_OFF),

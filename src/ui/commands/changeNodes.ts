@@ -45,7 +45,7 @@ export async function confirmChange({ cluster, forecast, title, button, sentence
   ensurePossible(cluster, forecast);
   const namesakes = (forecast.namesakeIds ?? []).map(
     (id) =>
-      `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is no member. It is permanently deleted with all its data.`,
+      `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is not a member. It is permanently deleted with all its data.`,
   );
   const detail = [...sentences, ...namesakes, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
   return await confirm(title, detail, button);

@@ -127,7 +127,7 @@ async function pickAny(
 /** Destroys a cluster without a journal on this computer: deletes the machines that have its tag. */
 async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<Left> {
   const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
-  const price = known === undefined ? '' : `This stops the cost of ${formatPrice(known)}. `;
+  const price = known === undefined ? '' : `This ends the charges of ${formatPrice(known)}. `;
   const prompt = `This computer has no record of the cluster. This permanently deletes all droplets with its tag. ${price}Type ${id} to confirm.`;
   if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, prompt))) {
     return undefined;
@@ -160,9 +160,9 @@ function describeSavings(cluster: ClusterSnapshot): string {
     return 'The cluster is free.';
   }
   if (cluster.cost.isUnknown === true) {
-    return 'This stops the cost of its droplets. Their price is unknown.';
+    return 'This ends the charges for its droplets. Their price is unknown.';
   }
   return cluster.cost.hourly === 0
     ? 'Nothing is billed for it.'
-    : `This stops the cost of ${formatPrice(cluster.cost)}.`;
+    : `This ends the charges of ${formatPrice(cluster.cost)}.`;
 }

@@ -43,8 +43,8 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   void showInfo(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +
       (isOnServers(found.cluster)
-        ? 'Your SSH keys are not in the file: that computer needs one at the same path, or in its agent.'
-        : 'Together they give access to every node, so send them separately.'),
+        ? 'Your SSH keys are not in the file: the other computer needs a key at the same path or in its SSH agent.'
+        : 'The file and the passphrase together give access to every node, so send them separately.'),
   );
 };
 

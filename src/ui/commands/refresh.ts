@@ -2,7 +2,7 @@ import type { Command } from '../calls/services';
 
 /** Refreshes everything, even while the view is hidden. A program can choose one cluster. */
 export const refresh: Command = async ({ operator }, call) => {
-  // A user's call has no choice: VS Code passes the selected row to the buttons of the view's title.
+  // A user always refreshes everything: VS Code passes the selected row to the buttons of the view's title.
   const args = call.by === 'program' ? call.args.allow('cluster') : undefined;
   const given = args?.has('cluster') === true ? args.string('cluster') : undefined;
   const core = await operator.get();

@@ -21,7 +21,7 @@ export const replaceNode: Command = async ({ operator, documents }, call) => {
   });
   if (found?.node === undefined) return undefined;
   const { cluster } = found;
-  // A machine that is no member stands for the node whose name it has.
+  // A machine that is not a member stands for the node whose name it has.
   if (found.node.isNoMember !== true) ensureRecorded(cluster, found.node);
   const node = findNamed(cluster, found.node.name) ?? found.node;
   const engine = await operator.get();

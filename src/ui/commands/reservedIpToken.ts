@@ -70,7 +70,7 @@ export const withdrawReservedIpToken: Command = async ({ operator }, call) => {
   );
   tell(
     call,
-    `${name} no longer uses the token. Its disks may keep a copy: delete the token in DigitalOcean's control panel.`,
+    `${name} no longer uses the token. A copy may remain on its disks, so delete the token in DigitalOcean's control panel.`,
   );
   return cluster;
 };

@@ -35,7 +35,7 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
   if (call.by === 'program') {
     const unit = call.args.string('unit');
     if (!cluster.units.some(({ name }) => name === unit) && !cluster.missingUnits.includes(unit)) {
-      throw new ClusterError(`Cluster ${cluster.id} has no unit "${unit}".`, { code: 'notFound', remedy: 'refresh' });
+      throw new ClusterError(`Cluster ${cluster.name} has no unit "${unit}".`, { code: 'notFound', remedy: 'refresh' });
     }
     return { cluster, unit, ...(call.args.has('node') ? { node: call.args.string('node') } : {}) };
   }

@@ -7,8 +7,8 @@ import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 
 const DETAIL =
-  'One node at a time hands its processes to the others, installs its updates and reboots. Apps keep answering at the other nodes. ' +
-  'It takes a few minutes for each node. After a cancel, run the command again to continue.';
+  'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
+  'It takes a few minutes for each node. If you cancel, run the command again to continue.';
 
 const askAboutMisfits = (misfits: readonly Misfit[]): Promise<boolean> =>
   confirm(
@@ -23,7 +23,7 @@ function describeGaps({ cluster: { name, nodes }, skipped }: UpdateResult): stri
   return [
     ...(skipped.length === 0
       ? []
-      : [`Not updated, because down: ${skipped.join(', ')}. The other nodes of ${name} are updated.`]),
+      : [`These nodes are down and were not updated: ${skipped.join(', ')}. The other nodes of ${name} are updated.`]),
     ...(reason === undefined
       ? []
       : [`Some updates may be missing on ${incomplete.map((node) => node.name).join(', ')}. ${reason}.`]),

@@ -71,7 +71,7 @@ const accountItem = (provider: ProviderName): Choice<Kind> => ({
 const RESERVED_IP_ITEM: Choice<Kind> = {
   label: '$(pin) Get a reserved IP',
   description: 'free while assigned',
-  detail: 'One address that moves to a living node. With sslip.io, all apps get new names; another domain stays.',
+  detail: 'One address that moves to a surviving node. With sslip.io, all apps get new names. Your own domain is kept.',
   value: 'reservedIp',
 };
 
@@ -85,7 +85,7 @@ export const kindItems = ({
     description: automaticDomain ?? '203-0-113-7.sslip.io',
     detail:
       hasReservedIp === true
-        ? 'No DNS setup needed. Requests go to the reserved IP, which moves to a living node.'
+        ? 'No DNS setup needed. Requests go to the reserved IP, which moves to a surviving node.'
         : 'No DNS setup needed. All requests go to one node: not fault tolerant, but enough for a demo.',
     value: 'automatic',
   },
@@ -93,8 +93,8 @@ export const kindItems = ({
   {
     label: '$(edit) Use your own domain…',
     detail: isOnServers({ provider })
-      ? 'You create a record for each node. No address moves: visitors of a dead node wait until their browser tries another.'
-      : 'You create the DNS records, and change them when nodes change. Copy DNS Records has them ready.',
+      ? 'You create a record for each node. Visitors who are sent to a failed node wait until their browser tries another.'
+      : 'You create the DNS records, and change them when nodes change. Copy DNS Records lists them.',
     value: 'own',
   },
   ...(hasReservedIp === false ? [RESERVED_IP_ITEM] : []),
@@ -191,7 +191,7 @@ async function askForName(
       isFollowUp: true,
       value,
       ...(problem === undefined ? {} : { problem }),
-      prompt: `Apps get addresses below this name, such as my-app.apps.${dnsZone}.`,
+      prompt: `Apps get subdomains of this name, such as my-app.apps.${dnsZone}.`,
       placeholder: `apps.${dnsZone}`,
       read: (text) => readName(text, dnsZone),
     });

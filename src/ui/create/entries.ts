@@ -40,7 +40,7 @@ export interface Entry {
   readonly label: string;
   readonly icon: string;
   isFor(place: Place): boolean;
-  /** What the wizard preselects, where programs get something else. */
+  /** The wizard's defaults, where they differ from the defaults for programs. */
   readonly defaults?: Changes;
   /** True while an answer without a default is missing. It is then asked for before the list is shown. */
   isMissing?(draft: Draft): boolean;
@@ -171,7 +171,7 @@ const RESERVED_IP: Entry = {
   async ask({ spec }, info) {
     const outcome = await pick<boolean>({
       ...info,
-      placeholder: 'Do you want one address that moves to a living node?',
+      placeholder: 'Do you want one address that moves to a surviving node?',
       items: [
         {
           label: 'With a reserved IP',

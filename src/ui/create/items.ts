@@ -73,7 +73,7 @@ export function instanceItems(
 function describeQuorum(n: number, isOfGuide: boolean): string {
   const quorum = `${quorumSize(n)} of ${n} must be up, so ${failureTolerance(n)} may fail`;
   if (!isOfGuide) {
-    const advice = n % 2 === 0 ? ` Not recommended: the same as with ${n - 1}.` : '';
+    const advice = n % 2 === 0 ? ` Not recommended: ${n - 1} nodes tolerate as many failures.` : '';
     return `${quorum}.${n === 5 ? ' Recommended.' : advice}`;
   }
   if (n === 5) {

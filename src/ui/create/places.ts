@@ -51,7 +51,7 @@ const OFFERS: readonly Offer[] = [
     provider: 'servers',
     icon: 'server',
     cost: 'no extra cost, at any vendor',
-    detail: 'Your code runs on 3 to 9 Debian 13 servers that you have. You see every change first.',
+    detail: 'Your code runs on 3 to 9 of your own Debian 13 servers. You see every change first.',
     platforms: ['swarm'],
   },
 ];

@@ -22,7 +22,7 @@ export interface Setup {
   readonly isInteractive: boolean;
   /** The caller goes on with the new cluster, so no next steps are suggested. */
   readonly goesOn?: boolean;
-  /** Set for a resume; a create generates the id. */
+  /** Set when a setup is resumed. A new cluster gets its id during the setup. */
   readonly clusterId?: string;
   readonly run: (context: OperationContext) => Promise<ClusterSnapshot>;
 }
@@ -37,10 +37,10 @@ const COPY_RECORDS = 'Copy DNS Records';
 const DEPLOY = 'Deploy App';
 const GIVE_TOKEN = 'Give Reserved IP Token';
 
-/** Undefined until a create has given its cluster an id. */
+/** Undefined until the new cluster has an id. */
 type FindCluster = () => ClusterSnapshot | undefined;
 
-/** Runs a create or a resume: shows the progress and the cluster in the tree, then suggests next steps. */
+/** Runs or resumes a setup: shows the progress and the cluster in the tree, then suggests next steps. */
 export async function runSetup(services: Services, setup: Setup): Promise<ClusterSnapshot | undefined> {
   let { clusterId } = setup;
   const find: FindCluster = () => (clusterId === undefined ? undefined : services.operator.find(clusterId));
@@ -127,7 +127,7 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
 async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
   if (!canUse(cluster, 'reservedIpMover') || cluster.reservedIp?.movesByItself === true) return;
   const message =
-    `The reserved IP of ${cluster.name} leaves a failed node only while VS Code is open. To let the cluster move it at any time, ` +
+    `The reserved IP of ${cluster.name} moves away from a failed node only while VS Code is open. To let the cluster move it at any time, ` +
     `give it a second token with ${tokenRulesOf(cluster).reservedIpScopes}.`;
   if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
     await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));

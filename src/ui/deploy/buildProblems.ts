@@ -39,7 +39,7 @@ export async function withBuildProblems<T>(
   }
 }
 
-/** What a platform can't build moves with its line, and ends with it. Any change may cure a build that failed. */
+/** The problem of an unsupported instruction follows its line until that line is removed. Any edit clears the problem of a failed build. */
 function locate(
   failed: DockerfileProblem,
   problems: readonly DockerfileProblem[],

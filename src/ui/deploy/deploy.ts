@@ -208,7 +208,7 @@ async function reportFailure(
   if (chosen === again) await deployAgain(services, source, target, { windowsScripts });
 }
 
-/** With the same answers. The port and the folder that is sent follow the Dockerfile, which may have been corrected. */
+/** Repeats a deploy with the same answers. The port and the build context are read again from the Dockerfile, which may have been corrected. */
 async function deployAgain(
   services: Services,
   before: DeploySource,
@@ -272,8 +272,7 @@ function createOutput({ subscriptions }: vscode.ExtensionContext): DeployOutput 
   };
 }
 
-/** The app to which a folder goes without a question. A deploy to another app changes it only if the user agrees. */
-
+/** Whether this is the app that the folder is deployed to without a question. */
 function isUsual(services: Services, { cluster, app, source }: DeployPlan): boolean {
   const last = findLastDeploy(services, source);
   return last?.clusterId === cluster.id && last.app === app;
@@ -309,7 +308,7 @@ export async function offerAsTarget(services: Services, plan: DeployPlan): Promi
   const last = findLastDeploy(services, source);
   const usual = last && services.operator.find(last.clusterId);
   const next = usual === undefined ? 'asks where to deploy' : `goes to ${last?.app ?? ''} on ${usual.name}, as before`;
-  const message = `The folder ${path.basename(source.folder)} was deployed as ${app} on ${cluster.name} this time. Its next Deploy App ${next}.`;
+  const message = `The folder ${path.basename(source.folder)} was deployed as ${app} on ${cluster.name} this time. Next time, Deploy App ${next}.`;
   const always = `Always Deploy to ${usual?.id === cluster.id ? app : cluster.name}`;
   if ((await showInfo(message, always)) === always)
     await rememberDeploy(services, source, { clusterId: cluster.id, app, isReleased: true });

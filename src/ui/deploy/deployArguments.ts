@@ -24,13 +24,13 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
-  if (args.has('context') && kind !== 'folder') throw invalidInput('"context" is for a "folder".');
+  if (args.has('context') && kind !== 'folder') throw invalidInput('"context" can only be used with "folder".');
   if (kind === 'image') {
     const image = args.string('image');
     const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
     return { app, source: () => Promise.resolve({ kind: 'image', image, ...port, ...login }) };
   }
-  if (args.has('login')) throw invalidInput('"login" is for an "image".');
+  if (args.has('login')) throw invalidInput('"login" can only be used with "image".');
   if (kind === 'sample') {
     args.boolean('sample', false);
     return { app, source: () => Promise.resolve({ kind: 'docker', folder: samplePath(services), ...port }) };
@@ -57,7 +57,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
 function readLogin(value: unknown): RegistryLogin {
   const { username, password }: Partial<Record<string, unknown>> = typeof value === 'object' ? { ...value } : {};
   if (typeof username === 'string' && typeof password === 'string') return { username, password };
-  throw invalidInput('"login" must be an object with the texts "username" and "password".');
+  throw invalidInput('"login" must be an object with the strings "username" and "password".');
 }
 
 /** A repository may name programs that git runs. @throws ClusterError invalidInput */

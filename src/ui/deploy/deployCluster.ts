@@ -36,16 +36,16 @@ export async function chooseCluster(
   const { operator } = services;
   const core = await operator.get();
   if (call.target !== undefined) return await findCluster(services, call);
-  const living = (): ClusterSnapshot[] => operator.snapshots().filter(({ state }) => state !== 'destroying');
-  const findLast = (): ClusterSnapshot | undefined => living().find(({ id }) => id === last?.clusterId);
+  const usable = (): ClusterSnapshot[] => operator.snapshots().filter(({ state }) => state !== 'destroying');
+  const findLast = (): ClusterSnapshot | undefined => usable().find(({ id }) => id === last?.clusterId);
   // Another window may have created it.
-  if (living().length === 0 || (last !== undefined && findLast() === undefined))
+  if (usable().length === 0 || (last !== undefined && findLast() === undefined))
     await withProgress('Checking the clusters', () => core.refresh());
-  if (living().length === 0) return 'new';
+  if (usable().length === 0) return 'new';
   let cluster = findLast();
   if (asksWhere || (last !== undefined && cluster === undefined)) {
     const items = [
-      ...living().map((each) => ({ ...clusterItem(each), cluster: each })),
+      ...usable().map((each) => ({ ...clusterItem(each), cluster: each })),
       { label: '$(add) A new cluster…', cluster: undefined },
     ];
     const placeHolder = last === undefined ? 'Cluster' : `The cluster of ${last.app} no longer exists`;

@@ -27,7 +27,7 @@ export async function settleContext(
   const { folder, line } = needed;
   if (answer?.folder !== folder) {
     const [above, name] = [path.basename(folder), path.basename(own)];
-    const detail = `Paths in COPY start there. Its .dockerignore applies, not that of ${name}`;
+    const detail = `COPY paths are relative to this folder. Its .dockerignore replaces the one in ${name}`;
     const chosen = await choose(
       [
         { label: `$(root-folder) Send ${above}`, description: folder, detail, isAccepted: true },

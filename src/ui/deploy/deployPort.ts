@@ -5,7 +5,7 @@ import type { Services } from '../calls/services';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';
 
-/** An answer holds while the Dockerfile exposes the same. */
+/** An answer stays valid while the Dockerfile exposes the same ports. */
 interface Answer {
   readonly exposed: string;
   /** Absent: the port of the base image. */

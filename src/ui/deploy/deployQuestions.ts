@@ -15,7 +15,7 @@ import type { Way } from './ways';
 
 const MAX_NAMED = 5;
 
-/** Asks what the way leaves open. `again` names the remembered answers that do not count. Undefined: cancelled. */
+/** Asks for the details that are still missing. `again` names the remembered answers to ask for again. Undefined: cancelled. */
 export async function askForSource(
   services: Services,
   rules: AppRules,
@@ -37,7 +37,7 @@ export async function askForSource(
     case 'image': {
       const image = await showInputBox({
         title: 'Deploy an Image',
-        prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'name its port by EXPOSE or PORT' : 'expose one port'}.`,
+        prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'declare its port with EXPOSE or PORT' : 'expose one port'}.`,
         placeHolder: 'nginx:1.17',
         ignoreFocusOut: true,
         validateInput: (value) => (value === '' ? undefined : rules.imageProblem(value)),
@@ -119,7 +119,7 @@ export async function askForLogin(registry: string, image: string): Promise<Regi
   const box = { title: `Log In to ${registry}`, ignoreFocusOut: true };
   const username = await showInputBox({
     ...box,
-    prompt: `${registry} refused ${image}. If the image is private or the download limit is reached, enter your user name there.`,
+    prompt: `${registry} refused ${image}. If the image is private or the download limit is reached, enter your user name for that registry.`,
     validateInput: (text) => (text.trim() === '' ? 'Enter a user name.' : undefined),
   });
   if (username === undefined) return undefined;

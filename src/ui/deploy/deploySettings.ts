@@ -51,7 +51,7 @@ export const offeringBuildValues =
 
 export async function offerStickySessions(services: Services, where: Where, library: string): Promise<void> {
   const turnOn = 'Turn On Sticky Sessions';
-  const message = `${where.app} uses ${library}, whose connections fail when requests rotate between processes. Sticky sessions keep each visitor at one process.`;
+  const message = `${where.app} uses ${library}, whose connections fail when requests rotate between processes. Sticky sessions keep each visitor on one process.`;
   if ((await showWarning(message, turnOn)) !== turnOn) return;
   await change(services, where, { stickySessions: true });
   void showInfo(`Sticky sessions are on for ${where.app}.`);

@@ -19,7 +19,7 @@ const DOCKERFILE_NAME = /^(?:docker|container)file(?:$|[.-])|\.dockerfile$/i;
 const CANCEL: Item = { label: '$(close) Cancel', description: 'nothing is written' };
 const MAX_NAMED = 10;
 const ENV_NOTE =
-  'To give the app the values of an `.env` file, right-click that and choose **Set App Configuration…**.';
+  'To give the app the values of an `.env` file, right-click the file and choose **Set App Configuration…**.';
 
 /**
  * For a folder without a Dockerfile: shows one, and writes it if the user agrees. Undefined: there is nothing to deploy yet.
@@ -69,13 +69,13 @@ function writeItems({ dockerignore, letIn }: NewFiles): Item[] {
   const warning = letIn.length === 0 ? {} : { detail: `$(warning) ${describeLetIn(letIn)}` };
   return [
     { label: '$(cloud-upload) Write and Deploy', description, ...warning, writes: 'andDeploy' },
-    { label: '$(edit) Write and Edit', description: 'deploy later, from the title of the editor', writes: 'only' },
+    { label: '$(edit) Write and Edit', description: 'deploy later with the button above the editor', writes: 'only' },
   ];
 }
 
 const switchItem = (shows: NewFiles): Item => ({ label: `$(arrow-swap) Show the one for ${shows.kind}`, shows });
 
-/** `mark` stands around each name. */
+/** Each name is enclosed in `mark`. */
 function describeLetIn(names: readonly string[], mark = ''): string {
   const named = names.slice(0, MAX_NAMED).map((name) => `${mark}${name.replaceAll(/[^\w./-]/g, '?')}${mark}`);
   return `Your .dockerignore lets ${list(names.length > MAX_NAMED ? [...named, 'more'] : named)} into the image.`;
@@ -83,7 +83,8 @@ function describeLetIn(names: readonly string[], mark = ''): string {
 
 function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
   const fenced = (language: string, text: string): string => `\`\`\`${language}\n${text}\`\`\``;
-  const advice = 'Before you deploy, add what the app does not need to it, such as `**/.env*` and `**/node_modules`.';
+  const advice =
+    'Before you deploy, add patterns for the files that the app does not need, such as `**/.env*` and `**/node_modules`.';
   return [
     `# Dockerfile for ${kind}`,
     ...(letIn.length === 0 ? [] : [`**Warning:** ${describeLetIn(letIn, '`')} ${advice}`]),
@@ -93,7 +94,7 @@ function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): s
   ].join('\n\n');
 }
 
-/** The list comes first: without it, a deploy of the new Dockerfile would send the secrets. */
+/** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
 async function write(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
   for (const [name, text] of Object.entries({ '.dockerignore': dockerignore, Dockerfile: dockerfile })) {
     if (text === undefined) continue;

@@ -16,7 +16,7 @@ export interface DeployPlan {
   readonly cluster: ClusterSnapshot;
   readonly app: string;
   readonly source: DeploySource;
-  /** The folder has no target for its one-click deploy, or that is gone, and this app becomes it. */
+  /** The folder has no target for its one-click deploy, or the target is gone, so this app becomes the target. */
   readonly setsTarget?: boolean;
 }
 

@@ -20,7 +20,7 @@ export const API_LIE_TEXTS: Readonly<Record<ApiLie, { readonly title: string; re
   },
   garbles: {
     title: 'returns invalid JSON',
-    explanation: 'Calls have their effect, but the response is not valid JSON, so the result is unknown.',
+    explanation: 'Calls take effect, but the response is not valid JSON, so the result is unknown.',
   },
 };
 

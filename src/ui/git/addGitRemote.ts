@@ -49,7 +49,7 @@ async function readPlan(core: Operator, cluster: ClusterSnapshot, args: Argument
   const mayReplace = args.boolean('replace', false);
   const plan = await planRemote(core, cluster, { app, folder, name });
   if (plan.replaces === undefined || mayReplace) return plan;
-  throw invalidInput(`The remote ${name} leads to ${plan.replaces}. Pass another "remote", or "replace": true.`);
+  throw invalidInput(`The remote ${name} points to ${plan.replaces}. Pass another "remote", or "replace": true.`);
 }
 
 async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: string): Promise<RemotePlan | undefined> {
@@ -61,7 +61,10 @@ async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: stri
     const plan: RemotePlan = await planRemote(core, cluster, { app, folder, name });
     if (plan.replaces === undefined) return plan;
     const [other, replace] = ['Use Another Name', 'Replace'];
-    const options = { modal: true, detail: `It leads to ${plan.replaces}.\nThe new one would lead to ${plan.url}.` };
+    const options = {
+      modal: true,
+      detail: `It points to ${plan.replaces}.\nThe new remote would point to ${plan.url}.`,
+    };
     const answer = await showWarning(`The remote ${name} exists.`, options, other, replace);
     if (answer !== other) return answer === replace ? plan : undefined;
     name = await showInputBox({
@@ -97,7 +100,7 @@ async function askForApp(
   const taken = apps.map((app) => app.id).sort((a, b) => Number(b === suggested) - Number(a === suggested));
   const isNew = '$(add) New app…';
   const items = taken.includes(suggested) ? [...taken, isNew] : [isNew, ...taken];
-  const chosen = taken.length === 0 ? isNew : await choose(items, { title: 'Which app does a push deploy?' });
+  const chosen = taken.length === 0 ? isNew : await choose(items, { title: 'Which app should a push deploy?' });
   if (chosen !== isNew) return chosen;
   return await askForAppName({ rules, title: 'New App', value: taken.includes(suggested) ? '' : suggested, taken });
 }
@@ -137,7 +140,7 @@ async function showNextStep(
     return;
   }
   const buttons = cluster.exposure === undefined ? [] : ['Open Router Ports'];
-  const message = `The remote is set, but no node answers at its port. Open that in the firewall. ${next}`;
+  const message = `The remote is set, but no node answers on the git port. Open that port in the firewall. ${next}`;
   if ((await showWarning(message, ...buttons)) !== undefined)
     await vscode.commands.executeCommand('deis.admin.openPorts', new Target(cluster.id));
 }

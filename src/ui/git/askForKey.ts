@@ -33,7 +33,7 @@ export async function askForKey({ git }: Operator, added: readonly PublicKey[]):
   };
   const paste: KeyItem = {
     label: '$(clippy) Paste a public key…',
-    detail: 'Of a colleague or a CI system',
+    detail: 'For a colleague or a CI system',
     get: askForText,
   };
   const file: KeyItem = {

@@ -139,6 +139,6 @@ function typeNames(
 function countProblem({ min, max }: ServersQuestion, { length }: readonly NamedServer[]): string | undefined {
   if (length >= min && length <= max) return undefined;
   return max === 1
-    ? 'Name one server.'
+    ? 'Enter exactly one server.'
     : `A cluster needs ${min} to ${max} servers, not ${length}. Separate them with commas.`;
 }

@@ -80,6 +80,6 @@ function describeKey({ type, fingerprint, hasAuthority }: UnknownHostKey): strin
   return [
     `Its host key is not in known_hosts${authority}. The fingerprint is:`,
     fingerprint,
-    `Trust it only if this command shows the same in the server's console:\nssh-keygen -lf /etc/ssh/ssh_host_${kind}_key.pub`,
+    `Trust it only if this command shows the same fingerprint in the server's console:\nssh-keygen -lf /etc/ssh/ssh_host_${kind}_key.pub`,
   ].join('\n\n');
 }

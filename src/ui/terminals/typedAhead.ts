@@ -2,7 +2,7 @@ const MAX_LENGTH = 64 * 1024;
 
 /** Keeps what is typed into a terminal before its shell is there. */
 export class TypedAhead {
-  /** Undefined: too much. Half of a pasted script must not run. */
+  /** Undefined if the input exceeded the limit. Half of a pasted script must not run. */
   #text: string | undefined = '';
 
   /** Ctrl+C takes back what was typed, as in a shell. */

@@ -3,7 +3,7 @@ import type { Clock } from '../../ports/host';
 const POLL_MS = 1_000;
 /** How many requests that began later must have been answered. */
 const MIN_LATER_ANSWERS = 6;
-/** How many times worse than the worst of the latest answers a request may be, in time and in later answers. */
+/** A request may exceed the slowest recent one by this factor, both in duration and in how many later requests overtake it. */
 const TOLERANCE = 4;
 const MAX_LATEST = 20;
 
@@ -33,7 +33,7 @@ export class AdaptiveTimeout {
     const request: Waiting = { number: ++this.#count, startedAt: this.clock.now(), laterAnswers: 0 };
     this.#waiting.add(request);
     this.#waitForFailure(request, ms, until).then(
-      () => end.abort(new DOMException('No answer in time.', 'TimeoutError')),
+      () => end.abort(new DOMException('The request timed out.', 'TimeoutError')),
       () => undefined, // The request has ended.
     );
     try {

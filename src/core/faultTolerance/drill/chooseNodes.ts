@@ -17,7 +17,7 @@ interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 
   readonly drill: DrillSupport;
 }
 
-/** More than all units of a node weigh together. */
+/** This outweighs all the units of a node together. */
 const LEADER = 1_000;
 const RESERVED_IP = 10_000;
 const ALL_STOPS = 1_000_000;

@@ -20,7 +20,7 @@ export interface DrillOperations extends Disposable {
   run(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillReport>;
   /** What was done about interrupted drills, for the user to know. Each notice is returned once. */
   takeNotices(): string[];
-  /** Powers on, while the handle is not disposed, what a drill has left off because its window was killed. */
+  /** Until the handle is disposed, powers on the nodes that a drill left off because its window was killed. */
   watch(): Disposable;
 }
 

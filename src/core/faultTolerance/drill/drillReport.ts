@@ -12,7 +12,7 @@ export interface DrillReport {
   readonly offSeconds: number;
   /** How long this computer was asleep or offline after the power-off. Absent: not at all. */
   readonly notMeasuredSeconds?: number;
-  /** `web` first, which is what a visitor got. With an app also `routers`, which answer when as many do as can run. */
+  /** `web` first, which is what a visitor got. If there is an app, `routers` has the health checks of the routers. */
   readonly parts: readonly PartReport[];
   /** The same page as `web`, requested without DNS from the routers that stayed on. */
   readonly livingRouters: PartReport;
@@ -36,12 +36,12 @@ export interface ReservedIpReport {
   readonly from: string;
   /** Null: it did not move. */
   readonly to: string | null;
-  /** Until the provider showed it at the new node: from the beginning of the move, or by the cluster from the power-off. */
+  /** How long the move took. If the cluster moved the address, the time counts from the power-off. */
   readonly seconds: number | null;
 }
 
 export interface DataReport {
-  /** How much has all its copies. Null: the storage did not answer. */
+  /** The share of the data that is fully replicated. Null: the storage did not answer. */
   readonly replicatedPercent: number | null;
   /** The time from the power-on to this reading. */
   readonly afterSeconds: number;
@@ -57,11 +57,11 @@ export interface PartReport {
   readonly answeredByAnother: number;
   /** Zero only if no request failed. */
   readonly longestGapSeconds: number;
-  /** When it did not answer, in seconds after the power-off. A null end: not again. */
+  /** When it did not answer, in seconds after the power-off. `to` is null if it never answered again. */
   readonly gaps: readonly { readonly from: number; readonly to: number | null }[];
   /** After the power-off. 0: it did not stop. Null: it did not recover until the nodes were powered on. */
   readonly recoveredAfterSeconds: number | null;
-  /** How exactly the other two are known: the time between two requests. */
+  /** The precision of the gaps and of the recovery time: the time between two requests. */
   readonly precisionSeconds: number;
 }
 

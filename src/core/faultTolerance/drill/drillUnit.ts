@@ -83,6 +83,7 @@ export function chooseApp(apps: readonly DrillApp[], wanted: string | undefined)
   if (wanted === undefined) return apps[0];
   const found = apps.find(({ name }) => name === wanted);
   if (found !== undefined) return found;
-  const known = apps.length === 0 ? 'None has one' : `Apps with one: ${joinNames(apps.map(({ name }) => name))}`;
-  throw new ClusterError(`No web process of an app "${wanted}" is running. ${known}.`, { code: 'notFound' });
+  const known =
+    apps.length === 0 ? 'No app has one' : `These apps have one: ${joinNames(apps.map(({ name }) => name))}`;
+  throw new ClusterError(`The app "${wanted}" has no running web process. ${known}.`, { code: 'notFound' });
 }

@@ -19,7 +19,7 @@ export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurem
 }
 
 function describeLoss(names: readonly string[], off: readonly string[], isOneNode: boolean): string {
-  if (names.length === 0) return ', so no visitor from here reaches it, even with all nodes on.';
+  if (names.length === 0) return ', so it is unreachable from here even while all nodes are on.';
   if (off.length === 0)
     return isOneNode ? ', which stayed on. While that node is off, no visitor gets an answer.' : '.';
   const were = off.length === 1 ? 'was' : 'were';
@@ -39,7 +39,7 @@ function adviseOnName({ visited, plan }: DrillMeasurement, provider: ProviderNam
   const { addresses, nodes, isManaged, port } = visited;
   if (port !== undefined || visitedReservedIp(visited) !== undefined) return undefined;
   if (addresses.length === 0 || addresses.some((address) => !nodes.has(address))) {
-    return 'Run Check DNS to see whether the name leads to the routers.';
+    return 'Run Check DNS to see whether the name points to the routers.';
   }
   if (isOneNode(visited) && !isManaged) {
     const effect = 'Then a lost node fails only its share of the requests, until its address is removed.';

@@ -26,7 +26,7 @@ interface Restorer extends Disposable {
 export function createNodeRestorer(parts: OperatorParts, records: DrillRecords): Restorer {
   const { deps, operations, jobs } = parts;
   const lifetime = new AbortController();
-  /** When each drill was last tried to be ended. */
+  /** The time of the last attempt to clean up after each drill. */
   const triedAt = new Map<string, number>();
   let running: Promise<void> | undefined;
   let lastNotice = '';
@@ -59,7 +59,7 @@ export function createNodeRestorer(parts: OperatorParts, records: DrillRecords):
         signal.throwIfAborted();
         if (nodes.length > 0) {
           const restored = describeRestoredPower(nodes, left, outageWords(run.journal.data.spec));
-          notify(`A fault drill on ${clusterId} was interrupted. ${restored}`);
+          notify(`A fault drill on ${parts.snapshotOf(clusterId).name} was interrupted. ${restored}`);
         }
         const isSlow =
           left.length === 0 ||

@@ -21,7 +21,7 @@ const INTERVAL_MS = 1_000;
 const UNITS_INTERVAL_MS = 2_000;
 const ANSWER_MS = 5_000;
 const STEADY_ANSWERS = 3;
-/** Requests for pages at once. */
+/** The limit on concurrent page requests. */
 const MAX_WAITING = 20;
 
 type Answer = Omit<Sample, 'sentAt'>;
@@ -50,7 +50,7 @@ export class Monitor {
   /** For visitors too: answers of the surviving routers show that a dead address is not just slow. */
   readonly #webTimeout: AdaptiveTimeout;
   readonly #visitor: Visitor;
-  /** Of their own, because a health check is answered much faster than most pages. */
+  /** Health checks have their own timeouts, because a health check is answered much faster than most pages. */
   readonly #routerTimeout: AdaptiveTimeout;
   readonly #sshTimeout: AdaptiveTimeout;
   readonly #own: OwnConnection;
@@ -87,7 +87,7 @@ export class Monitor {
     return this.#visitor.changes;
   }
 
-  /** The parts of the platform whose last requests were not all answered. What visitors get also depends on DNS, so it is none. */
+  /** The parts of the platform whose last requests were not all answered. What visitors get also depends on DNS, so it is left out. */
   silentParts(): string[] {
     return this.#parts.filter((part) => part !== 'web' && !this.isAnswering(part));
   }
@@ -213,9 +213,9 @@ export class Monitor {
   }
 }
 
-/** After a longer time between two turns of the probe, this computer was asleep. */
+/** A longer pause between two rounds of probes means that this computer was asleep. */
 const MAX_TURN_MS = 30_000;
-/** An answer of the provider's API counts this long, so that an outage does not use up the rate limit. */
+/** An answer from the provider's API is cached for this long, so that an outage does not use up the rate limit. */
 const CHECK_AGE_MS = 5_000;
 
 /** Tells failures of the platform from those of this computer, which may be asleep or offline. All times are real. */

@@ -137,7 +137,7 @@ export function forecastDrill(status: MemberStatus, nodes: readonly string[]): P
   if (!all.breaksQuorum) return all;
   const isTooSmall = nodes.length > failureTolerance(status.members);
   if (isTooSmall && nodes.some((name) => !forecast(status, [name]).breaksQuorum)) {
-    throw invalidInput('This cluster survives the loss of one node. Choose one.');
+    throw invalidInput('This cluster survives the loss of only one node. Choose a single node.');
   }
   throw refuseToBreakQuorum(status, nodes.join(' and '), all);
 }
@@ -146,7 +146,7 @@ export function forecastDrill(status: MemberStatus, nodes: readonly string[]): P
 export function ensureAllowed({ weakness }: DrillPlan, { allowDegraded = false }: DrillRequest): void {
   if (weakness !== undefined && !allowDegraded) {
     throw new ClusterError(
-      `A fault drill starts only on a healthy cluster, unless "allowDegraded" is true. Now: ${weakness}.`,
+      `A fault drill starts only on a healthy cluster, unless "allowDegraded" is true. Its current state: ${weakness}.`,
       { code: 'invalidInput', remedy: 'repairCluster' },
     );
   }

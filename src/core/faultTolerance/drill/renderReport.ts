@@ -34,7 +34,7 @@ export function renderReport(input: Input): string {
   return [
     `# Fault drill on ${measured.cluster.name}`,
     isSimulated
-      ? `_Simulated time: this is a practice cluster. All times are in its own time${describeSpeed(speed)}._`
+      ? `_Simulated time: this is a practice cluster. All times are measured on its own clock${describeSpeed(speed)}._`
       : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
     [explainName(measured, words), ...(facts.reservedIp ? [describeReservedIpMove(facts.reservedIp)] : [])].join(' '),
@@ -82,8 +82,8 @@ function describeNodes({ facts, measured, words }: Input): string {
   const isOne = nodes.length === 1;
   const back =
     notBack.length === 0
-      ? `Everything that ran before runs again, ${formatDuration(measured.endedAt - measured.onAt)} after the ${words.start}.`
-      : `These ${unitWords(measured.cluster).many} ran before and do not run now: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
+      ? `Everything was running again ${formatDuration(measured.endedAt - measured.onAt)} after the ${words.start}.`
+      : `These ${unitWords(measured.cluster).many} have not restarted: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
   return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured, words)}`;
 }
 
@@ -124,19 +124,20 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
   const pause = Math.max(...partsOf(facts.app, measured.support).map(({ id }) => availability(id).longestPauseMs));
   const { before, unmeasuredMs } = availability('web');
   const { status = 200 } = target;
-  const exception = status < 400 ? '' : `, but not status ${status}, which the app gave before the ${words.stop} too`;
+  const exception =
+    status < 400 ? '' : `, except for status ${status}, which the app already returned before the ${words.stop}`;
   return [
-    `- Requests count for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. At most one a second was sent to each part, from this computer.`,
-    `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address was silent for ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. Only after a refusal was the next address tried.`,
+    `- Requests were counted for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. This computer sent each part at most one request a second.`,
+    `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address did not accept the connection within ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. The next address was tried only if the connection was refused.`,
     `- At the surviving routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried. That happened to ${facts.livingRouters.answeredByAnother} of the answered requests.`,
     `- An error page counted as a failure${exception}.`,
     ...(facts.app === undefined
       ? []
       : [
-          '- The health check of each router was requested too. The routers count as answering when as many do as before, or one on each node that is on.',
+          '- The health check of each router was requested too. The routers count as healthy when as many answer as before the drill, or when one answers on every surviving node.',
         ]),
     `- ${measured.support.method}`,
-    `- Times count from the moment at which ${words.beginning}. Two requests to a part were at most ${formatDuration(pause)} apart, so no gap is known more exactly than that.`,
+    `- Times count from the moment at which ${words.beginning}. Two requests to a part were at most ${formatDuration(pause)} apart, which limits the precision of each gap.`,
     `- Before the ${words.stop}, ${before.failed} of ${before.sent} requests to ${page} failed.`,
     ...(unmeasuredMs === 0
       ? []
@@ -146,7 +147,7 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
     ...(canPowerOn({ provider })
       ? []
       : [
-          '- The servers stayed on, and their services were killed. Such a server refuses a visitor at once. A dead one does not answer, which makes the visitor wait.',
+          '- The servers stayed on, and their services were killed. Such a server refuses connections at once, whereas a server without power would keep visitors waiting.',
         ]),
     ...(isBilled ? ['- Powered-off droplets are still billed.'] : []),
   ].join('\n');

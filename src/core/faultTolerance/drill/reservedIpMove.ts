@@ -62,5 +62,5 @@ export function describeReservedIpMove({ by, from, to, seconds }: ReservedIpRepo
   const time = formatDuration(Math.max(1, seconds) * 1000);
   return by === 'cluster'
     ? `The cluster moved the reserved IP from ${from} to ${to}, ${time} after the power-off.`
-    : `The reserved IP moved from ${from} to ${to} in ${time}, before the power-off. After a crash, its visitors get no answer until an open VS Code has moved it.`;
+    : `The reserved IP moved from ${from} to ${to} in ${time}, before the power-off. After a real crash, visitors get no answer until the extension moves the address, which it does only while VS Code is open.`;
 }

@@ -96,7 +96,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       drill.report(`Stopping: ${words.startingNodes.toLowerCase()} ${nodes.join(' and ')}`);
       const lasting = untilDestroyed(run);
       const left = await restorePower(lasting, nodes, off);
-      // The record stays for the case that the destroy fails.
+      // The record is kept in case Destroy Cluster fails.
       lasting.signal.throwIfAborted();
       // If the storage begins to copy the data of nodes that still boot, it stops when they are up.
       await recordDrillEnd(lasting, records, { ...record, nodes: findStillOff(left) });
@@ -239,7 +239,7 @@ function explain({ host }: WebTarget, status: number | undefined): ClusterError 
   }
   const problem =
     status === 404 && host !== undefined
-      ? `The routers don't know ${what}, because no process of it accepts requests. Show its logs, and repair it first.`
+      ? `The routers have no route to ${what}, because none of its processes accepts requests. Check its logs and fix it first.`
       : `${what} already fails before the drill, with status ${status}. Repair it first.`;
   return new ClusterError(problem, { code: 'unitFailed', remedy: 'refresh' });
 }

@@ -80,7 +80,7 @@ export function evaluateSamples(
 
 const countFailed = (samples: readonly Sample[]): number => samples.filter(({ isAnswered }) => !isAnswered).length;
 
-/** From each request that says nothing to the next one that does. */
+/** Each span lasts from an unmeasured request to the next measured one. */
 function findUnmeasured(sorted: readonly Sample[], endedAt: number): Span[] {
   const spans: Span[] = [];
   let from: number | undefined;
@@ -116,7 +116,7 @@ function findOutages(sorted: readonly Sample[], before?: number, earliest = -Inf
   return open === undefined ? outages : [...outages, open];
 }
 
-/** A part of which only some requests fail has not recovered between two of them. */
+/** A part that fails again within this time does not count as recovered. */
 const STEADY_MS = 30_000;
 
 /**

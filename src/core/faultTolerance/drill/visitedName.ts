@@ -13,7 +13,7 @@ export interface VisitedName {
   readonly nodes: ReadonlyMap<string, string>;
   /** Whether the extension manages its DNS records. */
   readonly isManaged: boolean;
-  /** The cluster's. `nodes` has its address too. */
+  /** The cluster's reserved IP. Its address is also in `nodes`. */
   readonly reservedIp?: ReservedIpSnapshot;
 }
 

@@ -49,7 +49,7 @@ export class Visitor {
 
   /**
    * Each request begins at another address. A browser passes at once from an address that refuses to the next. A machine without power
-   * is silent instead, and a browser waits there for 20 seconds or more: that request has failed.
+   * does not respond at all, and a browser waits there for 20 seconds or more: that request has failed.
    */
   async request(): Promise<PageAnswer> {
     const turn = this.#turn++;

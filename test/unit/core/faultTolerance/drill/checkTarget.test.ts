@@ -38,7 +38,7 @@ describe('Before a fault drill', () => {
 
   it('an app is refused that the routers do not know, or that fails', async () => {
     const always = Array<number[]>(5).fill(UNKNOWN).flat();
-    await assert.rejects(check(...always), /The routers don't know shop\.example\.com/);
+    await assert.rejects(check(...always), /The routers have no route to shop\.example\.com/);
     await assert.rejects(check(503), code('unitFailed'));
   });
 });

@@ -54,7 +54,7 @@ describe('Choosing the nodes of a fault drill', () => {
     assert.deepEqual(chooseApp(APPS, 'blog'), { name: 'blog', processes: 1 });
     assert.throws(
       () => chooseApp(APPS, 'wiki'),
-      /No web process of an app "wiki" is running\. Apps with one: shop, blog\./,
+      /The app "wiki" has no running web process\. These apps have one: shop, blog\./,
     );
   });
 

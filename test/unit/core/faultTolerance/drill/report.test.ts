@@ -177,14 +177,17 @@ describe('The report of a fault drill', () => {
       'api',
     );
     const target = { ...measured.target, status: 404 };
-    assert.match(createReport({ ...measured, target }, 'deis', SPEC).markdown, /a failure, but not status 404, which/);
+    assert.match(
+      createReport({ ...measured, target }, 'deis', SPEC).markdown,
+      /a failure, except for status 404, which/,
+    );
   });
 
   it('The drill report says at the top how fast the time of a practice cloud runs', () => {
     const methodAt = (speed: number): string =>
       createReport(measure(probe(() => true)), 'deis', PRACTICE_SPEC, speed).markdown.split('\n\n')[1] ?? '';
-    assert.match(methodAt(1), /^_Simulated time: .* in its own time, which runs as fast as real time\./);
-    assert.match(methodAt(60), /in its own time, which runs at up to 60 times the speed of real time\./);
+    assert.match(methodAt(1), /^_Simulated time: .* on its own clock, which runs as fast as real time\./);
+    assert.match(methodAt(60), /on its own clock, which runs at up to 60 times the speed of real time\./);
   });
 
   it('The drill report names each part, each move with its time, and what could not move', () => {

@@ -35,7 +35,7 @@ describe('A fault drill whose window was killed', () => {
     const next = await openNextWindow();
 
     assert.deepEqual(nodesOn(), Array(5).fill(true));
-    const notice = `A fault drill on ${id} was interrupted. deis-2 and deis-4 are powered on again.`;
+    const notice = `A fault drill on ${SPEC.prefix} was interrupted. deis-2 and deis-4 are powered on again.`;
     assert.deepEqual([next.drills.takeNotices(), next.drills.takeNotices()], [[notice], []]);
   });
 
@@ -75,7 +75,7 @@ describe('A fault drill whose window was killed', () => {
     const next = await openNextWindow();
 
     const state = 'deis-2 is powered on again. The droplet of deis-4 no longer exists. Run Replace Node.';
-    assert.deepEqual(next.drills.takeNotices(), [`A fault drill on ${id} was interrupted. ${state}`]);
+    assert.deepEqual(next.drills.takeNotices(), [`A fault drill on ${SPEC.prefix} was interrupted. ${state}`]);
   });
 
   it('A node that a fault drill could not power on is not tried again at once, and its other node stays off when the owner powers it off', async () => {

@@ -142,7 +142,10 @@ describe('A fault drill', () => {
     await harness.dispose();
     await openCluster(3);
 
-    const refused = { code: 'invalidInput', message: 'This cluster survives the loss of one node. Choose one.' };
+    const refused = {
+      code: 'invalidInput',
+      message: 'This cluster survives the loss of only one node. Choose a single node.',
+    };
     await assert.rejects(operator.drills.preview(id, { nodes: ['deis-2', 'deis-3'] }, context()), refused);
 
     assert.deepEqual((await operator.drills.preview(id, { nodes: ['deis-3'] }, context())).nodes, ['deis-3']);

@@ -84,7 +84,10 @@ describe("The platform's data in a fault drill", () => {
     await store.simulation.timeline.sleep(MINUTE);
     const { plan: copied } = await prepareDrill(nodes.run, cluster, {});
 
-    assert.throws(() => ensureAllowed(copying, {}), /Now: only \d+ % of the platform's data is fully replicated\./);
+    assert.throws(
+      () => ensureAllowed(copying, {}),
+      /Its current state: only \d+ % of the platform's data is fully replicated\./,
+    );
     ensureAllowed(copying, { allowDegraded: true });
     assert.equal(copied.weakness, undefined);
   });

@@ -1,6 +1,5 @@
 import { dockerOf } from '../../daemons/docker/dockerOf';
 import type { ProgramContext } from '../program';
-import type { HostInside } from '../../node/inside';
 import { insideOf } from '../../node/inside';
 
 export const DAEMON_ERROR = 125;

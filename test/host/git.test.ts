@@ -86,7 +86,7 @@ describe('The commands for git push', () => {
   }
 
   it('Add Git Remote keeps a remote that exists, makes a key for a user without one, and says what a key can do', async () => {
-    assert.match(await answering([], () => addGitRemote(services, onApp())), /The remote deis exists[^]*leads to old/);
+    assert.match(await answering([], () => addGitRemote(services, onApp())), /The remote deis exists[^]*points to old/);
     assert.deepEqual(done, []);
     const shown = await answering(['Use Another Name', 'staging'], () => addGitRemote(services, onApp()));
     assert.deepEqual(done, ['staging shop SHA256:ann', '{"refuseStalePushes":true}']);
@@ -106,7 +106,7 @@ describe('The commands for git push', () => {
     await assert.rejects(addGitKey(services, call({})), /replace any app.*"confirmed": true/);
     await assert.rejects(addGitKey(services, call({ confirmed: true })), /no public key in ~\/\.ssh/);
     const remote = call({ app: 'shop', folder: folder.fsPath, confirmed: true });
-    await assert.rejects(addGitRemote(services, remote), /leads to old.*"replace": true/);
+    await assert.rejects(addGitRemote(services, remote), /points to old.*"replace": true/);
   });
 
   it('A key is removed from its row, which Deis does not have', async () => {

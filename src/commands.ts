@@ -100,6 +100,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deployTo': deployAppTo,
   'deis.app.deployFolder': deployFolder,
   ...appCommands,
+  ...databaseCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
   'deis.git.removeKey': removeGitKey,
@@ -114,6 +115,7 @@ export const commands: Readonly<Record<string, Command>> = {
 };
 
 export { offerToRepeat } from './ui/deploy/deploy';
+import { databaseCommands } from './ui/database/commands';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
 export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {

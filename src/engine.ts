@@ -15,6 +15,7 @@ import { createDeisPlatform } from './platforms/deis/platform';
 import { swarmPlatform } from './platforms/swarm/platform';
 import { platformNameOf } from './core/model/cluster';
 import { NODE_IMAGE } from './platforms/swarm/setup/nodeImage';
+import { listenOnLoopback } from './adapters/net/listenOnLoopback';
 
 /**
  * Combines adapters and core into a bundle without vscode, loaded when first needed. Resolves when the journals are
@@ -39,7 +40,7 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     withToken: (token) => providers.withToken(token),
     readOpenSshKey,
     deployTools: { folders: folderReader, git: createGitClient(findUsersGit) },
-    userTools: { ssh: userSsh, repositories: createRepositories(findUsersGit) },
+    userTools: { listen: listenOnLoopback, ssh: userSsh, repositories: createRepositories(findUsersGit) },
     settings: () => options.settings(),
     storageFolder: storagePath,
     secrets,

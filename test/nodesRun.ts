@@ -104,6 +104,7 @@ export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surro
           },
           request: (request) => node.request(request),
           openShell: () => Promise.reject(new Error('not part of this test')),
+          tunnel: () => Promise.reject(new Error('No test here needs a tunnel.')),
           onClose: () => ({ dispose: () => undefined }),
           dispose: () => undefined,
         });

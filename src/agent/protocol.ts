@@ -26,6 +26,7 @@ import {
   processTypeProblem,
 } from './rules';
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
+import { APP_DATABASE_CALLS, APP_DATABASE_JOBS, AppDatabases } from './appDatabaseProtocol';
 
 /** Raise it with every released change of the agent. */
 export const VERSION = 2;
@@ -80,6 +81,8 @@ export const terminalCommand = (app: string, command: string): string[] => [
   ...['sudo', 'node', AGENT_PATH],
   ...['terminal', app, command],
 ];
+/** Runs psql as the app's role, on the primary. Without a pty, it reads a script from stdin. */
+export const psqlCommand = (app: string): string[] => ['node', AGENT_PATH, 'psql', app];
 
 export const ERROR_CODES = [
   'invalidInput',
@@ -250,6 +253,7 @@ export const NodeStatus = v.object({
   trustedProxies: v.optional(v.array(v.string())),
   /** Present once the setup of the database server has begun. */
   database: v.optional(DatabaseStatus),
+  appDatabases: v.optional(AppDatabases),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 
@@ -324,6 +328,7 @@ export const CALLS = {
   /** Routers believe the X-Forwarded-* headers of requests from these networks. Replaces the list. */
   setTrustedProxies: { input: v.object({ networks: Networks }), result: Nothing },
   ...HTTPS_CALLS,
+  ...APP_DATABASE_CALLS,
 
   gitAccess: { input: Nothing, result: GitAccess },
   /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */
@@ -377,6 +382,7 @@ export const JOBS = {
     }),
     result: Released,
   },
+  ...APP_DATABASE_JOBS,
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: { input: v.object({ ...change, values: ConfigChanges }), result: Released },
   /** Settings that are not named keep their value. No release is made. */

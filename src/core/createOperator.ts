@@ -35,6 +35,7 @@ import { createInstallationOperations } from './platformAdmin/installationOperat
 import { Listeners } from './watch/listeners';
 import { createUpdateOperations } from './maintenance/updateOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
+import { createDatabaseOperations } from './database/databaseOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -96,7 +97,16 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
       await Promise.all(clusterId === undefined ? [...refreshes, unknown.refresh()] : refreshes);
     },
     dispose() {
-      for (const part of [...watched, keeper, areas.quorum, areas.lessons, operations, clusterStore, observer])
+      for (const part of [
+        ...watched,
+        keeper,
+        areas.databases,
+        areas.quorum,
+        areas.lessons,
+        operations,
+        clusterStore,
+        observer,
+      ])
         part.dispose();
     },
   };
@@ -107,7 +117,8 @@ type Areas = Omit<Operator, 'snapshots' | 'onDidChange' | 'watch' | 'refresh' | 
 function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownClusters): Areas {
   const members = createMemberOperations(parts);
   const recovery = createRecoveryOperations(parts);
-  const clusters = createClusterOperations(parts, { members, recovery }, unknown);
+  const databases = createDatabaseOperations(parts);
+  const clusters = createClusterOperations(parts, { members, recovery }, unknown, databases);
   const lessons = createLessonOperations({
     ...parts,
     create: (spec, context) => clusters.create(spec, context),
@@ -130,6 +141,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     repairs: createRepairOperations(parts),
 
     apps,
+    databases,
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
     dns,

@@ -25,6 +25,7 @@ import type { FaultOperations } from './faultTolerance/practice/faultOperations'
 import type { InstallationOperations } from './platformAdmin/installationOperations';
 import type { UpdateOperations } from './maintenance/updateOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
+import type { DatabaseOperations } from './database/databaseOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -60,6 +61,7 @@ export interface Operator extends Disposable {
 
   readonly apps: AppOperations;
   readonly deploys: DeployOperations;
+  readonly databases: DatabaseOperations;
   readonly git: GitOperations;
   readonly dns: DnsOperations;
 

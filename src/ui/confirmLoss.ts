@@ -13,9 +13,10 @@ interface Question {
 
 /** Asks before a node goes down. If that breaks quorum, the user must also type the node's name. */
 export async function confirmLoss({ node, verb, detail, forecast }: Question): Promise<boolean> {
-  const warning = forecast.breaksQuorum
-    ? '\n\nWithout quorum, nothing can be deployed, scaled or moved. Apps on the other nodes keep running.'
-    : '';
+  const warning =
+    forecast.breaksQuorum && forecast.endangersData !== true
+      ? '\n\nWithout quorum, nothing can be deployed, scaled or moved. Apps on the other nodes keep running.'
+      : '';
   const button = forecast.breaksQuorum ? `${verb} Anyway…` : verb;
   if (!(await confirm(`${verb} ${node}?`, `${detail}${warning}`, button))) return false;
   return !forecast.breaksQuorum || (await confirmByTyping(node, `${verb} ${node} Anyway`));

@@ -29,6 +29,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   uninstallPlatform: { title: 'Uninstall Platform', command: 'deis.platform.uninstall' },
   registerSwap: { title: 'Register swapon.service', command: 'deis.swap.register' },
   repairCluster: { title: 'Repair Cluster', command: 'deis.cluster.repair' },
+  addDatabase: { title: 'Add Database', command: 'deis.database.add' },
   updateNodes: { title: 'Update Nodes', command: 'deis.cluster.updateNodes' },
   recoverQuorum: { title: 'Recover Quorum', command: 'deis.cluster.recoverQuorum' },
   openRouterPorts: { title: 'Open Router Ports', command: 'deis.admin.openPorts' },

@@ -1,6 +1,6 @@
 import { isBilled, isOnServers, type ProviderName } from '../core/model/cluster';
 import { formatPrice } from '../core/model/cost';
-import { joinNames, MAX_NAMES } from '../core/model/format';
+import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';
 import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
 
@@ -135,18 +135,7 @@ export function list(words: readonly string[]): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
 }
 
-export function age(milliseconds: number): string {
-  const seconds = Math.max(0, Math.round(milliseconds / 1000));
-  if (seconds < 90) {
-    return `${seconds} s`;
-  }
-  const minutes = Math.round(seconds / 60);
-  if (minutes < 90) {
-    return `${minutes} min`;
-  }
-  const hours = Math.round(minutes / 60);
-  return hours < 48 ? `${hours} h` : `${Math.round(hours / 24)} days`;
-}
+export { formatAge as age } from '../core/model/format';
 
 /** Data younger than this counts as current, because a few polls may be pending. */
 const FRESH_MS = 45_000;
@@ -156,7 +145,7 @@ export function lastSeen(thing: { readonly seenAt?: number }, now = Date.now()):
   if (thing.seenAt === undefined || now - thing.seenAt < FRESH_MS) {
     return undefined;
   }
-  return `${age(now - thing.seenAt)} ago`;
+  return `${formatAge(now - thing.seenAt)} ago`;
 }
 
 /** Said wherever a git key is added. */

@@ -49,6 +49,7 @@ export const openSsh: NodeGateway = {
         return ssh(curl, { stdin: body?.text ?? '' }).then(parseReply);
       },
       openShell: () => Promise.reject(new Error('No test here needs a terminal.')),
+      tunnel: () => Promise.reject(new Error('No test here needs a tunnel.')),
       onClose: () => ({ dispose: () => undefined }),
       dispose: () => undefined,
     } satisfies NodeConnection;

@@ -46,6 +46,7 @@ class FakeNode {
     this.openConnections += 1;
     const connection: Partial<NodeConnection> = {
       openShell: () => Promise.resolve(shell),
+      tunnel: () => Promise.reject(new Error('No test here needs a tunnel.')),
       onClose: () => ({ dispose: () => undefined }),
       dispose: () => (this.openConnections -= 1),
       exec: () =>

@@ -46,6 +46,7 @@ export class Channels {
   readonly #limit = pLimit(MAX_CHANNELS);
   readonly #shells = pLimit(MAX_SHELLS);
   readonly #closed = new AbortController();
+  #tunnels = 0;
   #lastUse = performance.now();
 
   constructor(
@@ -72,7 +73,9 @@ export class Channels {
 
   /** Real milliseconds since the last channel was closed; 0 while one is open. */
   get idleMs(): number {
-    return this.#limit.activeCount + this.#limit.pendingCount > 0 ? 0 : performance.now() - this.#lastUse;
+    return this.#limit.activeCount + this.#limit.pendingCount + this.#tunnels > 0
+      ? 0
+      : performance.now() - this.#lastUse;
   }
 
   get hasRoomForShell(): boolean {
@@ -96,6 +99,18 @@ export class Channels {
 
   async useForShell<T>(open: Opener, signal: AbortSignal, use: (channel: ClientChannel) => Promise<T>): Promise<T> {
     return await this.#shells(async () => await this.use(open, signal, use));
+  }
+
+  /** A tunnel is not a session for sshd, so it takes none of the eight channels. */
+  async useForTunnel(open: Opener, signal: AbortSignal, use: (channel: ClientChannel) => Promise<void>): Promise<void> {
+    this.#throwIfClosed();
+    this.#tunnels += 1;
+    try {
+      await this.#open(open, signal, use);
+    } finally {
+      this.#tunnels -= 1;
+      this.#lastUse = performance.now();
+    }
   }
 
   #throwIfClosed(): void {

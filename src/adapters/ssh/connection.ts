@@ -1,3 +1,5 @@
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import type { Client, ShellOptions } from 'ssh2';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { Clock, Disposable } from '../../core/ports/host';
@@ -115,6 +117,19 @@ export class Connection {
     });
   }
 
+  async tunnel({ host, port }: { host: string; port: number }, local: Duplex, until: AbortSignal): Promise<void> {
+    const open: Opener = (client, done) => client.forwardOut('127.0.0.1', 0, host, port, done);
+    const what = `A tunnel through ${this.endpoint.name}`;
+    await this.#within({ what, timeoutMs: Infinity, signal: until }, (signal) =>
+      this.#channels.useForTunnel(open, signal, async (channel) => {
+        // However the connection ends, the client sees only that it is closed.
+        await Promise.race([pipeline(local, channel, { signal }), pipeline(channel, local, { signal })]).catch(
+          () => undefined,
+        );
+      }),
+    );
+  }
+
   onClose(listener: () => void): Disposable {
     const end = this.#channels.closed;
     if (end.aborted) {
@@ -178,6 +193,7 @@ export function lease(connection: Connection, release: () => void): NodeConnecti
     exec: async (command, options) => await connection.exec(command, options),
     request: async (request) => await connection.request(request),
     openShell: async (size, command) => await connection.openShell(size, command),
+    tunnel: (target, client, signal) => connection.tunnel(target, client, signal),
     onClose: (listener) => connection.onClose(listener),
     dispose() {
       if (isHeld) {

@@ -11,6 +11,7 @@ import { rollBackSummary, type Input, type Result } from '../protocol';
 import { changeApp, type Change } from './change';
 import { forAllAgents } from './healthOfRelease';
 import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
+import { DATABASE_VARIABLE } from '../../core/model/databases';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -71,6 +72,11 @@ export const deployImage = (agent: Agent, job: Job, input: Input<'deployImage'>)
 
 export const setConfig = (agent: Agent, job: Job, input: Input<'setConfig'>): Released =>
   changeApp(agent, job, { ...input, what: 'config' }, ({ id, old, data: { config, build } }) => {
+    if (old.database?.url !== undefined && Object.hasOwn(input.values, DATABASE_VARIABLE))
+      throw new AgentError(
+        'invalidInput',
+        `${DATABASE_VARIABLE} is the address of the database of ${old.name}, so nothing was changed. Leave that value out, or run Destroy Database first.`,
+      );
     const changed = changeConfig(config, input.values);
     if (changed === undefined) return undefined;
     const stale = Object.keys(input.values).filter(
@@ -93,7 +99,11 @@ export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Rele
       const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
-    const data = await readRelease(release);
+    const stored = await readRelease(release);
+    // A release from before Add Database may have the value that the user has agreed to replace.
+    const cleaned =
+      old.database?.url === undefined ? undefined : changeConfig(stored.config, { [DATABASE_VARIABLE]: null });
+    const data = { ...stored, config: cleaned?.config ?? stored.config };
     const app = withRelease(old, id, rollBackSummary(input.version), data);
     for (const text of warnOfTypes(old.scale, app.scale)) job.send({ event: 'warning', text });
     return { app, data };

@@ -21,7 +21,7 @@ import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../rules';
 import { log, now, SECOND, sleep } from '../system/timing';
 import { withCheckHost } from './healthOfRelease';
-import { checkOf, startSecondsOf } from './serviceSpec';
+import { checkOf, startSecondsOf, withDatabase } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
@@ -120,7 +120,7 @@ export async function changeApp(
     const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
-      await runReleaseCommand(job, data, (container) =>
+      await runReleaseCommand(job, withDatabase(app, data), (container) =>
         edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
       );
       await patiently(() => storeRelease(name, id, data), job.signal);

@@ -13,6 +13,7 @@ import { outputTo, type Job } from '../job';
 import { LIMITS } from '../rules';
 import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, within } from '../system/timing';
+import { BUSYBOX_MOUNT, environment, shellCommand, withDatabase } from './serviceSpec';
 import { environment, shellCommand } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
@@ -49,7 +50,10 @@ async function withContainer<T>(
   }
 }
 
-const currentRelease = async (app: string): Promise<ReleaseData> => readRelease((await readApp(app)).releases[0]);
+async function currentRelease(name: string): Promise<ReleaseData> {
+  const app = await readApp(name);
+  return withDatabase(app, await readRelease(app.releases[0]));
+}
 
 function runAttached(id: string, job: Job, onLine: (text: string) => void): Promise<number> {
   const paced = (text: string): Promise<void> => {

@@ -79,6 +79,7 @@ export function serviceTargets({
   restarts,
   settings,
   checkHost,
+  database,
 }: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
@@ -92,7 +93,7 @@ export function serviceTargets({
       count,
       version: release.version,
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost },
+      choices: { settings, checkHost, database },
     }));
 }
 

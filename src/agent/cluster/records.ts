@@ -11,6 +11,7 @@ import { AppName, CALLS, Domain, Networks, Settings } from '../protocol';
 import { DatabaseServerRecord } from './databaseServerRecord';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
 import { MoverSettings, Purpose } from '../upkeepProtocol';
+import { DatabaseLogin } from '../appDatabaseProtocol';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 const RECORD = 'deis.record';
@@ -47,6 +48,8 @@ const AppRecord = v.looseObject({
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),
+  /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */
+  database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
@@ -63,6 +66,10 @@ const AppRecord = v.looseObject({
 export type AppRecord = v.InferOutput<typeof AppRecord>;
 
 export const settingsOf = (app: Pick<AppRecord, 'settings'>): AppSettings => ({ ...DEFAULT_SETTINGS, ...app.settings });
+
+/** It outlives its app. */
+const DatabaseRecord = v.looseObject({ kind: v.literal('database'), ...DatabaseLogin.entries });
+export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
 export type DomainRecord = v.InferOutput<typeof DomainRecord>;
@@ -114,6 +121,7 @@ export const State = v.object({
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
   domains: v.array(DomainRecord),
+  databases: v.optional(v.array(DatabaseRecord)),
   databaseServer: v.optional(DatabaseServerRecord),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
@@ -130,6 +138,7 @@ type AnyRecord =
   | CertificateRecord
   | AppRecord
   | DomainRecord
+  | DatabaseRecord
   | v.InferOutput<typeof ClusterRecord>;
 
 const Build = v.object({
@@ -171,6 +180,7 @@ export const newId = (): string => randomBytes(12).toString('hex');
 const CLUSTER_NAME = 'deis.cluster';
 const GIT_NAME = 'deis.git';
 const appName = (app: string): string => `deis.app.${app}`;
+export const databaseRecordName = (app: string): string => `deis.app-database.${app}`;
 const releaseName = (id: string): string => `deis.release.${id}`;
 /** A name has 64 characters at most. */
 const domainName = (domain: string): string =>
@@ -240,6 +250,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
     databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
+    databases: records.filter((record) => v.is(DatabaseRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),
   };
@@ -265,6 +276,9 @@ export function withLastReadable(state: State, last: State): State {
     https: state.https ?? last.https,
     apps: [...state.apps, ...last.apps.filter(({ name }) => isUnreadable(appName(name)))],
     domains: [...state.domains, ...last.domains.filter(({ domain }) => isUnreadable(domainName(domain)))],
+    databases: state.databases?.concat(
+      last.databases?.filter(({ app }) => isUnreadable(databaseRecordName(app))) ?? [],
+    ),
     certificates: [...certificates, ...(last.certificates ?? []).filter(({ domain }) => !certified.has(domain))],
   };
 }

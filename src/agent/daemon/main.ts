@@ -17,6 +17,7 @@ import { log } from '../system/timing';
 import { uninstall } from '../node/uninstall';
 import { installUpdates } from '../upkeep/installUpdates';
 import { BEFORE_REBOOT } from '../upkeepProtocol';
+import { runPsql } from '../database/apps/psql';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
@@ -84,9 +85,11 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         return await (await import('../git/hook')).runHook();
       case 'terminal':
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
+      case 'psql':
+        return await runPsql(...parseInput(v.tuple([AppName]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, serve ADDRESS USER, update ADDRESS, firewall',
+          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, psql APP, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {

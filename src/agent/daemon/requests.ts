@@ -25,6 +25,14 @@ import { CALLS, JOBS, OLDEST_CLIENT, VERSION, type CallName, type Input, type Jo
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
+import {
+  addDatabase,
+  destroyDatabase,
+  enableVector,
+  readAppDatabases,
+  readDatabaseLogin,
+} from '../database/apps/appDatabases';
+import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -45,6 +53,16 @@ const HANDLERS: Handlers = {
   readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
   enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
   disableHttps: ({ peers }) => disableHttps(peers),
+
+  appDatabases: async () => ({ databases: await readAppDatabases() }),
+  databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),
+  addDatabase,
+  destroyDatabase,
+  enableVector: (agent, _, { app }) => enableVector(agent, app),
+  beginDrillRows,
+  writeDrillRow: (agent, _, { number }) => writeDrillRow(agent, number),
+  readDrillRows,
+  endDrillRows,
 
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),

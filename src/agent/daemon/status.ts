@@ -21,6 +21,7 @@ import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
 import { readChangedAt } from '../cluster/clusterView';
 import { readUpkeepStatus } from '../upkeep/upkeepStatus';
+import { listAppDatabases } from '../database/apps/appDatabases';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -48,6 +49,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     recoveredAt: known.state.cluster?.recoveredAt,
     parts: { docker: containers.dockerAnswers, router, registry, agent: true },
     containers: containers.dockerAnswers ? containers.list : [],
+    appDatabases: known.state.databaseServer && listAppDatabases(known.state),
     missingImages: images.missing,
     disk,
     upkeep,

@@ -44,6 +44,7 @@ export function createClusterOperations(
   parts: OperatorParts,
   interrupted: Interrupted,
   unknown: Unknown,
+  data: { guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void> },
 ): ClusterOperations {
   const { deps, clusterStore } = parts;
   const planningOf = (platform: PlatformName = 'deis'): Planning => deps.platformOf({ platform }).planning;
@@ -84,7 +85,7 @@ export function createClusterOperations(
     resume,
     async destroy(clusterId, context) {
       await unknown.ensureReach(clusterId);
-      await destroyCluster(parts, clusterId, context);
+      await data.guardDestroy(clusterId, context, () => destroyCluster(parts, clusterId, context));
       unknown.forget(clusterId);
     },
     async unusedImages(provider) {

@@ -11,6 +11,7 @@ import type { Run } from '../ports/step';
 import { canPowerOn } from '../model/cluster';
 import { invalidInput } from '../model/errors';
 import { quorumSize } from '../model/quorum';
+import type { Platform } from '../ports/platform';
 
 const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];
 const JUST_NOW_MS = 60_000;
@@ -31,8 +32,7 @@ export class Power {
   async forecast(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast> {
     const run = await this.jobs.open(clusterId, signal ?? new AbortController().signal);
     nodeNamed(run, nodeName);
-    const status = await readMembers(run, [nodeName, ...this.#stateOf(clusterId).nodes]);
-    return forecastPowerOff(status, nodeName, [...this.#stateOf(clusterId).nodes, ...(await findLeaving(run))]);
+    return (await readForecast(run, run.platform, nodeName, [...this.#stateOf(clusterId).nodes])).forecast;
   }
 
   async change(
@@ -43,16 +43,20 @@ export class Power {
     decision: PowerDecision = { breakQuorum: false },
   ): Promise<void> {
     const { nodes, decide } = this.#stateOf(clusterId);
-    const guard = async (run: Run): Promise<void> => {
+    const guard = async (run: Run, platform: Platform): Promise<void> => {
       await decide(async () => {
-        if (!decision.breakQuorum) await ensureQuorumHolds(run, nodeName, [...nodes]);
+        if (!decision.breakQuorum) {
+          const { status, forecast } = await readForecast(run, platform, nodeName, [...nodes]);
+          if (forecast.breaksQuorum) throw refuseToBreakQuorum(status, nodeName, forecast);
+        }
         nodes.add(nodeName);
       });
       await moveAway(run, nodeName, [...nodes]);
     };
     try {
       const before = (run: Run): Promise<void> => refuseWithoutPower(run, nodeName, verb);
-      await this.jobs.runBeside(clusterId, ({ setup }) => powerPlan(nodeName, verb, guard, setup), context, { before });
+      const plan = (platform: Platform) => powerPlan(nodeName, verb, (run) => guard(run, platform), platform.setup);
+      await this.jobs.runBeside(clusterId, plan, context, { before });
     } finally {
       nodes.delete(nodeName);
     }
@@ -84,13 +88,11 @@ const readMembers = (run: Run, leaving: readonly string[]): Promise<MemberStatus
     ({ answering, members }) => answering.filter((name) => !leaving.includes(name)).length < quorumSize(members),
   );
 
-async function ensureQuorumHolds(run: Run, nodeName: string, poweringOff: readonly string[]): Promise<void> {
+async function readForecast(run: Run, { databases }: Platform, nodeName: string, poweringOff: readonly string[]) {
   const status = await readMembers(run, [nodeName, ...poweringOff]);
-  const elsewhere = await findLeaving(run);
-  const forecast = forecastPowerOff(status, nodeName, [...poweringOff, ...elsewhere]);
-  if (forecast.breaksQuorum) {
-    throw refuseToBreakQuorum(status, nodeName, forecast);
-  }
+  const data = status.inQuorum.length === 0 ? undefined : await databases?.read(run);
+  const leaving = [...poweringOff, ...(await findLeaving(run))];
+  return { status, forecast: forecastPowerOff(status, nodeName, leaving, data?.database) };
 }
 
 /** Nodes that another window is powering off or has just powered off: they may have answered before. */

@@ -60,6 +60,7 @@ export type Remedy =
   | 'registerSwap'
   | 'repairCluster'
   | 'updateNodes'
+  | 'addDatabase'
   | 'recoverQuorum'
   | 'openRouterPorts'
   | 'tryPractice'

@@ -171,6 +171,8 @@ export const journalSchema = v.object({
   steps: v.array(step),
   /** The setup has been completed at least once. */
   wasSetUp: v.optional(v.boolean()),
+  /** Add Database has set up the nodes. It is absent if another computer has done that. */
+  hasDatabaseServer: v.optional(v.boolean()),
   /** Why deis-builder does not run. The setup continues without it. */
   builderProblem: v.optional(v.string()),
   /** A problem that did not fail the setup, such as an open port that does not answer. */

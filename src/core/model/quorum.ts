@@ -17,8 +17,7 @@ export function describeMajority(members: number, consensus: string): string {
 }
 
 /** `none may fail`, `1 more may fail` while others are down, or `2 may fail`. Only for a cluster that has quorum. */
-export function describeTolerance(members: number, up: number): string {
-  const tolerance = remainingTolerance(members, up);
+export function describeTolerance(members: number, up: number, tolerance = remainingTolerance(members, up)): string {
   if (tolerance <= 0) return 'none may fail';
   return up === members ? `${tolerance} may fail` : `${tolerance} more may fail`;
 }

@@ -24,6 +24,8 @@ export interface OperationContext {
   readonly onLeft?: (note: string) => void;
   /** A destroy asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
   readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
+  /** Without it, a destroy refuses a cluster that has databases. */
+  readonly deleteDatabases?: boolean;
 }
 
 /** What the provider offers for a new cluster, without what the platform can't use. */
@@ -99,6 +101,8 @@ export interface PowerOffForecast {
   readonly breaksQuorum: boolean;
   /** No member answers. */
   readonly isUnknown?: true;
+  /** The quorum holds, but too few copies of the database remain. `breaksQuorum` is true then. */
+  readonly endangersData?: true;
   readonly sentence: string;
 }
 

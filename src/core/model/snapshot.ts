@@ -2,6 +2,7 @@ import type { ActiveFault } from '../../../practice/src/protocol';
 import type { AbilityFields } from './abilities';
 import type { PlatformName, ProviderName } from './cluster';
 import type { Exposure } from './exposure';
+import type { DatabaseSnapshot } from './databases';
 import type { Process } from './processes';
 
 /** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */
@@ -97,7 +98,7 @@ export interface QuorumSnapshot {
   readonly up: number;
   /** Members that must be up for a change. */
   readonly needed: number;
-  /** How many more members may fail before nothing can be changed. */
+  /** How many more members may fail before nothing can be changed, or before the database has too few copies. */
   readonly mayFail: number;
   /** True if a member reports quorum. False when quorum is lost, and during an election, when `up` reaches `needed`. */
   readonly isHeld: boolean;
@@ -191,6 +192,8 @@ export interface ClusterSnapshot {
   readonly reservedIp?: ReservedIpSnapshot;
   /** Absent while no member answers, unless too many nodes are known to be off. */
   readonly quorum?: QuorumSnapshot;
+  /** Absent until the first Add Database. */
+  readonly database?: DatabaseSnapshot;
   readonly nodes: readonly NodeSnapshot[];
   readonly units: readonly ObservedUnit[];
   /** The processes of all apps. Absent: none. */

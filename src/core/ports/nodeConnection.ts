@@ -70,6 +70,8 @@ export interface NodeConnection extends Disposable {
   request(request: HttpRequest): Promise<HttpReply>;
   /** Opens a login shell, or runs only `command` in a terminal. */
   openShell(size: { columns: number; rows: number }, command?: readonly string[]): Promise<ShellChannel>;
+  /** Connects `client` to an address that the node reaches. Resolves when either side has closed the connection, or `signal` aborts. */
+  tunnel(target: { readonly host: string; readonly port: number }, client: Duplex, signal: AbortSignal): Promise<void>;
   onClose(listener: () => void): Disposable;
 }
 

@@ -7,6 +7,7 @@ import type { Run, Step } from './step';
 import type { UnitWatch } from './unitWatch';
 import type { ClusterSpec } from '../model/cluster';
 import type { UnitInstance } from '../model/snapshot';
+import type { Databases } from './databases';
 import type { Process } from '../model/processes';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
@@ -44,6 +45,8 @@ export interface Platform extends PlatformTraits {
   readonly git?: GitServer;
   /** Certificates for the domains of apps. */
   readonly https?: Https;
+  /** A replicated PostgreSQL database for each app. */
+  readonly databases?: Databases;
 
   // Manage the platform itself
   /** Its domain. */

@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import type { PublicKey } from '../model/publicKey';
 
 /** A folder that is ready to be sent. */
@@ -110,7 +110,15 @@ export interface UserRepositories {
   setRemote(folder: string, name: string, url: string, signal: AbortSignal): Promise<void>;
 }
 
+/** Accepts clients on 127.0.0.1 until `signal` aborts, and closes each one when `serve` ends. Port 0 is any. Resolves with the port. */
+export type ListenOnLoopback = (
+  port: number,
+  signal: AbortSignal,
+  serve: (client: Duplex) => Promise<void>,
+) => Promise<number>;
+
 export interface UserTools {
+  readonly listen: ListenOnLoopback;
   readonly ssh: UserSsh;
   readonly repositories: UserRepositories;
 }

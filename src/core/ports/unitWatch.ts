@@ -46,6 +46,7 @@ export interface Units extends Required<
   Pick<ClusterSnapshot, 'units' | 'processes' | 'missingUnits' | 'missingRows' | 'lostUnits'>
 > {
   readonly platform?: ClusterSnapshot['platform'];
+  readonly database?: ClusterSnapshot['database'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;
   /** Whether the platform's services exist, as far as it is known. */

@@ -2,6 +2,7 @@ import { ClusterError } from '../model/errors';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
 import type { PowerOffForecast } from '../model/requests';
 import type { MemberStatus } from './memberStatus';
+import type { DatabaseSnapshot } from '../model/databases';
 
 /**
  * The quorum after this node is powered off. All configured members count, dead ones too; proxies don't. Members
@@ -11,6 +12,7 @@ export function forecastPowerOff(
   status: MemberStatus,
   nodeName: string,
   leaving: readonly string[] = [],
+  database?: DatabaseSnapshot,
 ): PowerOffForecast {
   const { consensus, members, answering, inQuorum, mayBeElecting = false } = status;
   const hasQuorum = inQuorum.length > 0 || mayBeElecting;
@@ -18,6 +20,10 @@ export function forecastPowerOff(
   const membersUpAfter = up.filter((name) => name !== nodeName && !leaving.includes(name)).length;
   const tolerance = remainingTolerance(members, membersUpAfter);
   const after = `After this ${membersUpAfter} of ${members} ${consensus} members are up`;
+  if (hasQuorum && tolerance >= 0 && database?.isSetUp === true) {
+    const stays = (name: string): boolean => name !== nodeName && !leaving.includes(name);
+    return { membersUpAfter, members, ...forecastCopies(database, stays, tolerance, after) };
+  }
   return {
     membersUpAfter,
     members,
@@ -33,6 +39,26 @@ export function forecastPowerOff(
   };
 }
 
+/** For a cluster that keeps its quorum. Without a primary, it is unknown which nodes have the last commits. */
+function forecastCopies(
+  { primary, copies, wantedCopies, mayFail }: DatabaseSnapshot,
+  stays: (name: string) => boolean,
+  votesToSpare: number,
+  after: string,
+): Omit<PowerOffForecast, 'members' | 'membersUpAfter'> {
+  const left = copies.filter(stays).length;
+  const tolerance = primary === undefined ? -1 : Math.min(votesToSpare, mayFail - (copies.length - left));
+  const state =
+    primary === undefined ? 'the database has no primary' : `the database has ${left} of ${wantedCopies} copies`;
+  if (primary === undefined || tolerance < 0) {
+    const sentence = `${after}, but ${state}. It may take no writes until enough nodes are back.`;
+    return { remainingTolerance: tolerance, breaksQuorum: true, endangersData: true, sentence };
+  }
+  const pause = stays(primary) ? '' : ` ${primary} is the database's primary, so queries fail for up to a minute.`;
+  const sentence = `${after}, and ${state}; ${describeTolerance(wantedCopies, left, tolerance)}.${pause}`;
+  return { remainingTolerance: tolerance, breaksQuorum: false, sentence };
+}
+
 const describeQuorum = (members: number, up: number): string =>
   up < quorumSize(members)
     ? `quorum needs ${quorumSize(members)}, so the cluster can't be changed until enough members are back`
@@ -41,6 +67,11 @@ const describeQuorum = (members: number, up: number): string =>
 /** The error for a caller that did not accept the loss of quorum. */
 export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, forecast: PowerOffForecast): ClusterError {
   const { membersUpAfter, members, isUnknown } = forecast;
+  if (forecast.endangersData === true)
+    return new ClusterError(
+      `The database can't do without ${nodeName} now. ${forecast.sentence} Wait until more nodes have a current copy.`,
+      { code: 'breaksQuorum', remedy: 'refresh' },
+    );
   if (isUnknown === true) {
     const reason = status.problem === undefined ? '' : ` ${status.problem}`;
     return new ClusterError(

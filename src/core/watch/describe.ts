@@ -19,6 +19,7 @@ import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type MachineSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
+import { limitByCopies } from '../model/databases';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
@@ -43,7 +44,16 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     losses.length === 0 || cluster.isBusy === true
       ? undefined
       : `${losses.join('; ')}. Run Repair Cluster to restore what is missing.`;
-  const verdict = evaluate({ cluster, nodes, quorum, firewall, unitTrouble: units.trouble ?? losses[0], isRemembered });
+  const { database } = units;
+  const verdict = evaluate({
+    database,
+    cluster,
+    nodes,
+    quorum,
+    firewall,
+    unitTrouble: units.trouble ?? losses[0],
+    isRemembered,
+  });
   const problem = describeProblems(cluster, seen, nodes, [
     cluster.isBusy === true ? undefined : firewall?.problem,
     repair,
@@ -58,7 +68,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...verdict,
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(address.snapshot && { reservedIp: address.snapshot }),
-    ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum) } : {}),
+    ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum, database) } : {}),
+    ...(database && { database }),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.dropletId);
       const notIn = units.outsiders?.get(node.dropletId);
@@ -102,11 +113,11 @@ function isPoweredDown({ members }: Quorum, nodes: readonly NodeSnapshot[], seen
   return lost > 0 && members - lost < quorumSize(members);
 }
 
-const describeQuorum = ({ members, up, isProven }: Quorum): QuorumSnapshot => ({
+const describeQuorum = ({ members, up, isProven }: Quorum, database: ClusterSnapshot['database']): QuorumSnapshot => ({
   members,
   up,
   needed: quorumSize(members),
-  mayFail: isProven ? Math.max(0, remainingTolerance(members, up)) : 0,
+  mayFail: isProven ? Math.max(0, limitByCopies(remainingTolerance(members, up), database)) : 0,
   isHeld: isProven,
 });
 

@@ -5,6 +5,7 @@ import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { isLongWithoutQuorum } from './seenVotes';
 import { machineWord } from '../model/cluster';
+import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/databases';
 
 export interface Quorum {
   readonly members: number;
@@ -53,6 +54,7 @@ export interface Findings {
   readonly quorum: Quorum;
   readonly firewall: FirewallTrouble | undefined;
   readonly unitTrouble: string | undefined;
+  readonly database?: DatabaseSnapshot | undefined;
   readonly isRemembered: boolean;
 }
 
@@ -93,7 +95,7 @@ function evaluateActivity(
   return undefined;
 }
 
-function evaluateState({ cluster, nodes, quorum, firewall, unitTrouble }: Findings): Verdict {
+function evaluateState({ cluster, database, nodes, quorum, firewall, unitTrouble }: Findings): Verdict {
   const { consensus, unitNames } = cluster.platform;
   const membersUp = `${quorum.up} of ${quorum.members} ${consensus} members are up`;
   const ready = nodes.filter(({ state }) => state === 'ready').length;
@@ -121,14 +123,18 @@ function evaluateState({ cluster, nodes, quorum, firewall, unitTrouble }: Findin
           summary: `${consensus} does not answer on any of the ${ready} reachable nodes`,
         };
   }
-  const tolerance = Math.max(0, remainingTolerance(quorum.members, quorum.up));
+  const tolerance = Math.max(0, limitByCopies(remainingTolerance(quorum.members, quorum.up), database));
   const cutOff = nodes.filter(({ lacksQuorum }) => lacksQuorum === true);
-  const troubles = [firewall?.fact, describeNoMembers(nodes), describeCutOff(cutOff), unitTrouble].filter(
-    (fact) => fact !== undefined,
-  );
+  const troubles = [
+    firewall?.fact,
+    describeNoMembers(nodes),
+    describeCutOff(cutOff),
+    unitTrouble,
+    findDatabaseTrouble(database, quorum.up),
+  ].filter((fact) => fact !== undefined);
   const [trouble] = troubles;
   const facts = {
-    summary: join(membersUp, mayFail(quorum, consensus), ...troubles),
+    summary: join(membersUp, mayFail(quorum, consensus, tolerance), ...troubles),
     ...(trouble === undefined ? {} : { trouble }),
   };
   if (tolerance <= 0) {
@@ -153,8 +159,8 @@ function describeCutOff(nodes: readonly NodeSnapshot[]): string | undefined {
 
 const join = (...facts: (string | undefined)[]): string => facts.filter((fact) => fact !== undefined).join('; ');
 
-function mayFail({ up, members }: Quorum, consensus: string): string {
+function mayFail({ up, members }: Quorum, consensus: string, tolerance: number): string {
   return up < quorumSize(members)
     ? `the others can't be reached from here, but ${consensus} has quorum`
-    : describeTolerance(members, up);
+    : describeTolerance(members, up, tolerance);
 }

@@ -9,8 +9,10 @@ export const destroyApp: Command = async (services, call) => {
   const found = await findApp(services, call, 'destroy', 'confirmed');
   if (found === undefined) return;
   const { core, cluster, app } = found;
-  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs. Type ${app} to confirm.`;
+  const hasDatabase = cluster.database?.databases.some((each) => each.app === app) === true;
+  const kept = hasDatabase ? ' Its database is kept until you run Destroy Database.' : '';
+  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));
-  tell(call, `${app} is destroyed.`);
+  tell(call, `${app} is destroyed.${kept}`);
 };

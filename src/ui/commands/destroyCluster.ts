@@ -9,15 +9,16 @@ import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { describeKept } from '../servers/describeKept';
-import { clusterItem, resolveTarget, Target } from '../target';
+import { clusterItem, resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';
+import { describeDataAtRisk } from '../../core/model/databases';
 import { confirmByTyping } from '../confirmLoss';
 
 const QUESTION = 'Which cluster do you want to destroy?';
 
 export const destroyCluster: Command = async ({ operator, log }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed', 'removeImage').confirmed('Destroying a cluster');
+    call.args.allow('cluster', 'confirmed', 'removeImage', 'deleteDatabases').confirmed('Destroying a cluster');
   }
   const removesImage = call.by === 'program' && call.args.boolean('removeImage', false);
   const core = await operator.get();
@@ -32,14 +33,14 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   }
   const given = call.by === 'program' ? call.args.string('cluster') : call.target?.clusterId;
   if (given !== undefined && operator.find(given) === undefined) {
-    return await destroyUnknown(core, given, isInteractive);
+    return await destroyUnknown(core, given, call);
   }
   const found = await resolveTarget(operator, call, { question: QUESTION });
-  if (found === undefined || (isInteractive && !(await isConfirmed(core, found.cluster)))) {
-    return undefined;
-  }
+  if (found === undefined) return undefined;
   const { cluster } = found;
-  const left = await destroy(core, cluster, isInteractive);
+  const { warning, deleteDatabases } = await checkDatabases(core, cluster, call);
+  if (isInteractive && !(await isConfirmed(core, cluster, warning))) return undefined;
+  const left = await destroy(core, cluster, { isInteractive, deleteDatabases });
   if (isOnServers(cluster)) {
     const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;
     if (isInteractive && left === undefined) void showInfo(done);
@@ -53,19 +54,30 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   return left;
 };
 
+/** A user agrees to delete databases by confirming a prompt that begins with `warning`. */
+async function checkDatabases(core: Operator, { id, name }: { id: string; name: string }, call: Call) {
+  if (call.by === 'program') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
+  const data = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
+    core.databases.findDataAtRisk(id, signal),
+  );
+  return { warning: data === undefined ? '' : `${describeDataAtRisk(data)} `, deleteDatabases: data !== undefined };
+}
+
 type Left = { readonly notes: readonly string[] } | undefined;
 
 /** What is left may be billed, so the warning has a button and stays on the screen. A program gets the sentences. */
 async function destroy(
   core: Operator,
   { id, name }: { id: string; name: string },
-  isInteractive: boolean,
+  { isInteractive, deleteDatabases }: { isInteractive: boolean; deleteDatabases: boolean },
 ): Promise<Left> {
   const notes: string[] = [];
   const onLeft = (note: string): void => void notes.push(note);
   const asks = isInteractive && { onNotUndone: (reasons: readonly string[]) => askToRetry(name, reasons) };
   try {
-    await withProgress(`Destroying ${name}`, (context) => core.clusters.destroy(id, { ...context, ...asks, onLeft }));
+    await withProgress(`Destroying ${name}`, (context) =>
+      core.clusters.destroy(id, { ...context, ...asks, onLeft, deleteDatabases }),
+    );
   } finally {
     if (isInteractive && notes.length > 0) void showWarning(notes.join(' '), 'OK');
   }
@@ -125,14 +137,16 @@ async function pickAny(
 }
 
 /** Destroys a cluster without a journal on this computer: deletes the machines that have its tag. */
-async function destroyUnknown(core: Operator, id: string, isInteractive: boolean): Promise<Left> {
+async function destroyUnknown(core: Operator, id: string, call: Call): Promise<Left> {
+  const isInteractive = call.by === 'user';
+  const { warning, deleteDatabases } = await checkDatabases(core, { id, name: id }, call);
   const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
   const price = known === undefined ? '' : `This ends the charges of ${formatPrice(known)}. `;
   const prompt = `This computer has no record of the cluster. This permanently deletes all droplets with its tag. ${price}Type ${id} to confirm.`;
-  if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, prompt))) {
+  if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, warning + prompt))) {
     return undefined;
   }
-  const left = await destroy(core, { id, name: id }, isInteractive);
+  const left = await destroy(core, { id, name: id }, { isInteractive, deleteDatabases });
   if (isInteractive) showDestroyed(id, true, describeLeftRecords(core.dns, id));
   return left;
 }
@@ -142,7 +156,7 @@ function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
   void showInfo(`${name} is destroyed. All its droplets are ${machines}.${leftovers}`);
 }
 
-async function isConfirmed(core: Operator, cluster: ClusterSnapshot): Promise<boolean> {
+async function isConfirmed(core: Operator, cluster: ClusterSnapshot, warning: string): Promise<boolean> {
   const { name, nodes } = cluster;
   const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
   const machines = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
@@ -152,7 +166,7 @@ async function isConfirmed(core: Operator, cluster: ClusterSnapshot): Promise<bo
     : `This permanently deletes ${machines}${address}. ${describeSavings(cluster)}`;
   const kept = isOnServers(cluster) ? await describeKept(core, cluster.id) : [];
   const prompt = [effect, ...kept, `Type ${name} to confirm.`].join(' ');
-  return await confirmByTyping(name, `Destroy Cluster ${name}`, prompt);
+  return await confirmByTyping(name, `Destroy Cluster ${name}`, warning + prompt);
 }
 
 function describeSavings(cluster: ClusterSnapshot): string {

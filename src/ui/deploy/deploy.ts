@@ -23,6 +23,7 @@ import type { OperationContext } from '../../core/model/requests';
 import path from 'node:path';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import { recordingDeploy, type UnfinishedDeploy } from './unfinishedDeploys';
+import { offerDatabase } from '../database/addDatabase';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
@@ -35,7 +36,7 @@ const deployCommand =
     const plan = await planDeploy(services, call, options);
     if (plan === undefined) return undefined;
     call.target = appTarget(plan.cluster, { name: plan.app });
-    await deployForUser(services, plan, call.target);
+    if (await offerDatabase(services, plan)) await deployForUser(services, plan, call.target);
     return undefined;
   };
 

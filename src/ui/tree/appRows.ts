@@ -14,6 +14,7 @@ import { groupIcon, UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth } from './unitSummary';
+import { appDatabaseRows } from './databaseRows';
 
 /** Older releases are offered by Roll Back. */
 const MAX_RELEASES = 20;
@@ -128,6 +129,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         releasesRow(cluster, app.id, details),
         domainsRow(cluster, app.id, details),
         configRow(cluster, app.id, details),
+        ...appDatabaseRows(cluster, operator, app.id),
         ...appSettingsRows(cluster, app.id, details?.settings),
       ];
     },

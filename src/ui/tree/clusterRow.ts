@@ -16,6 +16,7 @@ import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { tooltip } from './tooltip';
 import * as vscode from 'vscode';
+import { databasesRow } from './databaseRows';
 import { describeSlowdown, describeSpeed } from '../speedWords';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
@@ -58,6 +59,7 @@ function clusterChildren(
     problemRow(cluster),
     setupRow(cluster, note),
     operator && appsRow(cluster, operator),
+    operator && databasesRow(cluster, operator),
     nodesRow(cluster),
     isBuilding ? undefined : platformRow(cluster),
     otherUnitsRow(cluster),

@@ -23,6 +23,7 @@ export function createNode(answer: Answer, name = 'deis-1'): { node: NodeConnect
       return reply;
     },
     openShell: unused,
+    tunnel: unused,
     onClose: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   };

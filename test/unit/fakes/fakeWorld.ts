@@ -99,6 +99,7 @@ export class FakeWorld {
       },
       request: () => Promise.reject(new Error('not needed')),
       openShell: () => Promise.reject(new Error('not needed')),
+      tunnel: () => Promise.reject(new Error('No test here needs a tunnel.')),
       onClose: () => ({ dispose: () => undefined }),
       dispose: () => {
         this.leases -= isHeld ? 1 : 0;

@@ -3,6 +3,7 @@ import { joinNames } from '../../../core/model/format';
 import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
+import { describeDatabase } from '../database/describeDatabase';
 import { processName, type Process } from '../../../core/model/processes';
 
 const PARTS: readonly string[] = Object.values(UNITS);
@@ -35,6 +36,9 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       activity === undefined && reported.length > 0 ? { state: 'complete', missing: [], stopped: [] } : undefined,
     isCurrent: current.length > 0,
     isInstalled: true,
+    database:
+      describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
+      describeDatabase(databasesIn(reported), nodes, false),
     trouble: describeTrouble(nodes, current),
     upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.dropletId, upkeep]] : []))),
     losses: listDown(current.filter(({ report }) => report.isLongDown)),
@@ -72,6 +76,8 @@ function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wan
     }));
   return [...kept.sort((a, b) => processName(a).localeCompare(processName(b), 'en')), ...unplaced];
 }
+
+const databasesIn = (reported: readonly Reported[]) => reported.flatMap(({ report }) => report.database ?? []);
 
 const listDown = (reported: readonly Reported[]): string[] =>
   reported.flatMap(({ node, report }) => report.down.map((unit) => `${unit} does not answer on ${node.name}`));

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { Container } from '../../../agent/protocol';
 import { nodeUpkeep } from './nodeUpkeep';
+import { DatabaseSeen } from '../database/describeDatabase';
 import { publicProcessName, type ProcessId } from '../../../core/model/processes';
 
 const STORED_NAME = /^([a-z0-9-]+)_(v\d+)\.(.+)\.(\d+)\.service$/;
@@ -33,6 +34,7 @@ const report = v.object({
   ),
   missingImages: v.number(),
   unreadableRecords: v.optional(v.array(v.string())),
+  database: v.optional(DatabaseSeen),
   upkeep: v.optional(nodeUpkeep),
 });
 export type Report = v.InferOutput<typeof report>;

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { UNITS, type NodeStatus, type Part } from '../../../agent/protocol';
 import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
 import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
@@ -5,6 +6,7 @@ import { describeUnits } from './describeUnits';
 import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen, toStored } from './swarmSeen';
 import { toProcessId } from './unitNames';
 import { readUpkeep } from './nodeUpkeep';
+import { DatabaseSeen } from '../database/describeDatabase';
 
 /** Without quorum, Docker answers only 25 to 38 s after a boot. */
 const BOOT_MS = 45_000;
@@ -69,6 +71,7 @@ function toReport(status: NodeStatus | undefined, before: Report | undefined, no
       })) ??
       before?.processes ??
       [],
+    database: status === undefined ? before?.database : status.database && v.parse(DatabaseSeen, status),
     missingImages: status?.missingImages ?? 0,
     unreadableRecords: status?.unreadableRecords,
   };

@@ -151,6 +151,7 @@ export class TinyWorld {
             exec,
             request: never,
             openShell: never,
+            tunnel: never,
             onClose: () => ({ dispose: none }),
             dispose: none,
           };

@@ -271,6 +271,7 @@ export class FakeWorld {
       exec: (command, options) => this.#exec(name, command, options?.signal),
       request: missing,
       openShell: missing,
+      tunnel: missing,
       onClose: () => ({ dispose: () => undefined }),
       dispose: () => (this.leases -= 1),
     };

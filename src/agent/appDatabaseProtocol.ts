@@ -1,0 +1,59 @@
+/** The part of `protocol.ts` for the databases of apps. */
+import * as v from 'valibot';
+import { DATABASE_PROXY } from './databaseProtocol';
+import { appNameProblem } from './rules';
+
+export const DATABASE_PREFIX = 'app_';
+/** An empty database takes 8 MB on every node, and all of them share the connections. */
+export const MAX_DATABASES = 50;
+
+/** The name of both the role and the database. No app has an underscore in its name, so no two apps get the same one. */
+export const databaseNameOf = (app: string): string => DATABASE_PREFIX + app.replaceAll('-', '_');
+
+/** It has no `sslmode`: with `prefer` or `require`, node-postgres would refuse the cluster's own certificate. */
+export function databaseUrlOf(
+  { app, password }: { readonly app: string; readonly password: string },
+  { host, port }: { readonly host: string; readonly port: number } = DATABASE_PROXY,
+): string {
+  return `postgres://${databaseNameOf(app)}:${password}@${host}:${port}/${databaseNameOf(app)}`;
+}
+
+const app = v.pipe(
+  v.string(),
+  v.check(
+    (name) => appNameProblem(name) === undefined,
+    ({ input }) => appNameProblem(input) ?? '',
+  ),
+);
+const OfApp = v.object({ app });
+const Nothing = v.object({});
+export const DatabaseLogin = v.object({ app, password: v.pipe(v.string(), v.hexadecimal()) });
+
+/** `AppDatabase` in core describes the states. */
+export const AppDatabases = v.array(v.object({ app, state: v.picklist(['attached', 'unfinished', 'kept']) }));
+export type AppDatabases = v.InferOutput<typeof AppDatabases>;
+
+export const APP_DATABASE_CALLS = {
+  /** Unlike `status`, it asks Swarm. */
+  appDatabases: { input: Nothing, result: v.object({ databases: AppDatabases }) },
+  /** Needs no quorum. */
+  databaseLogin: { input: OfApp, result: DatabaseLogin },
+  /** Writes through this node's proxy, as an app does. */
+  writeDrillRow: {
+    input: v.object({ number: v.pipe(v.number(), v.safeInteger()) }),
+    result: v.object({ isAcknowledged: v.boolean() }),
+  },
+
+  // Only the primary's agent serves the following calls.
+  destroyDatabase: { input: OfApp, result: Nothing },
+  enableVector: { input: OfApp, result: Nothing },
+  /** Makes an empty database for a fault drill. */
+  beginDrillRows: { input: Nothing, result: Nothing },
+  readDrillRows: { input: Nothing, result: v.object({ numbers: v.array(v.number()) }) },
+  endDrillRows: { input: Nothing, result: Nothing },
+} as const;
+
+export const APP_DATABASE_JOBS = {
+  /** Runs on the primary, and can be repeated. `AddDatabaseChoices` in core describes the flags. */
+  addDatabase: { input: v.object({ app, inherit: v.boolean(), replace: v.boolean() }), result: Nothing },
+} as const;

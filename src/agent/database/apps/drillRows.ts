@@ -1,0 +1,52 @@
+/** The numbered rows of a fault drill. They have a database of their own, so no app's data is touched. */
+import { createHmac } from 'node:crypto';
+import type { Agent } from '../../apps/agent';
+import { DATABASE_PROXY, POSTGRES_PROGRAMS } from '../../databaseProtocol';
+import { AgentError } from '../../errors';
+import { runProgram } from '../../system/program';
+import { SECOND } from '../../system/timing';
+import { requirePrimary } from '../primary';
+import { runSql } from '../sql';
+import { createRoleScript, dropRoleScript } from './roles';
+
+const NAME = 'deis_drill';
+const CONNECTIONS = 10;
+const WRITE_MS = 5 * SECOND;
+
+function passwordOf({ view }: Agent): string {
+  const secret = view.known.state.cluster?.secret;
+  if (secret === undefined) throw new AgentError('notMember', 'This node is not a member of the cluster.');
+  return createHmac('sha256', secret).update(NAME).digest('hex');
+}
+
+export async function beginDrillRows(agent: Agent): Promise<void> {
+  await endDrillRows(agent);
+  await runSql(createRoleScript(NAME, passwordOf(agent), CONNECTIONS));
+  await runSql(`SET ROLE ${NAME}; CREATE TABLE public.numbers (number bigint)`, { database: NAME });
+}
+
+/** A slow write is killed. It must not be cancelled, because PostgreSQL reports a cancelled commit as a success. */
+export async function writeDrillRow(agent: Agent, number: number): Promise<{ isAcknowledged: boolean }> {
+  const { host, port } = DATABASE_PROXY;
+  const code = await runProgram(
+    [
+      `${POSTGRES_PROGRAMS}/psql`,
+      '-Xqw',
+      '-c',
+      `INSERT INTO numbers VALUES (${number})`,
+      `postgres://${NAME}@${host}:${port}/${NAME}`,
+    ],
+    { env: { PGPASSWORD: passwordOf(agent) }, signal: AbortSignal.timeout(WRITE_MS) },
+  ).catch(() => undefined);
+  return { isAcknowledged: code === 0 };
+}
+
+export async function readDrillRows({ address }: Agent): Promise<{ numbers: number[] }> {
+  await requirePrimary(address);
+  return { numbers: (await runSql('SELECT number FROM public.numbers', { database: NAME })).map(Number) };
+}
+
+export async function endDrillRows({ address }: Agent): Promise<void> {
+  await requirePrimary(address);
+  await runSql(dropRoleScript(NAME));
+}

@@ -1,0 +1,23 @@
+/** A role with one database of the same name. Both scripts can be repeated after an interruption. */
+import { APPS_ROLE } from '../../databaseProtocol';
+import { quoteName, quoteText } from '../sql';
+
+/** The limit is on the role, because the owner of a database can change the limit of that database. */
+export function createRoleScript(name: string, password: string, connections: number): string {
+  const [role, text] = [quoteName(name), quoteText(name)];
+  return `
+SELECT format('CREATE ROLE %I IN ROLE ${APPS_ROLE}', ${text}) WHERE ${text} NOT IN (SELECT rolname FROM pg_roles) \\gexec
+SELECT format('CREATE DATABASE %1$I OWNER %1$I', ${text}) WHERE ${text} NOT IN (SELECT datname FROM pg_database) \\gexec
+REVOKE ALL ON DATABASE ${role} FROM PUBLIC;
+ALTER ROLE ${role} LOGIN PASSWORD ${quoteText(password)} CONNECTION LIMIT ${connections};`;
+}
+
+/** The role also owns the databases that a restore has left. PostgreSQL refuses to drop one that its owner has made a template. */
+export const dropRoleScript = (name: string): string => `
+SELECT format('ALTER ROLE %I NOLOGIN', rolname) FROM pg_roles WHERE rolname = ${quoteText(name)} \\gexec
+SELECT CASE WHEN datistemplate THEN format('ALTER DATABASE %I IS_TEMPLATE false', datname) END,
+  format('DROP DATABASE %I WITH (FORCE)', datname)
+  FROM pg_database WHERE pg_get_userbyid(datdba) = ${quoteText(name)} \\gexec
+DO $$ BEGIN DROP ROLE IF EXISTS ${quoteName(name)};
+  -- Another app has granted it something. It stays, but can't log in.
+  EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END $$;`;

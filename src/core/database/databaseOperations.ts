@@ -1,0 +1,232 @@
+import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
+import { refuse } from '../model/appRules';
+import { isBilled } from '../model/cluster';
+import {
+  addDatabaseProblem,
+  DATABASE_VARIABLE,
+  describeDataAtRisk,
+  type AddDatabaseChoices,
+  type AppBeforeDatabase,
+  type DataAtRisk,
+  type DatabaseSnapshot,
+} from '../model/databases';
+import { ClusterError, ignoring, messageOf } from '../model/errors';
+import type { OperationContext } from '../model/requests';
+import type { CommandOutput, CommandTerminal } from '../ports/apps';
+import type { Databases } from '../ports/databases';
+import type { Disposable } from '../ports/host';
+import type { PlatformRun } from '../ports/platform';
+import { record } from '../ports/step';
+import { DatabaseNotes } from './databaseNotes';
+import { findClient } from './findClient';
+import { TUNNEL_HOST, Tunnels } from './tunnels';
+
+const MAX_SCRIPT_LENGTH = 1_000_000;
+/** A node reports less memory than its size, because the kernel keeps a part. */
+const REPORTED_SHARE = 0.8;
+
+/** What Add Database would do. */
+export interface DatabasePlan extends AppBeforeDatabase {
+  readonly appExists: boolean;
+  readonly isDeployed: boolean;
+  /** Absent: the nodes are set up. */
+  readonly setup?: {
+    readonly facts: readonly string[];
+    readonly steps: readonly string[];
+    readonly nodeMb: number;
+    readonly hasSmallNodes: boolean;
+  };
+}
+
+/** The databases of apps. `Databases` says what the calls of the same names do. */
+export interface DatabaseOperations extends Disposable {
+  /** Asks the nodes. Undefined: they don't run PostgreSQL. */
+  read(clusterId: string, signal: AbortSignal): Promise<DatabaseSnapshot | undefined>;
+  findClient(folder: string): Promise<string | undefined>;
+  plan(clusterId: string, app: string, signal: AbortSignal): Promise<DatabasePlan>;
+  /** Sets up the nodes first, if that is needed. After a failure, the same call resumes. */
+  add(clusterId: string, app: string, context: OperationContext, choices?: Partial<AddDatabaseChoices>): Promise<void>;
+  destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
+  enableVector(clusterId: string, app: string, context: OperationContext): Promise<void>;
+  runPsql(
+    clusterId: string,
+    app: string,
+    input: CommandTerminal | string,
+    context: OperationContext,
+  ): Promise<CommandOutput>;
+
+  /** Opens a port on this computer's loopback. The address contains the password. */
+  connect(clusterId: string, app: string, signal: AbortSignal, port?: number): Promise<{ url: string; port: number }>;
+  disconnect(clusterId: string, app: string): void;
+  localPortOf(clusterId: string, app: string): number | undefined;
+
+  /** What Destroy Cluster would delete. It needs neither the nodes nor the journal. */
+  findDataAtRisk(clusterId: string, signal: AbortSignal): Promise<DataAtRisk | undefined>;
+  /** Runs `destroy`, unless the cluster has databases and the caller has not agreed to delete them. */
+  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
+}
+
+type Work<T> = (databases: Databases, run: PlatformRun) => Promise<T>;
+
+export function createDatabaseOperations(parts: OperatorParts): DatabaseOperations {
+  const { deps, jobs, operations } = parts;
+  const notes = new DatabaseNotes(parts);
+
+  const use = <T>(
+    id: string,
+    context: Pick<OperationContext, 'signal'> & Partial<OperationContext>,
+    work: Work<T>,
+  ): Promise<T> =>
+    operations.beside(id, context.signal, async (signal) => {
+      const run = { ...(await jobs.open(id, signal)), report: (text: string) => context.report?.(text) };
+      return await work(required(run.platform, 'databases'), run);
+    });
+
+  /** Without this check, a cluster that does not run PostgreSQL would report that its primary is unreachable. */
+  async function useExisting<T>(id: string, app: string, context: OperationContext, work: Work<T>): Promise<T> {
+    if ((await read(id, context.signal))?.databases.some((each) => each.app === app) !== true)
+      throw new ClusterError(`The app "${app}" has no database.`, { code: 'notFound', remedy: 'refresh' });
+    return await use(id, context, work);
+  }
+
+  const tunnels = new Tunnels(deps.userTools.listen, (id, client, signal) =>
+    use(id, { signal }, (databases, run) => databases.tunnel(run, client)).catch((error: unknown) => {
+      if (!signal.aborted) deps.log.warn(`${id}: A connection to the database failed: ${messageOf(error)}`);
+      throw error;
+    }),
+  );
+  const subscription = deps.observer.onDidChange(() => {
+    const clusters = deps.observer.snapshots();
+    tunnels.close(({ clusterId }) => !clusters.some(({ id }) => id === clusterId));
+    for (const { id, database, quorum, state } of clusters)
+      if (database?.isCurrent === true && quorum?.isHeld === true && state !== 'destroying')
+        notes.remember(id, database);
+  });
+
+  async function read(id: string, signal: AbortSignal): Promise<DatabaseSnapshot | undefined> {
+    const reading = await use(id, { signal }, (databases, run) => databases.read(run));
+    if (reading !== undefined) return reading.database;
+    throw new ClusterError(`No node of ${parts.snapshotOf(id).name} answers. Check the nodes, then try again.`, {
+      code: 'sshUnreachable',
+      remedy: 'refresh',
+    });
+  }
+
+  const plan: DatabaseOperations['plan'] = (id, app, signal) =>
+    use(id, { signal }, async (databases, run) => {
+      const { apps } = run.platform;
+      refuse(apps.rules.appNameProblem(app));
+      const [database, details] = await Promise.all([
+        read(id, signal),
+        apps.readDetails(run, app).catch(ignoring('notFound')),
+      ]);
+      const facts = {
+        app,
+        existing: database?.databases.find((each) => each.app === app)?.state,
+        hasOwnValue: details?.configNames.includes(DATABASE_VARIABLE) === true,
+        appExists: details !== undefined,
+        isDeployed: details !== undefined && details.withImage.length > 0,
+      };
+      if (database?.isSetUp === true) return facts;
+      const { nodeMb, setupSteps } = databases;
+      await deps.observer.refresh(id);
+      const { nodes } = parts.snapshotOf(id);
+      const hasSmallNodes = nodes.some(({ vitals }) => (vitals?.memoryTotalMb ?? nodeMb) < nodeMb * REPORTED_SHARE);
+      const steps = setupSteps.map(({ title }) => title);
+      return { ...facts, setup: { facts: databases.describeSetup(nodes.length), steps, nodeMb, hasSmallNodes } };
+    });
+
+  const setUpNodes = (clusterId: string, context: OperationContext): Promise<void> =>
+    jobs.run({
+      clusterId,
+      context,
+      activity: 'working',
+      command: { title: 'Add Database', remedy: 'addDatabase' },
+      needsQuorum: true,
+      changesNodes: true,
+      steps: (_, platform) => [
+        ...required(platform, 'databases').setupSteps,
+        {
+          id: 'recordDatabaseServer',
+          title: 'Finish the setup',
+          observe: ({ journal }) => Promise.resolve(journal.data.hasDatabaseServer === true),
+          apply: (run) => record(run, { hasDatabaseServer: true }),
+        },
+      ],
+    });
+
+  function disconnect(id: string, app: string): void {
+    tunnels.close((each) => each.clusterId === id && each.app === app);
+    parts.changed();
+  }
+
+  return {
+    read,
+    plan,
+    findClient: (folder) => findClient(deps.deployTools.folders, folder),
+
+    async add(id, app, context, { inherit = false, replace = false } = {}) {
+      const planned = await plan(id, app, context.signal);
+      if (!planned.appExists)
+        throw new ClusterError(`There is no app named ${app}. Create it first.`, {
+          code: 'notFound',
+          remedy: 'refresh',
+        });
+      refuse(addDatabaseProblem(planned, { inherit, replace }));
+      if (planned.setup !== undefined) await setUpNodes(id, context);
+      context.report('Creating the database');
+      await use(id, context, async (databases, run) => {
+        await notes.add(run, app);
+        await databases.add(run, app, { inherit, replace });
+      });
+      await deps.observer.refresh(id);
+    },
+
+    async destroy(id, app, context) {
+      await useExisting(id, app, context, async (databases, run) => {
+        await databases.destroy(run, app);
+        await notes.remove(run, app);
+      });
+      disconnect(id, app);
+      await deps.observer.refresh(id);
+    },
+
+    enableVector: (id, app, context) =>
+      useExisting(id, app, context, (databases, run) => databases.enableVector(run, app)),
+
+    async runPsql(id, app, input, context) {
+      if (typeof input === 'string' && input.length > MAX_SCRIPT_LENGTH)
+        refuse(`The SQL has more than ${MAX_SCRIPT_LENGTH} characters. Split it, or restore it from a file.`);
+      return await useExisting(id, app, context, (databases, run) => databases.runPsql(run, app, input));
+    },
+
+    async connect(id, app, signal, wanted) {
+      const url = new URL(await use(id, { signal }, (databases, run) => databases.readUrl(run, app)));
+      const port = await tunnels.open(id, app, wanted);
+      url.host = `${TUNNEL_HOST}:${port}`;
+      parts.changed();
+      return { url: url.href, port };
+    },
+    disconnect,
+    localPortOf: (id, app) => tunnels.portOf(id, app),
+
+    findDataAtRisk: (id, signal) => notes.findDataAtRisk(id, signal),
+    async guardDestroy(id, { signal, deleteDatabases }, destroy) {
+      const data = deleteDatabases === true ? undefined : await notes.findDataAtRisk(id, signal);
+      if (data !== undefined)
+        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${describeDataAtRisk(data)}`, {
+          code: 'invalidInput',
+          remedy: 'destroyCluster',
+        });
+      const spec = parts.clusterStore.get(id)?.spec;
+      await destroy();
+      await notes.forget(id, deleteDatabases === true && (spec === undefined || isBilled(spec)), signal);
+    },
+
+    dispose() {
+      subscription.dispose();
+      tunnels.close(() => true);
+    },
+  };
+}

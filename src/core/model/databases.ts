@@ -1,0 +1,102 @@
+/** The databases of apps. They share one PostgreSQL server, of which every node has a copy. */
+import { formatAge, formatSize, joinNames } from './format';
+
+export const DATABASE_VARIABLE = 'DATABASE_URL';
+
+export interface AppDatabase {
+  readonly app: string;
+  /** `unfinished`: Add Database has stopped before the app got the address. `kept`: its app was destroyed. */
+  readonly state: 'attached' | 'unfinished' | 'kept';
+  /** Absent while there is no primary. */
+  readonly sizeBytes?: number;
+}
+
+/** Part of the public automation API. */
+export interface DatabaseSnapshot {
+  /** False: no node answers, and the other fields are the last known. */
+  readonly isCurrent: boolean;
+  readonly isSetUp: boolean;
+  /** The node that takes writes. Absent: there is none. */
+  readonly primary?: string;
+  /** The nodes that have a current copy, including the primary. */
+  readonly copies: readonly string[];
+  readonly wantedCopies: number;
+  /** How many more nodes may fail at once, without losing a commit or ending writes. */
+  readonly mayFail: number;
+  /** For all apps together. */
+  readonly connections: number;
+  /** The disks are nearly full, so apps can't write. */
+  readonly isReadOnly: boolean;
+  readonly warnings: readonly string[];
+  readonly databases: readonly AppDatabase[];
+  /** Absent: backups are not set up. `lastAt` is in milliseconds since the epoch. */
+  readonly backups?: { readonly url: string; readonly lastAt?: number; readonly problem?: string };
+}
+
+/** Enough for three pools of ten on the smallest nodes, and the other apps can still connect. */
+export const connectionsOfApp = (connections: number): number => Math.floor(connections * 0.75);
+
+export interface AddDatabaseChoices {
+  /** Take over the data of a destroyed app with the same name. */
+  readonly inherit: boolean;
+  /** Replace the value that the user has set. */
+  readonly replace: boolean;
+}
+
+export interface AppBeforeDatabase {
+  readonly app: string;
+  readonly existing: AppDatabase['state'] | undefined;
+  /** The user has set `DATABASE_VARIABLE`. */
+  readonly hasOwnValue: boolean;
+}
+
+/** The extension checks this before the setup of the nodes, and the agent again while the app is locked. */
+export function addDatabaseProblem(
+  { app, existing, hasOwnValue }: AppBeforeDatabase,
+  { inherit, replace }: AddDatabaseChoices,
+): string | undefined {
+  if (existing === 'kept' && !inherit)
+    return `The cluster has kept the database of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Database first.`;
+  if (hasOwnValue && !replace)
+    return `${app} already has a value for ${DATABASE_VARIABLE}. Pass "replace": true to replace it, or remove it first.`;
+  return undefined;
+}
+
+export const describeCopies = ({ copies, wantedCopies }: DatabaseSnapshot): string =>
+  `${copies.length} of ${wantedCopies} copies`;
+
+/** A clause for the cluster's summary. That already counts the members that are down, so only the `nodesUp` need a copy. */
+export function findDatabaseTrouble(database: DatabaseSnapshot | undefined, nodesUp: number): string | undefined {
+  if (database?.isCurrent !== true || !database.isSetUp) return undefined;
+  if (database.primary === undefined) return 'the database has no primary';
+  if (database.isReadOnly) return 'the database is read-only';
+  return database.copies.length < nodesUp ? `the database has ${describeCopies(database)}` : undefined;
+}
+
+/** How many nodes may fail, if the votes alone would allow `tolerance`. */
+export const limitByCopies = (tolerance: number, database: DatabaseSnapshot | undefined): number =>
+  database?.isSetUp === true ? Math.min(tolerance, database.mayFail) : tolerance;
+
+/** What a destroy would delete. */
+export interface DataAtRisk {
+  /** Empty if the cluster runs PostgreSQL, but its databases are unknown. */
+  readonly databases: readonly Pick<AppDatabase, 'app' | 'sizeBytes'>[];
+  readonly lastBackupAt?: number | undefined;
+  /** False: the nodes could not confirm it. */
+  readonly isCurrent: boolean;
+}
+
+export function describeDataAtRisk({ databases, lastBackupAt, isCurrent }: DataAtRisk, now = Date.now()): string {
+  const names = databases.map(({ app, sizeBytes }) =>
+    sizeBytes === undefined ? app : `${app} (${formatSize(sizeBytes)})`,
+  );
+  const what =
+    names.length === 0
+      ? 'All databases of the cluster'
+      : `The database${names.length === 1 ? '' : 's'} of ${joinNames(names, Infinity)}`;
+  const backup =
+    lastBackupAt === undefined
+      ? `No backup ${isCurrent ? 'has been taken to a bucket' : 'is known'}.`
+      : `The last backup was taken ${formatAge(now - lastBackupAt)} ago.`;
+  return `${what} will be permanently deleted. ${backup}${isCurrent ? '' : " The nodes can't confirm this, so it may be out of date."}`;
+}

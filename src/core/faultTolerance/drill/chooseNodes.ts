@@ -12,7 +12,7 @@ export interface Choice {
   readonly reason: string;
 }
 
-interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 'reservedIp'> {
+interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 'reservedIp' | 'database'> {
   readonly units: readonly DrillUnit[];
   readonly drill: DrillSupport;
 }
@@ -21,9 +21,11 @@ interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 
 const LEADER = 1_000;
 const RESERVED_IP = 10_000;
 const ALL_STOPS = 1_000_000;
+const PRIMARY = 10_000_000;
 
 /**
- * Chooses the nodes whose loss interrupts the most. Nodes that run all web processes or all routers come first, then that with the
+ * Chooses the nodes whose loss interrupts the most. The database's primary comes first.
+ * Then come nodes that run all web processes or all routers, then that with the
  * reserved IP, then a pair with the leader, then those with the platform's most important parts or most processes.
  */
 export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp): Choice {
@@ -53,7 +55,14 @@ function lossOfAll(cluster: Cluster, nodes: readonly NodeSnapshot[], app: DrillA
   const hasLeader = nodes.length > 1 && nodes.some(isLeader);
   const loss = nodes.reduce((sum, node) => sum + lossOf(cluster, node, app), 0);
   const hasAddress = nodes.some(({ name }) => name === cluster.reservedIp?.node);
-  return loss + (hasAddress ? RESERVED_IP : 0) + (hasLeader ? LEADER : 0) + (stopsAll ? ALL_STOPS : 0);
+  const hasPrimary = nodes.some(({ name }) => name === cluster.database?.primary);
+  return (
+    loss +
+    (hasPrimary ? PRIMARY : 0) +
+    (hasAddress ? RESERVED_IP : 0) +
+    (hasLeader ? LEADER : 0) +
+    (stopsAll ? ALL_STOPS : 0)
+  );
 }
 
 const unitsOn = ({ units }: Cluster, { name }: NodeSnapshot): DrillUnit[] =>
@@ -103,6 +112,7 @@ function describeRoles(cluster: Cluster, node: NodeSnapshot, app: DrillApp | und
   const units = unitsOn(cluster, node);
   const processes = countProcesses(units, app);
   const roles = [
+    ...(node.name === cluster.database?.primary ? ['database primary'] : []),
     ...(isLeader(node) ? [`${software.consensus} leader`] : []),
     ...(node.name === cluster.reservedIp?.node ? ['reserved IP'] : []),
     ...units.flatMap(({ name }) => drill.describeUnit?.(name)?.role ?? []),

@@ -32,7 +32,7 @@ export function createReport(
     nodes: plan.nodes,
     ...(plan.app === undefined ? {} : { app: plan.app }),
     keptAnswering: web.requests > 0 && web.failed === 0,
-    summary: summarize(measured, availability('web'), words),
+    summary: `${summarize(measured, availability('web'), words)}${summarizeRows(measured)}.`,
     offSeconds: seconds(onAt - offAt),
     ...(unmeasuredMs === 0 ? {} : { notMeasuredSeconds: gapSeconds(unmeasuredMs) }),
     parts: partsOf(plan.app, measured.support).flatMap(({ id }) => (id === 'livingRouters' ? [] : [describe(id)])),
@@ -41,6 +41,7 @@ export function createReport(
     notMoved: [...measured.notMoved, ...stopping.filter((name) => !moved.some(({ unit }) => unit === name))],
     notBack: measured.notBack,
     ...(measured.data === undefined ? {} : { data: measured.data }),
+    ...(measured.database && { database: measured.database }),
     ...(measured.reservedIp && { reservedIp: measured.reservedIp }),
   };
   const markdown = renderReport({
@@ -93,16 +94,25 @@ function describeMoves({ moved, placement, offAt }: DrillMeasurement): MoveRepor
 function summarize({ plan, visited }: DrillMeasurement, web: Availability, words: OutageWords): string {
   const event = `${plan.nodes.join(' and ')} ${plan.nodes.length === 1 ? 'was' : 'were'} ${words.stopped}`;
   const app = plan.app ?? 'the routers';
-  if (web.sent === 0) return `Nothing was measured while ${event}, because this computer was asleep or offline.`;
+  if (web.sent === 0) return `Nothing was measured while ${event}, because this computer was asleep or offline`;
   const caveat =
     web.unmeasuredMs === 0
       ? ''
       : `, not counting ${inSeconds(web.unmeasuredMs)} in which this computer was asleep or offline`;
-  if (web.failed === 0) return `${plan.app ?? 'The routers'} kept answering while ${event}${caveat}.`;
+  if (web.failed === 0) return `${plan.app ?? 'The routers'} kept answering while ${event}${caveat}`;
   const verdict = `Visitors got no answer from ${app} for ${inSeconds(web.totalOutageMs)}${web.outages.length > 1 ? ' in total' : ''}`;
   return web.failed === web.sent && visited.addresses.length === 0
-    ? `${verdict}, because ${visited.name} does not resolve.`
-    : `${verdict} after ${event}${caveat}.`;
+    ? `${verdict}, because ${visited.name} does not resolve`
+    : `${verdict} after ${event}${caveat}`;
+}
+
+function summarizeRows({ database }: DrillMeasurement): string {
+  if (database === undefined) return '';
+  const { rowsLost, rowsAcknowledged, secondsWithoutWrites: gap } = database;
+  const writes = gap === 0 ? 'kept taking writes' : `took no writes for ${inSeconds(gap * 1000)}`;
+  const rows =
+    rowsLost === null ? 'could not be checked for lost rows' : `lost ${rowsLost} of ${rowsAcknowledged} rows`;
+  return `; the database ${writes} and ${rows}`;
 }
 
 function inSeconds(ms: number): string {

@@ -26,7 +26,19 @@ export interface DrillReport {
   readonly data?: DataReport;
   /** Absent: the cluster has no reserved IP, or its node stayed on. */
   readonly reservedIp?: ReservedIpReport;
+  /** Absent: the cluster has no database that takes writes. */
+  readonly database?: DatabaseReport;
   readonly markdown: string;
+}
+
+export interface DatabaseReport {
+  readonly rowsAcknowledged: number;
+  /** Acknowledged rows that were missing at the end. Null: the rows could not be read. */
+  readonly rowsLost: number | null;
+  readonly secondsWithoutWrites: number;
+  /** The primary and the number of current copies at the end. */
+  readonly primary: string | null;
+  readonly copies: number;
 }
 
 export interface ReservedIpReport {

@@ -1,4 +1,4 @@
-import type { ReservedIpReport, DataReport } from './drillReport';
+import type { ReservedIpReport, DatabaseReport, DataReport } from './drillReport';
 import type { MovedUnit } from './monitor';
 import type { PreparedDrill } from './prepareDrill';
 import type { Sample } from './samples';
@@ -24,5 +24,6 @@ export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placemen
   /** What ran before and did not run at the end. */
   readonly notBack: readonly string[];
   readonly data?: DataReport;
+  readonly database?: DatabaseReport;
   readonly reservedIp?: ReservedIpReport;
 }

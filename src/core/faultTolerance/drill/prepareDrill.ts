@@ -15,6 +15,7 @@ import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from '.
 import { describeAddresses, hostOf, type VisitedName } from './visitedName';
 import { lookUp } from './visitor';
 import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
+import type { DatabaseSnapshot } from '../../model/databases';
 
 /** What a drill will do, for the user to confirm. */
 export interface DrillPlan {
@@ -39,6 +40,8 @@ export interface DrillPlan {
   readonly apps?: readonly string[];
   /** Why the cluster is not healthy. A drill on it may cause an outage that a healthy cluster would not have. */
   readonly weakness?: string;
+  /** Numbered rows are written to the database meanwhile. */
+  readonly writesRows?: true;
   /** How long it takes, at least and at most. */
   readonly minutes: readonly [number, number];
 }
@@ -81,16 +84,17 @@ export async function prepareDrill(
   const apps = findApps(units.filter(({ isRunning }) => isRunning));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);
+  const { database } = cluster;
   const choose = (count: number) => chooseWorstNodes(running, count, app);
   // A cluster of three may lose only one node.
   const worst = choose(MAX_DRILL_NODES);
   const choice =
     request.nodes === undefined
-      ? forecast(status, worst.nodes).breaksQuorum
+      ? forecast(status, worst.nodes, database).breaksQuorum
         ? choose(1)
         : worst
       : checkChosenNodes(running, request.nodes, app);
-  const { sentence: quorum } = forecastDrill(status, choice.nodes);
+  const { sentence: quorum } = forecastDrill(status, choice.nodes, database);
 
   const placement = placementOf(running, choice.nodes);
   const waiting = findWaiting(placement, []);
@@ -107,6 +111,7 @@ export async function prepareDrill(
       ...choice,
       quorum,
       minutes: drill.minutes,
+      ...(database?.isSetUp === true && !database.isReadOnly && { writesRows: true }),
       moving: waiting,
       stopping: lostUnits(placement).flatMap(({ name }) => (waiting.includes(name) ? [] : [name])),
       probed: (app && hostOf(visited)) ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
@@ -128,12 +133,16 @@ export async function prepareDrill(
   };
 }
 
-const forecast = (status: MemberStatus, nodes: readonly string[]): PowerOffForecast =>
-  forecastPowerOff(status, nodes[0] ?? '', nodes);
+const forecast = (status: MemberStatus, nodes: readonly string[], database?: DatabaseSnapshot): PowerOffForecast =>
+  forecastPowerOff(status, nodes[0] ?? '', nodes, database);
 
 /** The quorum while the nodes are off. @throws ClusterError breaksQuorum, invalidInput */
-export function forecastDrill(status: MemberStatus, nodes: readonly string[]): PowerOffForecast {
-  const all = forecast(status, nodes);
+export function forecastDrill(
+  status: MemberStatus,
+  nodes: readonly string[],
+  database?: DatabaseSnapshot,
+): PowerOffForecast {
+  const all = forecast(status, nodes, database);
   if (!all.breaksQuorum) return all;
   const isTooSmall = nodes.length > failureTolerance(status.members);
   if (isTooSmall && nodes.some((name) => !forecast(status, [name]).breaksQuorum)) {

@@ -54,6 +54,7 @@ export function renderReport(input: Input): string {
           describeRecovery(part, facts.offSeconds, words),
         ]),
     ),
+    ...describeDatabase(facts),
     '## What moved',
     facts.moved.length === 0
       ? `No ${one} moved to another node.`
@@ -85,6 +86,19 @@ function describeNodes({ facts, measured, words }: Input): string {
       ? `Everything was running again ${formatDuration(measured.endedAt - measured.onAt)} after the ${words.start}.`
       : `These ${unitWords(measured.cluster).many} have not restarted: ${notBack.map(code).join(', ')}. Run Repair Cluster.`;
   return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured, words)}`;
+}
+
+function describeDatabase({ database }: Input['facts']): string[] {
+  if (database === undefined) return [];
+  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = database;
+  return [
+    '## The database',
+    table(
+      ['Rows acknowledged', 'Rows lost', 'Seconds without writes', 'Primary now', 'Current copies'],
+      [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
+    ),
+    'Numbered rows were written to a temporary database, one after the other, from the nodes that stayed on. A row counts as lost if its commit was acknowledged and it was missing at the end.',
+  ];
 }
 
 function describeData({ data, support }: DrillMeasurement, words: OutageWords): string {

@@ -25,6 +25,7 @@ import { requestPage, type WebProbe, type WebTarget } from './webProbe';
 import { noticeLostQuorum } from '../../provision/noticeLostQuorum';
 import type { Run } from '../../ports/step';
 import { Stopwatch } from '../../plan/stopwatch';
+import { RowWriter } from './rowWriter';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;
@@ -56,7 +57,10 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
   const probe = { ...run, target: prepared.target, timeout: new AdaptiveTimeout(run.provider.clock) };
   const target = await checkTarget(probe);
   const monitor = new Monitor({ ...prepared, run, target });
+  const { databases } = run.platform;
+  const rows = databases && prepared.plan.writesRows && new RowWriter(run, databases, prepared.staying);
   try {
+    await rows?.start();
     const startedAt = await readExactTime(run.provider.clock, run.signal);
     drill.report(`Measuring before the ${words.stop}`, 0);
     await run.provider.clock.sleep(BASELINE_MS, run.signal);
@@ -67,11 +71,11 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
     const address = new ReservedIpMove(run, nodes);
     await address.beforePowerOff();
     // Another node may have failed during the measurement.
-    forecastDrill(await readMemberStatus(run), nodes);
+    forecastDrill(await readMemberStatus(run), nodes, (await databases?.read(run))?.database);
     const record = await recordDrillStart(run, records, prepared);
     const off = new Set<string>();
     try {
-      const times = await powerOffAndOn({ ...drill, address, hadVisitors }, monitor, off);
+      const times = await powerOffAndOn({ ...drill, address, hadVisitors, rows }, monitor, off);
       await monitor.stop();
       const data = await waitForData(run, {
         onAt: times.onAt,
@@ -79,6 +83,8 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
         onProgress: (message) => drill.report(message, 0.9),
       });
       await recordDrillEnd(untilDestroyed(run), records, { ...record, nodes: [] });
+      const copies = prepared.cluster.database?.copies.length ?? 0;
+      const database = await rows?.finish(copies, (message) => drill.report(message, 0.9));
       const { samples, nameChanges, moved } = monitor;
       const measured = {
         ...prepared,
@@ -89,6 +95,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
         samples,
         nameChanges,
         moved: [...moved.values()],
+        ...(database && { database }),
         ...(address.report && { reservedIp: address.report }),
       };
       return data === undefined ? measured : { ...measured, data };
@@ -104,6 +111,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
     }
   } finally {
     await monitor.stop();
+    await rows?.cleanUp();
   }
 }
 
@@ -130,7 +138,7 @@ type Times = Pick<DrillMeasurement, 'offAt' | 'onAt' | 'endedAt' | 'notMoved' | 
 
 /** Adds the nodes whose power-off has completed to `off`. */
 async function powerOffAndOn(
-  drill: Drill & { address: ReservedIpMove; hadVisitors: boolean },
+  drill: Drill & { address: ReservedIpMove; hadVisitors: boolean; rows: RowWriter | undefined },
   monitor: Monitor,
   off: Set<string>,
 ): Promise<Times> {
@@ -149,12 +157,13 @@ async function powerOffAndOn(
   const offAt = Math.min(...(await Promise.all(powerOffs)));
   await address.afterPowerOff(offAt);
 
+  const down = (): string[] => [...monitor.silentParts(), ...(drill.rows?.isWriting === false ? ['the database'] : [])];
   const waiting = (): string[] => findWaiting(placement, [...monitor.moved.keys()]);
   await waitForRecovery(run, {
     minMs: MIN_OFF_MS,
     maxMs: canPowerOn(run.journal.data.spec) ? MAX_OFF_MS : MAX_STOPPED_MS,
-    isDone: () => waiting().length === 0 && monitor.silentParts().length === 0,
-    onWait: () => drill.report(describeWaiting(waiting(), monitor.silentParts()), 0.2),
+    isDone: () => waiting().length === 0 && down().length === 0,
+    onWait: () => drill.report(describeWaiting(waiting(), down()), 0.2),
   });
   const notMoved = waiting();
 

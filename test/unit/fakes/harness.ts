@@ -20,6 +20,7 @@ import type { Observer, TrackedCluster } from '../../../src/core/watch/tracked';
 import { onMessage } from '../../onMessage';
 import { SETTINGS } from '../../samples';
 import { FakeWorld } from './fakeWorld';
+import { listenOnLoopback } from '../../../src/adapters/net/listenOnLoopback';
 
 /** Generated once, because RSA keys are slow. */
 export const OWN_KEY = { privateKey: await generatePrivateKey() };
@@ -106,7 +107,7 @@ export class Harness {
       platformOf: () => world.platform,
       accountOf: () => partOf(world.provider, 'account').getAccount(),
       deployTools: { folders: folderReader, git: createGitClient(() => findGit([])) },
-      userTools: { ssh: userSsh, repositories: createRepositories(() => findGit([])) },
+      userTools: { listen: listenOnLoopback, ssh: userSsh, repositories: createRepositories(() => findGit([])) },
       settings: () => SETTINGS,
       storageFolder: folder,
       secrets,

@@ -13,8 +13,7 @@ import { outputTo, type Job } from '../job';
 import { LIMITS } from '../rules';
 import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, within } from '../system/timing';
-import { BUSYBOX_MOUNT, environment, shellCommand, withDatabase } from './serviceSpec';
-import { environment, shellCommand } from './serviceSpec';
+import { environment, shellCommand, withDatabase } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>

@@ -33,7 +33,7 @@ export function describeBuild(
   const warnings = [];
   if (Volumes.length > 0)
     warnings.push(
-      `The image has a VOLUME (${joinNames(Volumes)}). Files there are lost whenever a process is replaced. Keep data in a database outside the cluster.`,
+      `The image has a VOLUME (${joinNames(Volumes)}). Files there are lost whenever a process is replaced. Keep data in a database, which Add Database provides.`,
     );
   if (port === undefined && 'web' in commands)
     warnings.push(

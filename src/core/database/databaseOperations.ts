@@ -90,7 +90,7 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     return await use(id, context, work);
   }
 
-  const tunnels = new Tunnels(deps.userTools.listen, (id, client, signal) =>
+  const tunnels = new Tunnels(deps.userTools, (id, client, signal) =>
     use(id, { signal }, (databases, run) => databases.tunnel(run, client)).catch((error: unknown) => {
       if (!signal.aborted) deps.log.warn(`${id}: A connection to the database failed: ${messageOf(error)}`);
       throw error;

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Duplex } from 'node:stream';
-import type { ListenOnLoopback } from '../ports/tools';
+import type { UserTools } from '../ports/tools';
 import { invalidInput, messageOf } from '../model/errors';
 
 export const TUNNEL_HOST = '127.0.0.1';
@@ -14,7 +14,7 @@ export class Tunnels {
   readonly #open = new Set<{ clusterId: string; app: string; port: number; end: AbortController }>();
 
   constructor(
-    private readonly listen: ListenOnLoopback,
+    private readonly tools: Pick<UserTools, 'listen'>,
     private readonly serve: Serve,
   ) {}
 
@@ -29,7 +29,7 @@ export class Tunnels {
     const end = new AbortController();
     setMaxListeners(0, end.signal);
     const listen = (port: number) =>
-      this.listen(port, end.signal, (client) => this.serve(clusterId, client, end.signal));
+      this.tools.listen(port, end.signal, (client) => this.serve(clusterId, client, end.signal));
     const port = await listen(wanted ?? USUAL_PORT).catch((error: unknown) => {
       if (wanted === undefined) return listen(0);
       throw invalidInput(`Port ${wanted} of this computer can't be used (${messageOf(error)}). Choose another port.`);

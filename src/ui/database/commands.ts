@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { DATABASE_VARIABLE, describeDataAtRisk } from '../../core/model/databases';
 import { AppCommandTerminal } from '../apps/commandTerminal';
 import type { Command } from '../calls/services';
-import { confirmByTyping } from '../commands/confirmLoss';
+import { confirmByTyping } from '../confirmLoss';
 import { showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';

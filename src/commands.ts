@@ -43,6 +43,7 @@ import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
 import { updateNodes } from './ui/commands/updateNodes';
+import { resizeNodes } from './ui/commands/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/commands/reservedIpToken';
 
 export { dashboardPanels, quorumPanels };
@@ -63,6 +64,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.node.remove': removeNode,
   'deis.cluster.addNode': addNode,
   'deis.cluster.updateNodes': updateNodes,
+  'deis.cluster.resizeNodes': resizeNodes,
   'deis.reservedIp.giveToken': giveReservedIpToken,
   'deis.reservedIp.withdrawToken': withdrawReservedIpToken,
   'deis.node.openTerminal': openTerminal,

@@ -34,6 +34,7 @@ import { createFaultOperations, withFaults } from './faultTolerance/practice/fau
 import { createInstallationOperations } from './platformAdmin/installationOperations';
 import { Listeners } from './watch/listeners';
 import { createUpdateOperations } from './maintenance/updateOperations';
+import { createResizeOperations } from './maintenance/resizeOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
 
@@ -137,6 +138,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     servers: createServerOperations(parts.deps, parts.clusterStore),
     recovery,
     updates: createUpdateOperations(parts),
+    sizes: createResizeOperations(parts),
     reservedIpToken: createReservedIpTokenOperations(parts),
     repairs: createRepairOperations(parts),
 

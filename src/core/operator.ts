@@ -24,6 +24,7 @@ import type { AccountOperations } from './lifecycle/access/accountOperations';
 import type { FaultOperations } from './faultTolerance/practice/faultOperations';
 import type { InstallationOperations } from './platformAdmin/installationOperations';
 import type { UpdateOperations } from './maintenance/updateOperations';
+import type { ResizeOperations } from './maintenance/resizeOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
 
@@ -54,6 +55,8 @@ export interface Operator extends Disposable {
   readonly recovery: RecoveryOperations;
   /** Update Nodes. */
   readonly updates: UpdateOperations;
+  /** Resize Nodes. */
+  readonly sizes: ResizeOperations;
   /** Give and Withdraw Reserved IP Token. */
   readonly reservedIpToken: ReservedIpTokenOperations;
   /** Repair Cluster. */

@@ -65,6 +65,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
+  resize: ({ cluster }) => hasDroplets(cluster) && hasAbility(cluster, 'updates'),
   apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),
 };
 

@@ -31,6 +31,7 @@ export const REMEDIES: Record<Remedy, Button> = {
   repairCluster: { title: 'Repair Cluster', command: 'deis.cluster.repair' },
   addDatabase: { title: 'Add Database', command: 'deis.database.add' },
   updateNodes: { title: 'Update Nodes', command: 'deis.cluster.updateNodes' },
+  resizeNodes: { title: 'Resize Nodes…', command: 'deis.cluster.resizeNodes' },
   recoverQuorum: { title: 'Recover Quorum', command: 'deis.cluster.recoverQuorum' },
   openRouterPorts: { title: 'Open Router Ports', command: 'deis.admin.openPorts' },
   importAccess: { title: 'Import Access', command: 'deis.cluster.importAccess' },

@@ -25,6 +25,7 @@ describe('Commands with invalid arguments', () => {
 
     ['deis.cluster.repair', { cluster: 'deis-aaaaa' }, /needs "confirmed": true/],
     ['deis.cluster.updateNodes', { cluster: 'deis-aaaaa' }, /needs "confirmed": true/],
+    ['deis.cluster.resizeNodes', { cluster: 'deis-aaaaa', size: '1gb' }, /needs "confirmed": true/],
     ['deis.cluster.recoverQuorum', { cluster: 'deis-aaaaa' }, /needs "confirmed": true/],
     ['deis.cluster.resume', { confirmed: true }, /"cluster" must be a non-empty string, but is missing/],
     ['deis.node.powerOff', { cluster: 'deis-aaaaa', node: 'deis-1' }, /needs "confirmed": true/],

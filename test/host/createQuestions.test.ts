@@ -53,6 +53,16 @@ describe('The questions of Create Cheap Cluster', () => {
     ]);
   });
 
+  it('the size question says on Swarm which sizes are too small for a database', () => {
+    const sizes = choices(size('512mb', 20, 5), { ...size('1gb', 30, 10), memoryMb: 1024 });
+    const noted = (platform: 'swarm' | 'deis') =>
+      labels(
+        sizeItems(sizes, { ...spec, platform }).items.filter(({ detail }) => detail?.endsWith('a database needs 1 GB')),
+      );
+
+    assert.deepEqual([noted('swarm'), noted('deis')], [['512mb'], []]);
+  });
+
   it('the size question offers only sizes that the region has', () => {
     const { items } = sizeItems(choices(size('512mb', 20, 5), size('1gb', 30, 10, ['sfo1'])), spec);
 

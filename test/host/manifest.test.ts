@@ -25,6 +25,7 @@ const TITLES = {
   'deis.node.remove': 'Remove Node',
   'deis.cluster.addNode': 'Add Node',
   'deis.cluster.updateNodes': 'Update Nodes',
+  'deis.cluster.resizeNodes': 'Resize Nodes…',
   'deis.reservedIp.giveToken': 'Give Reserved IP Token…',
   'deis.reservedIp.withdrawToken': 'Withdraw Reserved IP Token',
   'deis.node.openTerminal': 'Open SSH Terminal',

@@ -93,7 +93,7 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
   };
 }
 
-function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
+export function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
   const updates = required(platform, 'updates');
   const unfinished = { code: 'invalidInput', remedy: 'resumeSetup' } as const;
   if (isFormed !== true)
@@ -103,14 +103,14 @@ function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, platform: 
 }
 
 /** The node of an interrupted run may still be down, so it is first. With the leader last, there is only one election. */
-function orderNodes({ nodes, nodeUpdate }: Readonly<Journal>, leader: string | undefined): string[] {
+export function orderNodes({ nodes, nodeUpdate }: Readonly<Journal>, leader: string | undefined): string[] {
   const rank = (name: string): number => (name === nodeUpdate?.current ? 0 : name === leader ? 2 : 1);
   return nodes.map(({ name }) => name).sort((a, b) => rank(a) - rank(b));
 }
 
 const isUp = async (run: Run, name: string): Promise<boolean> => (await readMemberStatus(run)).inQuorum.includes(name);
 
-function ensureSpare(status: MemberStatus, name: string): void {
+export function ensureSpare(status: MemberStatus, name: string): void {
   const forecast = forecastPowerOff(status, name);
   if (forecast.breaksQuorum) throw refuseToBreakQuorum(status, name, forecast);
 }

@@ -68,6 +68,8 @@ export interface Machine {
   readonly sizeSlug: string;
   readonly priceHourly: number;
   readonly priceMonthly: number;
+  /** After a resize, it may be smaller than the disk of its size. */
+  readonly diskGb?: number;
   readonly publicAddress?: string;
   /** Present if it has several: its own and a reserved IP. The provider does not say which is which; see `withOwnAddress`. */
   readonly publicAddresses?: readonly string[];

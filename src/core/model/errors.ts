@@ -61,6 +61,7 @@ export type Remedy =
   | 'repairCluster'
   | 'updateNodes'
   | 'addDatabase'
+  | 'resizeNodes'
   | 'recoverQuorum'
   | 'openRouterPorts'
   | 'tryPractice'

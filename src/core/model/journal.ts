@@ -148,6 +148,8 @@ export const journalSchema = v.object({
   nodeUpdate: v.optional(
     v.object({ startedAt: v.number(), done: v.array(v.string()), current: v.optional(v.string()) }),
   ),
+  /** Resize Nodes has shut this node down, and has yet to see it return. */
+  resizingNode: v.optional(v.string()),
   /** Add Node adds no router beyond this number: before Remove Node there were fewer routers than nodes. */
   maxRouters: v.optional(v.number()),
   /** Recover Quorum is in progress, with the data of the node `newest` and the other nodes that are still alive. */

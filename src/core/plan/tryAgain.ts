@@ -12,6 +12,7 @@ export const PLATFORM_COMMANDS: Readonly<Record<PlatformVerb, RetryCommand>> = {
 export const SWAP_COMMAND: RetryCommand = { title: 'Register swapon.service', remedy: 'registerSwap' };
 export const REPAIR_COMMAND: RetryCommand = { title: 'Repair Cluster', remedy: 'repairCluster' };
 export const UPDATE_COMMAND: RetryCommand = { title: 'Update Nodes', remedy: 'updateNodes' };
+export const RESIZE_COMMAND: RetryCommand = { title: 'Resize Nodes', remedy: 'resizeNodes' };
 
 /** The last sentence of an error: "Run Start Platform to try again." */
 export const tryAgain = ({ command }: Pick<Run, 'command'>): string =>

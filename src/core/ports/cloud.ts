@@ -32,6 +32,8 @@ export interface Machines {
   deleteMachine(id: number, signal?: AbortSignal): Promise<void>;
   /** A provider without `actions` resolves when the action is completed. Without the fact `canPowerOn`, power is that of the node's services. */
   actOnMachine(id: number, type: MachineActionType, signal?: AbortSignal): Promise<MachineAction>;
+  /** Changes the processors and the memory of a machine that is off. Its disk stays as it is. */
+  resizeMachine?(id: number, sizeSlug: string, signal?: AbortSignal): Promise<MachineAction>;
 }
 
 interface Accounts {

@@ -1,4 +1,4 @@
-import type { MachineActionType } from '../model/cloud';
+import type { Machine, MachineActionType } from '../model/cloud';
 import { ClusterError } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
@@ -51,14 +51,16 @@ function machineIdOf(run: Run, nodeName: string): number {
   return dropletId;
 }
 
-async function statusOf(run: Run, nodeName: string): Promise<string> {
+export async function machineOf(run: Run, nodeName: string): Promise<Machine> {
   const machine = await run.provider.cloud.getMachine(machineIdOf(run, nodeName), run.signal);
   if (machine === undefined) {
     await ensureSameEngine(run.provider, run.journal.data, run.signal);
     throw deleted(run, nodeName);
   }
-  return machine.status;
+  return machine;
 }
+
+const statusOf = async (run: Run, nodeName: string): Promise<string> => (await machineOf(run, nodeName)).status;
 
 const deleted = (run: Run, nodeName: string, cause?: unknown): ClusterError =>
   new ClusterError(`The ${machineWord(run.journal.data.spec)} of ${nodeName} no longer exists. Run Replace Node.`, {

@@ -21,6 +21,7 @@ type DropletCalls = Pick<
   | 'createMachines'
   | 'deleteMachine'
   | 'actOnMachine'
+  | 'resizeMachine'
   | 'getAction'
   | 'listActions'
   | 'listMachineActions'
@@ -87,6 +88,12 @@ export function droplets(access: Access): DropletCalls {
       checkId(id);
       const request = (library: Library): Promise<unknown> => startAction(library, id, type);
       const what = `running ${type} on the droplet ${id}`;
+      return (await call(access, { what, isPost: true, request, signal })).parse(ActionReply).action;
+    },
+    async resizeMachine(id, sizeSlug, signal) {
+      checkId(id);
+      const request = (library: Library): Promise<unknown> => library.dropletActions.resizeDroplet(id, false, sizeSlug);
+      const what = `resizing the droplet ${id}`;
       return (await call(access, { what, isPost: true, request, signal })).parse(ActionReply).action;
     },
     async getAction(id, signal) {

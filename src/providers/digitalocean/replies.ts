@@ -113,6 +113,7 @@ const droplet = v.pipe(
     created_at: v.string(),
     region: v.object({ slug: v.string() }),
     size_slug: v.string(),
+    disk: v.nullish(v.number()),
     size: v.object({ price_hourly: v.number(), price_monthly: v.number() }),
     // Empty or absent while the droplet is new. The order of the entries has no meaning.
     networks: v.nullish(v.object({ v4: v.optional(v.array(network), []) })),
@@ -135,6 +136,7 @@ const droplet = v.pipe(
       sizeSlug: d.size_slug,
       priceHourly: d.size.price_hourly,
       priceMonthly: d.size.price_monthly,
+      ...(d.disk != null && { diskGb: d.disk }),
       ...(publicAddress !== undefined && { publicAddress }),
       ...(publicAddresses.length > 1 && { publicAddresses }),
       ...(privateAddress !== undefined && { privateAddress }),

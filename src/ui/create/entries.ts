@@ -18,7 +18,7 @@ import { askForServers } from '../servers/askForServers';
 import { askForDomain } from './askForDomain';
 import { askForKey } from './askForKeyFile';
 import { takenNames } from './defaults';
-import { describeSize, instanceItems, isInRegion, regionItems, sizeItems } from './items';
+import { databaseNote, describeSize, instanceItems, isInRegion, regionItems, sizeItems } from './items';
 import type { Place } from './places';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
@@ -133,7 +133,7 @@ const SIZE: Entry = {
   describe(draft) {
     const size = sizeOf(draft);
     if (size === undefined) return draft.spec.sizeSlug;
-    return `${isBilled(draft.spec) ? `${formatMoney(size.priceMonthly)} a month each` : size.slug} · ${describeSize(size)}`;
+    return `${isBilled(draft.spec) ? `${formatMoney(size.priceMonthly)} a month each` : size.slug} · ${describeSize(size)}${databaseNote(size, draft.spec)}`;
   },
   async ask({ choices, spec }, info) {
     const { items, preferred } = sizeItems(choices, spec);

@@ -22,7 +22,7 @@ export function regionItems(choices: Choices | undefined, place: Pick<ClusterSpe
 /** Sizes with enough disk come first. Preferred is the guide's size if available, otherwise the cheapest with enough disk. */
 export function sizeItems(
   choices: Choices | undefined,
-  wanted: { readonly regionSlug: string; readonly sizeSlug: string } | undefined,
+  wanted: Pick<ClusterSpec, 'regionSlug' | 'sizeSlug' | 'platform'> | undefined,
 ): { items: (Choice<string> | vscode.QuickPickItem)[]; preferred: string | undefined } {
   const available = (choices?.sizes ?? []).filter(
     (size) => wanted === undefined || isInRegion(size, wanted.regionSlug),
@@ -33,7 +33,7 @@ export function sizeItems(
   const item = (size: Size): Choice<string> => ({
     label: size.slug,
     description: `${formatMoney(size.priceMonthly)} a month each`,
-    detail: describeSize(size, size === largeEnough[0]),
+    detail: describeSize(size, size === largeEnough[0]) + databaseNote(size, wanted),
     value: size.slug,
   });
   const divider = { label: 'Disk too small for 4 GB of swap', kind: vscode.QuickPickItemKind.Separator };
@@ -46,9 +46,21 @@ export function sizeItems(
 export const isInRegion = ({ regionSlugs }: Size, slug: string): boolean =>
   regionSlugs.length === 0 || regionSlugs.includes(slug);
 
-export function describeSize({ memoryMb, vcpus, diskGb }: Size, isCheapest = false): string {
+export function describeCapacity({ memoryMb, vcpus }: Size): string {
   const memory = memoryMb < 1024 ? `${memoryMb} MB` : `${memoryMb / 1024} GB`;
-  const specs = `${memory} of memory · ${count(vcpus, 'vCPU')} · ${diskGb} GB disk`;
+  return `${memory} of memory · ${count(vcpus, 'vCPU')}`;
+}
+
+const DATABASE_NODE_MB = 1024;
+
+/** The end of a size's description. */
+export const databaseNote = ({ memoryMb }: Size, place: Pick<ClusterSpec, 'platform'> = {}): string =>
+  platformNameOf(place) === 'swarm' && memoryMb < DATABASE_NODE_MB
+    ? ` · a database needs ${DATABASE_NODE_MB / 1024} GB`
+    : '';
+
+export function describeSize(size: Size, isCheapest = false): string {
+  const specs = `${describeCapacity(size)} · ${size.diskGb} GB disk`;
   return isCheapest ? `${specs} · cheapest suitable size` : specs;
 }
 

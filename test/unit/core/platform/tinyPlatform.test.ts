@@ -5,6 +5,7 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { createOperator } from '../../../../src/core/createOperator';
 import type { ClusterSpec } from '../../../../src/core/model/cluster';
+import { ClusterError } from '../../../../src/core/model/errors';
 import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
@@ -116,6 +117,54 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     misfits = [];
   });
 
+  await story.test(
+    'resizes one node at a time, leaves none off, and continues after a refusal or a cancel',
+    async () => {
+      await assert.rejects(operator.sizes.resize(id, 'large', context), /can't resize containers/);
+      const cancel = new AbortController();
+      const size = { memoryMb: 1024, vcpus: 1, priceHourly: 0, priceMonthly: 0, isAvailable: true, regionSlugs: [] };
+      const { cloud } = world.provider;
+      cloud.listSizes = () =>
+        Promise.resolve([
+          { ...size, slug: 'large', diskGb: 99 },
+          { ...size, slug: 'small', diskGb: 49 },
+        ]);
+      cloud.resizeMachine = (machineId, sizeSlug) => {
+        const [machine, ...others] = [...world.machines.values()].filter(({ status }) => status === 'off');
+        assert.ok(machine?.id === machineId && others.length === 0);
+        if (machine.name === broken) return Promise.reject(new ClusterError('Sold out.', { code: 'cloudRefused' }));
+        world.machines.set(machineId, { ...machine, sizeSlug, diskGb: 50 });
+        installed.push(machine.name);
+        cancel.abort();
+        return Promise.reject(new ClusterError('The reply was lost.', { code: 'outcomeUnknown' }));
+      };
+
+      await assert.rejects(operator.sizes.resize(id, 'huge', context), /no size "huge". Choose one of: large/);
+      await assert.rejects(operator.sizes.resize(id, 'large', { ...context, signal: cancel.signal }), {
+        name: 'AbortError',
+      });
+      assert.deepEqual([installed, await look()], [['tiny-2'], HEALTHY]);
+      broken = 'tiny-4';
+      await assert.rejects(operator.sizes.resize(id, 'large', context), /Sold out/);
+      assert.equal(await look(), HEALTHY);
+      broken = '';
+      const outage = story.mock.method(cloud as Required<typeof cloud>, 'resizeMachine', () => {
+        story.mock.method(cloud, 'actOnMachine', () => Promise.reject(new Error('Offline.')), { times: 1 });
+        return Promise.reject(new Error('Offline.'));
+      });
+      await assert.rejects(operator.sizes.resize(id, 'large', context), /Offline/);
+      assert.equal(world.machines.get(4)?.status, 'off');
+      outage.mock.restore();
+      await operator.sizes.resize(id, 'large', context);
+      assert.deepEqual(
+        [installed.splice(0), await look()],
+        [['tiny-2', 'tiny-3', 'tiny-4', 'tiny-5', 'tiny-1'], HEALTHY],
+      );
+      await assert.rejects(operator.sizes.resize(id, 'small', context), /disk of 50 GB can't shrink/);
+      delete cloud.listSizes;
+    },
+  );
+
   await story.test('takes no node for deleted while Docker is set to another engine', async () => {
     const own = [...world.machines];
     world.machines.clear();
@@ -150,6 +199,7 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     await operator.members.replace(id, 'tiny-2', context);
 
     assert.deepEqual([...world.machines.keys()], [1, 3, 4, 5, 6]);
+    assert.equal(world.machines.get(6)?.sizeSlug, 'large');
     assert.deepEqual(
       [...world.club],
       [1, 3, 4, 5, 6].map((host) => `192.0.2.${host}`),

@@ -92,7 +92,8 @@ export class TinyWorld {
       ),
     actOnMachine: (id, type) => {
       const machine = this.machines.get(id);
-      if (machine !== undefined) this.machines.set(id, { ...machine, status: type === 'power_off' ? 'off' : 'active' });
+      if (machine !== undefined)
+        this.machines.set(id, { ...machine, status: ['power_off', 'shutdown'].includes(type) ? 'off' : 'active' });
       return Promise.resolve({ id, type, status: 'completed' });
     },
   };

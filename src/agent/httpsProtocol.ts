@@ -10,10 +10,10 @@ const MOST_EMAIL = 254;
 export function directoryProblem(url: string): string | undefined {
   const parsed = /^https:\/\/[!-~]+$/.test(url) && URL.canParse(url) ? new URL(url) : undefined;
   if (parsed === undefined || url.length > MOST_URL)
-    return `The directory of a certificate authority begins with https:// and has at most ${MOST_URL} characters.`;
+    return `The directory URL of a certificate authority must begin with https:// and have at most ${MOST_URL} characters.`;
   return parsed.username === '' && parsed.password === ''
     ? undefined
-    : 'The directory of a certificate authority must not contain a user name or password.';
+    : 'The directory URL of a certificate authority must not contain a user name or password.';
 }
 
 /** uacme puts the address into JSON as it is. */

@@ -1,6 +1,6 @@
 import type { JobEvent } from './protocol';
 
-/** What work knows of the request that it serves. */
+/** The request that a job serves, as the job's code sees it. */
 export interface Job {
   /** Aborted when the client is gone. */
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /**
  * The Debian 13 packages that a node needs before the agent is installed. Install them with `--no-install-recommends`.
- * systemd, sudo and an SSH server are the machine's part.
+ * systemd, sudo and an SSH server must already be on the machine.
  */
 export const NODE_PACKAGES: readonly string[] = [
   // Mounted into every container for its health check, so that an image needs no tool of its own.

@@ -18,7 +18,7 @@ export const LIMITS = {
   /** A Dockerfile or a Procfile. */
   textFileBytes: 256_000,
   archiveBytes: 2 ** 30,
-  /** Of one git push, packed and with its history. */
+  /** The size of one git push, packed and with its history. */
   pushBytes: 2 ** 29,
   /** Files and folders of a pushed commit, before .dockerignore. */
   commitFiles: 200_000,
@@ -48,7 +48,7 @@ export const DEFAULT_PORT = 80;
 const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 
 const lengthProblem = (what: string, text: string, most: number): string | undefined =>
-  text.length > most ? `${what} has ${text.length} characters, at most ${most} allowed.` : undefined;
+  text.length > most ? `${what} has ${text.length} characters, but the limit is ${most}.` : undefined;
 
 export function appNameProblem(name: string): string | undefined {
   if (name === '') return 'The app needs a name, such as my-app.';
@@ -72,9 +72,10 @@ export function domainProblem(domain: string): string | undefined {
   const wrong = /[^a-z0-9.-]/u.exec(domain)?.[0];
   if (wrong !== undefined)
     return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits, dashes and dots.`;
-  if (/^[\d.]+$/.test(domain)) return 'Enter a domain, not an address. For an address, write 1-2-3-4.sslip.io.';
+  if (/^[\d.]+$/.test(domain))
+    return 'Enter a domain, not an IP address. To use an IP address, write it as 1-2-3-4.sslip.io.';
   for (const label of domain.split('.')) {
-    if (label === '') return 'The domain has a dot too many. Remove it.';
+    if (label === '') return 'The domain has an empty label. Remove the extra dot.';
     if (/^-|-$/.test(label)) return `${shorten(label)} begins or ends with a dash, which is not allowed.`;
     if (label.length > 63) return lengthProblem(shorten(label), label, 63);
   }
@@ -96,15 +97,14 @@ export function configKeyProblem(key: string): string | undefined {
   const wrong = /\W/u.exec(key)?.[0];
   if (wrong !== undefined)
     return `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
-  // JavaScript's objects lose these names.
+  // These names are not safe as keys of a JavaScript object.
   if (['__proto__', 'constructor', 'prototype'].includes(key)) return `${key} is reserved. Choose another name.`;
   return lengthProblem('The name', key, LIMITS.configKey);
 }
 
 /** Never shows the value, which may be a secret. */
 export function configValueProblem(value: string, key = 'The value'): string | undefined {
-  if (/[\0\p{Surrogate}]/u.test(value))
-    return `${key} is not text: it has a zero byte or half a character. Encode it with base64.`;
+  if (/[\0\p{Surrogate}]/u.test(value)) return `${key} contains a NUL byte or invalid Unicode. Encode it with base64.`;
   if (key === 'PORT' && !(/^[1-9]\d{0,4}$/.test(value) && Number(value) <= 65_535))
     return 'PORT must be a number from 1 to 65535.';
   if (key === 'START_SECONDS' && !(/^[1-9]\d*$/.test(value) && Number(value) <= LIMITS.startSeconds.most))
@@ -114,17 +114,17 @@ export function configValueProblem(value: string, key = 'The value'): string | u
 
 export function commandProblem(command: string): string | undefined {
   if (command.trim() === '') return 'Enter a command, such as env.';
-  if (command.includes('\0')) return 'The command has a zero byte. Remove it.';
+  if (command.includes('\0')) return 'The command contains a NUL byte. Remove it.';
   return lengthProblem('The command', command, LIMITS.command);
 }
 
 export function imageNameProblem(image: string): string | undefined {
   if (!/^[a-z0-9][\w.:/@-]*$/i.test(image) || image.includes('..'))
-    return `${shorten(image)} is not the name of an image. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
+    return `${shorten(image)} is not a valid image name. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
   return lengthProblem('The name', image, LIMITS.imageName);
 }
 
-/** Whether a registry's words mean that it wants a login, or another one. */
+/** Whether a registry's error means that a login is missing or was rejected. */
 export const asksForLogin = (reason: string): boolean =>
   /unauthorized|access denied|denied:|no basic auth|authentication required|failed to authorize/i.test(reason);
 

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 /** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
 export const UPDATE_UNIT = 'deis-update.service';
 
-/** The last word of an install on a node that is drained and will reboot. Only then do a running Docker and router get new settings. */
+/** The last argument of an install on a node that is drained and will reboot. Only then do a running Docker and router get new settings. */
 export const BEFORE_REBOOT = 'before-reboot';
 
 /** The result of the command `misfits`, which an uploaded agent runs before it is installed. */
@@ -44,7 +44,7 @@ export const UpkeepStatus = v.object({
   swarmFailure: v.optional(SwarmFailure),
   /** The node takes no new images or processes. */
   isDiskFull: v.boolean(),
-  /** Of `NODE_PACKAGES`. The install adds them. */
+  /** The entries of `NODE_PACKAGES` that are not installed. The install adds them. */
   missingPackages: v.array(v.string()),
   /** Which node of the cluster has the turn. */
   turn: v.optional(v.object({ address: Address, purposes: v.array(Purpose), drains: v.boolean() })),

@@ -7,11 +7,11 @@ import type { OwnContainers } from '../routing/ownContainers';
 import type { Router } from '../routing/router';
 import type { Changes } from '../system/timing';
 
-/** The parts of the agent's service. `service/serve.ts` makes them and keeps them going. */
+/** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
 export interface Agent {
-  /** Private. */
+  /** The node's private address. */
   readonly address: string;
-  /** Of the running program. */
+  /** The checksum of the running agent. */
   readonly sha256: string;
   readonly view: ClusterView;
   readonly peers: Peers;

@@ -30,7 +30,8 @@ export async function createApp({ peers }: Agent, app: string): Promise<void> {
   const host = defaultHost(state, app);
   const owner = state.domains.find(({ domain }) => domain === host);
   if (owner !== undefined) throw domainTaken(owner.domain, owner.app);
-  if (!(await createAppRecord(app))) throw new AgentError('taken', `An app named ${app} exists. Choose another name.`);
+  if (!(await createAppRecord(app)))
+    throw new AgentError('taken', `An app named ${app} already exists. Choose another name.`);
   if (host !== undefined) await waitForRouters(peers, app, ({ hosts }) => hosts.includes(host));
 }
 
@@ -55,7 +56,7 @@ export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDom
   if (state.domains.filter((entry) => entry.app === app && entry.domain !== domain).length >= LIMITS.domainsOfApp)
     throw new AgentError(
       'invalidInput',
-      `${app} has ${LIMITS.domainsOfApp} domains, the most allowed. Remove one first.`,
+      `${app} has ${LIMITS.domainsOfApp} domains, which is the limit. Remove one first.`,
     );
   const owner = await claimDomain(domain, app);
   if (owner !== app) throw domainTaken(domain, owner);

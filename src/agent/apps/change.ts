@@ -46,14 +46,14 @@ export interface Wanted {
 const lockLost = (app: string): AgentError =>
   new AgentError(
     'interrupted',
-    `This node lost touch with the cluster, which has undone the change of ${app}. Try again.`,
+    `This node lost contact with the cluster, so the change to ${app} was undone. Try again.`,
   );
 
 function describeBusy({ view }: Agent, { name, change }: AppRecord): string {
-  const busy = `Another change of ${name} is under way (${change?.job ?? ''}).`;
-  if (change?.container === undefined) return `${busy} Try again when it has ended.`;
+  const busy = `Another change to ${name} is in progress (${change?.job ?? ''}).`;
+  if (change?.container === undefined) return `${busy} Try again when it has finished.`;
   const node = view.known.members.find(({ address }) => address === change.node)?.hostname ?? change.node;
-  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has ended. If it hangs, run "sudo docker kill ${change.container}" on ${node}.`;
+  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run "sudo docker kill ${change.container}" on ${node}.`;
 }
 
 async function lock(
@@ -134,7 +134,7 @@ export async function changeApp(
       await undo(job, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
       throw error;
     }
-    await tidy(app).catch((error: unknown) => log(`The leader will tidy ${name}: ${messageOf(error)}`));
+    await tidy(app).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
     await waitUntilRouted(agent, job, app);
     return app;
   });

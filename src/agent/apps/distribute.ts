@@ -7,7 +7,7 @@ import { LIMITS } from '../rules';
 import { megabytes } from '../system/files';
 import { Durations, every, MINUTE, SECOND } from '../system/timing';
 
-/** A node keeps an image unpacked, and packed to about half of that. */
+/** A node stores each image twice: unpacked, and compressed to about half the size. */
 const UNPACKED_AND_PACKED = 1.5;
 
 const nameOf = ({ view }: Agent, address: string): string =>
@@ -28,11 +28,11 @@ export function checkRoom(agent: Agent, bytes: number): void {
   const blamed = short.find(({ address }) => address === agent.address || !isEnough);
   if (blamed === undefined) return;
   const advice = isEnough
-    ? 'Free its disk, or deploy through another node.'
+    ? 'Free some space there, or deploy through another node.'
     : 'Make the image smaller, or destroy an app.';
   throw new AgentError(
     'diskFull',
-    `Not enough disk on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,
+    `Not enough disk space on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,
   );
 }
 
@@ -41,7 +41,7 @@ const isLeftOut = ({ view, peers }: Agent, address: string): boolean =>
   peers.lastReport(address)?.isFull === true &&
   view.known.members.some((member) => member.address === address && member.availability !== 'active');
 
-/** Waits until every living node has the image. A node that fails to copy it is left behind, if most members have it. */
+/** Waits until every reachable node has the image. A node that fails to copy it is left behind, if most members have it. */
 export async function waitForCopies(agent: Agent, job: Job, app: string, tag: string): Promise<void> {
   const failing = new Durations();
   let shown = '';
@@ -54,7 +54,10 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
     const isEnough = isMost(agent, holders);
     if (isEnough && lacking.every(({ address }) => isLeftOut(agent, address))) {
       for (const { address } of lacking)
-        job.send({ event: 'warning', text: `The disk of ${nameOf(agent, address)} is full. It gets no new process.` });
+        job.send({
+          event: 'warning',
+          text: `The disk of ${nameOf(agent, address)} is full, so no new processes will start there.`,
+        });
       return;
     }
 
@@ -64,12 +67,12 @@ export async function waitForCopies(agent: Agent, job: Job, app: string, tag: st
     if (failing.longerThan(20 * SECOND, areStuck ? ['all'] : []).length === 0 && waited < 15 * MINUTE) continue;
 
     const reasons = lacking.map(
-      ({ address, progress }) => `${nameOf(agent, address)}: ${progress?.imageProblem ?? 'No copy in time.'}`,
+      ({ address, progress }) => `${nameOf(agent, address)}: ${progress?.imageProblem ?? 'Copying timed out.'}`,
     );
     if (!isEnough)
       throw new AgentError(
         'failed',
-        `The image reached only ${holders} nodes. Repair the cluster, then deploy again.`,
+        `The image reached only ${holders} nodes. Run Repair Cluster, then deploy again.`,
         reasons,
       );
     for (const reason of reasons) job.send({ event: 'warning', text: `The image is not yet on ${reason}` });

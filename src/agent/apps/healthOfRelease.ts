@@ -9,7 +9,7 @@ import { oldAgentsMessage } from '../rules';
 import type { Agent } from './agent';
 import { serviceTargets } from './services';
 
-/** An old agent would neither watch a HEALTHCHECK nor keep it in the service. While there is one, a release is made as it would make it. */
+/** An old agent would neither watch a HEALTHCHECK nor keep it in the service. While any node has an old agent, releases use the old format. */
 export function forAllAgents(agent: Agent, job: Job, data: ReleaseData): ReleaseData {
   const older = findOlderAgents(agent, SETTINGS_VERSION);
   if (older.length === 0 || data.build === undefined) return data;

@@ -27,7 +27,7 @@ async function* nodeLines(
 export const lastByTime = (lines: LogLine[], count: number): LogLine[] =>
   lines.sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time)).slice(Math.max(0, lines.length - count));
 
-/** From all living nodes. */
+/** Collects the logs from all reachable nodes. */
 export async function readLastLines(
   agent: Agent,
   query: LogQuery,
@@ -69,7 +69,7 @@ export async function sendLogs(agent: Agent, job: Job, { app, lines, follow }: I
       await send(line);
     }
   };
-  // A node that returns or joins is taken up where it was left.
+  // When a node returns or joins, following resumes after the last line received from it.
   while (isKnown()) {
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);

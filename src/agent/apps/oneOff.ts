@@ -17,11 +17,11 @@ import { environment, shellCommand, withDatabase } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>
-  `ended with exit code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
+  `exited with code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
 
 const remove = (id: string): Promise<void> => removeFromDocker(`/containers/${id}`, { force: true, v: true });
 
-/** The config goes by the API: on a command line, every user of the node could read it. */
+/** The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
 async function withContainer<T>(
   { config, build }: ReleaseData,
   command: string,
@@ -105,7 +105,7 @@ export async function runReleaseCommand(
   job.send({ event: 'step', step: 'releaseCommand', text: 'Running the release command' });
   job.send({
     event: 'output',
-    text: 'The release command runs to its end, even if you cancel or lose the connection.',
+    text: 'The release command runs to completion, even if you cancel or lose the connection.',
   });
   const detached = detach(job);
   const { last, onLine } = outputTo(detached);
@@ -119,7 +119,7 @@ export async function runReleaseCommand(
     return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine));
   });
   if (job.signal.aborted)
-    log(`A release command ${describeEnd(code)} after its client had left. Nothing was released.`);
+    log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);
   if (code !== 0) throw failed(describeEnd(code));
   job.signal.throwIfAborted();
   await noteContainer(undefined);
@@ -135,7 +135,7 @@ export async function runInTerminal(app: string, command: string): Promise<numbe
   });
 }
 
-/** Removes containers whose owner was killed. After a reboot another process may have the owner's id, but then none runs. */
+/** Removes containers whose owner was killed. After a reboot another process may have the owner's id, but no such container survives a reboot. */
 export async function removeAbandonedCommands(): Promise<void> {
   for (const { Id, Labels, State, Created } of await listContainers([LABEL.owner], { all: true })) {
     const isOver = State !== 'running' && Date.now() - Created * SECOND > 10 * MINUTE;

@@ -15,7 +15,7 @@ export const logTime = (at: number): string => new Date(at).toISOString().replac
 /** With `after`, new lines are followed. Else each container gives its last `lines`. */
 export const LogQuery = v.object({
   app: AppName,
-  /** Of one container. */
+  /** Limits the logs to one container. */
   id: v.optional(v.string()),
   lines: v.optional(v.pipe(v.string(), v.digits())),
   after: v.optional(Time),
@@ -24,7 +24,7 @@ export const LogQuery = v.object({
 });
 export type LogQuery = v.InferOutput<typeof LogQuery>;
 
-/** Without a line, it only shows that this node lives. */
+/** A message without a line is a heartbeat. */
 type Send = (line?: LogLine) => Promise<void>;
 
 async function sendContainer(
@@ -55,7 +55,7 @@ async function sendIncident({ id, type, number, version, kind, at, detail }: Inc
     await send({ time: logTime(at), process: `${type}.${number}`, version, text: `[deis] ${text}` });
 }
 
-/** Sends the logs of an app's containers on this node, ended ones among them. Swarm's own logs would wait for dead nodes. */
+/** Sends the logs of an app's containers on this node, including stopped ones. Swarm's own logs would wait for dead nodes. */
 export async function sendOwnLogs(
   incidents: Incidents,
   query: LogQuery,

@@ -25,7 +25,7 @@ export function describeBuild(
   const port = givenPort ?? findPort(image, exposedPort);
   const { release: releaseCommand, ...listed } = Object.fromEntries(procfile ?? []);
   const hasCommand = Cmd.length + Entrypoint.length > 0;
-  // Most base images have a command. Beside a Procfile's workers it counts only if the image names a port.
+  // Most base images have a command. If the Procfile lists only workers, that command runs only when the image names a port.
   const isWeb = hasCommand && (Object.keys(listed).length === 0 || port !== undefined);
   const commands: Build['commands'] = { ...(isWeb && { web: null }), ...listed };
   if (Object.keys(commands).length === 0)
@@ -37,7 +37,7 @@ export function describeBuild(
     );
   if (port === undefined && 'web' in commands)
     warnings.push(
-      `The image names no port by EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless its config sets it.`,
+      `The image does not set a port with EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless you set it in the app's configuration.`,
     );
   const build = {
     tag: tagOf(image.Id),
@@ -51,7 +51,7 @@ export function describeBuild(
   return { build: { ...build, ...(Entrypoint[0] === '/init' && { hasOwnInit: true }) }, warnings };
 }
 
-/** Types keep their number, also across a release without them. A new one starts only if it is `web`, or the app would run nothing without it. */
+/** A type keeps its process count, even across a release that lacks the type. A new type starts only if it is `web`, or the app would run nothing without it. */
 function scaleFor(old: AppRecord['scale'], types: readonly string[]): AppRecord['scale'] {
   const known = new Map(Object.entries(old));
   const isAllNew = !types.includes('web') && !types.some((type) => known.has(type));
@@ -59,13 +59,16 @@ function scaleFor(old: AppRecord['scale'], types: readonly string[]): AppRecord[
   return Object.fromEntries(types.map((type) => [type, known.get(type) ?? first(type)]));
 }
 
-/** What a user would not expect of a release with other process types. */
+/** Warns about process types that a release adds without starting them, or removes. */
 export function warnOfTypes(old: AppRecord['scale'], scale: AppRecord['scale']): string[] {
   const added = Object.keys(scale).filter((type) => scale[type] === 0 && !Object.hasOwn(old, type));
   const dropped = Object.keys(old).filter((type) => old[type] !== 0 && !Object.hasOwn(scale, type));
   return [
-    ...added.map((type) => `The new type ${type} has no process. Scale it to start one.`),
-    ...dropped.map((type) => `This release has no type ${type}, so those processes stop. A Procfile names the types.`),
+    ...added.map((type) => `The new process type ${type} is scaled to 0. Run Scale App to start it.`),
+    ...dropped.map(
+      (type) =>
+        `This release has no process type ${type}, so those processes stop. Process types are defined in the Procfile.`,
+    ),
   ];
 }
 
@@ -129,7 +132,7 @@ export function changeConfig(
   if (bytes > LIMITS.configBytes)
     throw new AgentError(
       'invalidInput',
-      `The config would have ${bytes} bytes, at most ${LIMITS.configBytes} allowed. Remove a value.`,
+      `The configuration would be ${bytes} bytes, but the limit is ${LIMITS.configBytes}. Remove a value.`,
     );
   const part = (verb: string, keys: string[]): string[] =>
     keys.length === 0 ? [] : [`${verb} ${keys.length > 5 ? `${keys.length} values` : keys.join(', ')}`];

@@ -13,9 +13,9 @@ import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
 const LAST_LINES = 30;
-/** More processes than these lack their port only by a lasting fault. */
+/** If more processes than this start without a port, the fault is not temporary. */
 const MOST_REPLACED = 10;
-/** A list that takes longer has waited for a leader. */
+/** If listing the tasks takes longer than this, Swarm was waiting for a leader. */
 const ELECTION_MS = 5 * SECOND;
 
 export const tasksOf = (app: AppRecord): Promise<Task[]> => {
@@ -87,7 +87,7 @@ export function countReady(targets: readonly ServiceTarget[], tasks: readonly Ta
 }
 
 function explainEnd({ type = '', state, error, exitCode }: Task): string {
-  if (state === 'complete' || exitCode !== 0) return `A new ${type} process ended with exit code ${exitCode}.`;
+  if (state === 'complete' || exitCode !== 0) return `A new ${type} process exited with code ${exitCode}.`;
   return `A new ${type} process could not start: ${error}.`;
 }
 
@@ -101,7 +101,7 @@ export interface RollOut {
 }
 
 /**
- * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is.
+ * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is healthy.
  * Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced.
  * @throws AgentError unhealthy
  */
@@ -121,7 +121,9 @@ export async function rollOut(agent: Agent, job: Job, wanted: RollOut, restartsL
         ? []
         : await readLastLines(agent, { app: app.name, id: task.containerId }, LAST_LINES);
     const outcome =
-      old.releases[0]?.tag === undefined ? 'Nothing was released.' : `v${old.releases[0].version} stays as it was.`;
+      old.releases[0]?.tag === undefined
+        ? 'Nothing was released.'
+        : `v${old.releases[0].version} remains the current release.`;
     return new AgentError(
       'unhealthy',
       `${reason} ${outcome}`,
@@ -176,7 +178,7 @@ export async function rollOut(agent: Agent, job: Job, wanted: RollOut, restartsL
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),
       );
-    // A write takes up an update that a fault has broken off. Not while a task starts: Swarm would stop its predecessor at once.
+    // Writing the service resumes an interrupted update. Don't write while a task is starting, because Swarm would stop its predecessor at once.
     if (fresh.some(({ isWanted, state }) => isWanted && state !== 'running')) busyAt = now();
     else if (now() - Math.max(busyAt, changedAt) > 5 * SECOND) {
       await apply();

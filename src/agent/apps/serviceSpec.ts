@@ -101,7 +101,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
     Mode: { Replicated: { Replicas: count } },
     // The default mode needs IPVS. Docker chooses the node's port, so old and new processes run side by side.
     EndpointSpec: { Mode: 'dnsrr', Ports: isWeb ? [{ TargetPort: port, PublishMode: 'host' }] : [] },
-    // A few at a time find empty nodes and don't starve them. `rollOut` judges failures itself.
+    // Starting a few processes at a time lets them find empty nodes without overloading those nodes. `rollOut` judges failures itself.
     UpdateConfig: {
       Parallelism: Math.max(2, Math.ceil(count / 4)),
       // In a crash loop no successor gets healthy, and Swarm would go on restarting both it and its predecessor.

@@ -60,7 +60,7 @@ const Task = v.pipe(
 );
 export type Task = v.InferOutput<typeof Task>;
 
-/** Of one app, or of all. */
+/** Lists the services of one app, or of all apps. */
 export const listServices = (app?: string): Promise<Service[]> =>
   readDocker(v.array(Service), '/services', {
     filters: { label: [app === undefined ? LABEL.app : `${LABEL.app}=${app}`] },
@@ -97,7 +97,7 @@ export function serviceTargets({
     }));
 }
 
-/** Fails with a conflict if the service is no longer as `service` says. */
+/** Fails with a conflict if the service has changed since `service` was read. */
 export async function applyService(
   target: ServiceTarget,
   { config, build }: ReleaseData,

@@ -6,7 +6,7 @@ import { Domain } from '../protocol';
 export const HttpsRecord = v.looseObject({
   kind: v.literal('https'),
   directory: v.string(),
-  /** Private, as PEM. */
+  /** The private key, as PEM. */
   key: v.string(),
   thumbprint: v.pipe(v.string(), v.regex(/^[\w-]+$/)),
   /** When the user last accepted the terms. */
@@ -38,7 +38,7 @@ export const CertificateRecord = v.looseObject({
       directory: v.string(),
       /** Absent: the order is under way, or was cut off. */
       error: v.optional(v.string()),
-      /** The authority itself has said no. */
+      /** The certificate authority itself refused the order. */
       isRefused: v.optional(v.boolean()),
       /** The authority's Retry-After. */
       notBefore: v.optional(v.number()),

@@ -3,7 +3,7 @@ import type { Incident } from '../protocol';
 import { log, MINUTE } from '../system/timing';
 
 const KEEP_MS = 60 * MINUTE;
-/** Of one app and kind, so that a crash loop does not push out the incidents of other apps. */
+/** The limit applies to each app and kind, so that a crash loop does not push out the incidents of other apps. */
 const MOST_KEPT = 10;
 const MOST_DETAIL = 500;
 

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { Labels, readDocker, tellDocker, Version } from '../docker/api';
 import type { Member } from '../protocol';
 
-/** On a node that the leader has paused or drained. */
+/** Marks a node that the leader has paused or drained. */
 export const HELD_LABEL = 'deis.held';
 /** The version of the node's agent. */
 export const AGENT_LABEL = 'deis.agent';

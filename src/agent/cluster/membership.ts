@@ -105,7 +105,10 @@ export async function joinSwarm(address: string, invitation: Input<'join'>): Pro
     };
     await tellDocker('/swarm/join', { json, ...SLOW });
   } else if (own.Cluster?.ID !== invitation.swarmId) {
-    throw new AgentError('taken', 'The node is in another swarm, or has lost its own. Make it leave first.');
+    throw new AgentError(
+      'taken',
+      'The node belongs to another swarm, or has lost contact with its own. It must leave that swarm first.',
+    );
   }
   await waitUntilManager();
 }
@@ -165,6 +168,6 @@ export async function recoverQuorum(view: ClusterView, address: string, at: numb
   for (const { id } of await patiently(readMembers)) if (id !== NodeID) await removeMember(id);
   // Before the first invitation, because it may change the join token.
   await patiently(storeSwarmSettings);
-  // Last, so that no old manager reads it and takes itself for a member.
+  // Last, so that no old manager reads it and mistakes itself for a member.
   await patiently(() => storeRecovery(at));
 }

@@ -1,4 +1,4 @@
-/** What agents ask each other on the private network. None of it needs a quorum. `service/peerServer.ts` answers. */
+/** What agents ask each other on the private network. None of it needs a quorum. `daemon/peerServer.ts` answers. */
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../protocol';
@@ -32,7 +32,7 @@ export type Report = v.InferOutput<typeof Report>;
 /** How far a node has followed the changes of one app. */
 const Progress = v.object({
   tags: v.array(v.string()),
-  /** Of the git keys that the node accepts. */
+  /** The revision of the git keys that the node accepts. */
   gitRevision: v.optional(v.number()),
   /** The processes that the agent itself has ended. */
   replaced: v.optional(v.array(v.string())),
@@ -77,7 +77,7 @@ interface Peer {
   hasTried: boolean;
 }
 
-/** The reports of all members, this node among them. A silent member's last report stays. */
+/** The reports of all members, this node among them. The last report of an unreachable member is kept. */
 export class Peers {
   readonly #peers = new Map<string, Peer>();
   readonly #onChange: () => void;
@@ -122,7 +122,7 @@ export class Peers {
   forgetIfCutOff(): void {
     const isCutOff = this.living.length <= this.#peers.size / 2;
     const silent = [...this.#peers.keys()].filter((address) => isCutOff && !this.answers(address));
-    // Not at once: after a stall of this agent, all seem silent.
+    // Wait first, because all members seem unreachable after this agent has stalled.
     for (const address of this.#cutOff.longerThan(SILENT_MS, silent)) {
       const report = this.lastReport(address);
       if (report !== undefined) report.containers = [];

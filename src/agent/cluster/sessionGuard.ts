@@ -39,7 +39,7 @@ export class SessionGuard {
     if (this.#stuck.longerThan(STUCK_MS, isOwn ? ['own'] : []).length === 0) return;
     if (now() - this.#restartedAt < PAUSE_MS) return;
     this.#restartedAt = now();
-    log('The leader has called this node down for a minute, although it votes. Restarting Docker.');
+    log('The leader has reported this node as down for a minute, although it votes. Restarting Docker.');
     await mustRun(['systemctl', 'restart', UNITS.docker]);
   }
 }

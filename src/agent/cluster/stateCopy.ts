@@ -32,7 +32,7 @@ export async function mirrorConfigs({ hasQuorum, known }: ClusterView): Promise<
   if (failures.length > 0) throw failures[0];
 }
 
-/** Names no secret. */
+/** The summary contains no secrets. */
 function summarize({ apps, domains, git, mover, https, cluster }: State): string {
   const list = (items: readonly string[] = []): string => items.join(', ') || 'none';
   const describeApp = ({ name, releases, scale, settings = {}, configNames }: AppRecord): string[] => [

@@ -29,12 +29,12 @@ async function relayJob(): Promise<void> {
   // With keep-alive, the service can refuse a job while its archive is still on the way.
   const ask = { method: 'POST', headers: { connection: 'keep-alive' }, body: process.stdin, idleMs: 0 } as const;
   const reply = await open({ socketPath: SOCKET_PATH }, JOB_PATH, ask).catch(() => {
-    throw new AgentError('agentDown', 'The agent does not run on this node. Repair the cluster.');
+    throw new AgentError('agentDown', 'The agent is not running on this node. Run Repair Cluster.');
   });
   await pipeline(reply, process.stdout, { end: false }).catch(() => {
     throw new AgentError(
       'interrupted',
-      'The agent on this node stopped during the job. Look at the app, then try again.',
+      'The agent on this node stopped during the job. Check the state of the app, then try again.',
     );
   });
   await new Promise((resolve) => process.stdout.write('', resolve));
@@ -54,7 +54,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         await serve(...parseInput(NodeWords, words));
         return undefined;
       case 'install':
-        // sudo keeps a stricter mask of the login, which must be able to read the agent.
+        // sudo inherits a stricter umask from the login user, who must be able to read the agent.
         process.umask(0o022);
         await install(program, ...parseInput(NodeWords, words), words[2] === BEFORE_REBOOT);
         await print({ event: 'done', result: {} });

@@ -48,7 +48,7 @@ export class Reconciler {
   readonly #abandoned = new Durations();
   readonly #uneven = new Durations();
   readonly #mixed = new Durations();
-  /** The service that has one process more for a move, and since when. */
+  /** The service that has an extra process because one is being moved, and when the move began. */
   #moving: { readonly name: string; readonly since: number } | undefined;
   #sweptAt = -Infinity;
 
@@ -154,7 +154,7 @@ export class Reconciler {
     const moved = all.find(({ name }) => name === this.#moving?.name);
     if (moved === undefined || moved.running > moved.target.count || now() - (this.#moving?.since ?? 0) > MOVE_MS)
       this.#moving = undefined;
-    // Chosen by chance, so that an app that can't move does not hold up the others.
+    // Chosen at random, so that an app that can't move does not hold up the others.
     const next = uneven[Math.floor(Math.random() * uneven.length)];
     if (next !== undefined) this.#moving ??= { name: next, since: now() };
 
@@ -169,7 +169,7 @@ export class Reconciler {
         ? nextRestartSeconds({ ...service, running }, ends, Date.now())
         : RESTART_SECONDS;
       const isRight = isCurrent && service.count === count && service.restartSeconds === restartSeconds;
-      // A write also takes up an update that a fault has broken off.
+      // Writing the service also resumes an interrupted update.
       if (isRight && !mixed.includes(name)) continue;
       await readRelease(app.releases[0])
         .then((data) => applyService({ ...target, count, restartSeconds }, data, service))

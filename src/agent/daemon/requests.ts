@@ -114,12 +114,12 @@ export function parseRequest(line: string, offered: typeof CALLS | typeof JOBS):
   if (name !== 'status' && VERSION < oldestAgent)
     throw new AgentError(
       'incompatible',
-      "This node's agent is too old for the extension. Repair the cluster to update it.",
+      "This node's agent is too old for the extension. Run Repair Cluster to update it.",
     );
   if (!Object.hasOwn(offered, name))
     throw new AgentError(
       'incompatible',
-      `This node's agent does not offer ${JSON.stringify(name.slice(0, 40))} here. Repair the cluster to update it.`,
+      `This node's agent does not support ${JSON.stringify(name.slice(0, 40))} here. Run Repair Cluster to update it.`,
     );
   return { name: name as Name, input: parseInput<unknown>({ ...CALLS, ...JOBS }[name as Name].input, input) };
 }

@@ -35,7 +35,7 @@ import { Incidents } from '../cluster/incidents';
 import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
 
-/** A silent node keeps its routes until Swarm too calls it down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
+/** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
   if (router.served === undefined && !peers.hasAskedAll) return;
   peers.forgetIfCutOff();

@@ -17,7 +17,7 @@ export async function splitRequest(stream: AsyncIterable<Buffer>): Promise<{ lin
   let head = Buffer.alloc(0);
   while (!head.includes('\n')) {
     if (head.length > LIMITS.requestBytes)
-      throw new AgentError('invalidInput', `The request has more than ${LIMITS.requestBytes} bytes.`);
+      throw new AgentError('invalidInput', `The request is larger than ${LIMITS.requestBytes} bytes.`);
     const next = await chunks.next();
     head = Buffer.concat([head, next.done === true ? Buffer.from('\n') : next.value]);
   }

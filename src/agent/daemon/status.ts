@@ -78,7 +78,7 @@ function describeHealth(
   };
 }
 
-/** Processes are those that living nodes see themselves. Swarm goes on calling a dead node's tasks running. */
+/** Processes are those that reachable nodes see themselves. Swarm keeps reporting a failed node's tasks as running. */
 export function describeApps(
   known: State,
   nodes: readonly NodeContainers[],

@@ -35,7 +35,10 @@ export function ignoreMissing(error: unknown): undefined {
 }
 
 export const noQuorum = (): AgentError =>
-  new AgentError('noQuorum', 'This node reaches no leader. Power on most of the nodes, or wait for the election.');
+  new AgentError(
+    'noQuorum',
+    "This node can't reach a leader. Power on a majority of the nodes, or wait for the election.",
+  );
 
 export async function openDocker(path: string, ask: DockerAsk = {}): Promise<IncomingMessage> {
   const { query = {}, filters, json, headers, ...rest } = ask;
@@ -56,7 +59,7 @@ export async function openDocker(path: string, ask: DockerAsk = {}): Promise<Inc
   const { message: refusal } = v.parse(v.object({ message: v.string() }), await readJson(reply));
   if (SWARM_PATH.test(path) && NO_LEADER.test(refusal)) throw noQuorum();
   if (refusal.includes('not a swarm manager'))
-    throw new AgentError('notMember', 'This node is not a manager of the cluster. Repair the cluster.');
+    throw new AgentError('notMember', 'This node is not a manager of the cluster. Run Repair Cluster.');
   throw new DockerError(status, refusal);
 }
 

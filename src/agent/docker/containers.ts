@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { ignoreMissing, Labels, readDocker, tellDocker } from './api';
 
-/** In one second. Docker gives durations in them. */
+/** Nanoseconds per second. Docker gives durations in nanoseconds. */
 export const NANOSECONDS = 1e9;
 /** Where every container has the node's BusyBox. */
 export const BUSYBOX = '/.deis/busybox';
@@ -74,7 +74,7 @@ export function describeProcess({ Labels: labels }: Pick<ListedContainer, 'Label
   };
 }
 
-/** The messages of a log stream. Each has a head of eight bytes that ends with its length. */
+/** The messages of a log stream. Each has an eight-byte header that ends with its length. */
 export async function* logMessages(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let rest = Buffer.alloc(0);
   for await (const chunk of stream) {

@@ -69,7 +69,7 @@ const Progress = v.object({
 
 async function transfer(path: string, query: Record<string, string>, options: Transfer): Promise<void> {
   const { login = {}, signal, onLine } = options;
-  // Docker expects the alphabet for URLs, but with padding.
+  // Docker expects URL-safe base64, but with padding.
   const auth = Buffer.from(JSON.stringify(login)).toString('base64').replaceAll('+', '-').replaceAll('/', '_');
   const ask = { query, headers: { 'x-registry-auth': auth }, idleMs: 5 * MINUTE, ...(signal && { signal }) };
   for await (const message of jsonLines(await openDocker(path, { method: 'POST', ...ask }))) {

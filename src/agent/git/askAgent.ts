@@ -40,5 +40,8 @@ export async function askAgent(request: PushRequest, archive: AsyncIterable<Buff
     if (error instanceof AgentError) throw error;
     if (failure instanceof Error) throw failure;
   }
-  throw new AgentError('agentDown', 'The agent on this node does not answer. Look at the app, then push again.');
+  throw new AgentError(
+    'agentDown',
+    'The agent on this node does not answer. Check the state of the app, then push again.',
+  );
 }

@@ -10,7 +10,7 @@ import { mustRun, runProgram } from '../system/program';
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 const LFS_POINTER_BYTES = { least: 120, most: 1_024 };
 
-/** Counts before anything is written: a small push can stand for endless files. Resolves with the submodules. */
+/** Counts before anything is written: a small push can expand to a huge number of files. Resolves with the submodules. */
 async function measure(repository: string, commit: string, freeBytes: number): Promise<string[]> {
   const words = [`--git-dir=${repository}`, '-c', 'core.quotePath=false', 'ls-tree', '-r', '-t', '-l', commit];
   const git = spawn('git', words, { stdio: ['ignore', 'pipe', 'ignore'] });
@@ -28,9 +28,12 @@ async function measure(repository: string, commit: string, freeBytes: number): P
     }
   }
   if ((await ended)[0] !== 0) throw new AgentError('invalidInput', "git can't read the commit. Run git fsck.");
-  // Here, in the agent's folder, and in the builder's cache.
+  // The files are stored three times: here, in the agent's folder, and in the builder's cache.
   if (3 * (bytes + 4_096 * entries) + LIMITS.diskReserveBytes > freeBytes)
-    throw new AgentError('diskFull', `Not enough disk for the build: ${megabytes(freeBytes)} free. Destroy an app.`);
+    throw new AgentError(
+      'diskFull',
+      `Not enough disk space for the build: ${megabytes(freeBytes)} free. Destroy an app.`,
+    );
   return submodules;
 }
 

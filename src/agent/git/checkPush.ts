@@ -11,7 +11,7 @@ export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: Pu
   const missing = expectedPushes(app).find(({ commit }) => !ancestors.includes(commit));
   // A shallow clone can't show what its commit is based on.
   if (missing === undefined || isShallow) return undefined;
-  const lacks = `This push lacks commit ${missing.commit.slice(0, 7)}, which was pushed as v${missing.version}.`;
+  const lacks = `This push does not contain commit ${missing.commit.slice(0, 7)}, which was pushed as v${missing.version}.`;
   const current = `v${app.releases[0]?.version ?? missing.version}`;
   if (settingsOf(app).refuseStalePushes && !isForced)
     throw new AgentError(

@@ -32,10 +32,13 @@ export function chooseCommit(updates: string, isShallow: boolean, warn: (text: s
     );
   }
   if (/^0+$/.test(chosen.commit))
-    throw new AgentError('invalidInput', 'The cluster keeps no branch to delete. To remove the app, run Destroy App.');
+    throw new AgentError(
+      'invalidInput',
+      'The cluster does not store branches, so there is nothing to delete. To remove the app, run Destroy App.',
+    );
   // git would report only the first ref, and fail after the deploy.
   if (all.length > 1 && isShallow)
-    throw new AgentError('invalidInput', 'A clone without history can push one branch only. Add --no-follow-tags.');
+    throw new AgentError('invalidInput', 'A shallow clone can push only one branch. Add --no-follow-tags.');
   if (all.length > 1) warn(`only ${chosen.ref} is deployed. The cluster keeps no branches or tags.`);
   return chosen.commit;
 }
@@ -49,7 +52,10 @@ export async function packCommit(
   const submodules = await checkOut(repository, commit, folder, freeBytes);
   const dockerfile = await folderReader.readText(folder, 'Dockerfile');
   if (dockerfile === undefined)
-    throw new AgentError('invalidInput', 'The commit has no Dockerfile at its top. Commit one, then push again.');
+    throw new AgentError(
+      'invalidInput',
+      'The commit has no Dockerfile in its root folder. Commit one, then push again.',
+    );
   const prepared = await packFolder(folderReader, { folder, dockerfile }, new AbortController().signal, warn);
   await refuseMissingFiles(folder, prepared.packed.names, submodules);
   return prepared;

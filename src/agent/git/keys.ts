@@ -29,7 +29,7 @@ async function ensureRecord(): Promise<GitRecord> {
 export const readGitAccess = async ({ view }: Agent): Access =>
   accessOf((view.hasQuorum ? undefined : view.known.state.git) ?? (await ensureRecord()));
 
-/** Ends when the living nodes have the change. */
+/** Ends when the reachable nodes have the change. */
 async function change({ peers, view }: Agent, edit: (record: GitRecord) => GitRecord): Access {
   await ensureRecord();
   const changed = await updateGit((record) => ({ ...edit(record), revision: record.revision + 1 }));
@@ -55,7 +55,10 @@ export async function addGitKey(agent: Agent, { key: text, comment, appPort }: I
   return await change(agent, (record) => {
     if (record.keys.some(({ fingerprint }) => fingerprint === key.fingerprint)) return { ...record, appPort };
     if (record.keys.length >= LIMITS.gitKeys)
-      throw new AgentError('invalidInput', `The cluster has ${LIMITS.gitKeys} git keys, the most allowed. Remove one.`);
+      throw new AgentError(
+        'invalidInput',
+        `The cluster has ${LIMITS.gitKeys} git keys, which is the limit. Remove one first.`,
+      );
     return { ...record, appPort, keys: [...record.keys, { ...key, comment, addedAt: Date.now() }] };
   });
 }
@@ -71,7 +74,7 @@ export const authorizedKeys = ({ revision, keys }: Pick<GitRecord, 'revision' | 
     '',
   ].join('\n');
 
-/** That of the keys which this node's sshd accepts. */
+/** The revision of the keys that this node's sshd accepts. */
 export async function readServedRevision(): Promise<number | undefined> {
   const revision = /^# (\d+)/.exec((await readIfPresent(KEYS_FILE)) ?? '')?.[1];
   return revision === undefined ? undefined : Number(revision);

@@ -31,11 +31,14 @@ export type PushRequest = v.InferOutput<typeof PushRequest>;
 export const PushResult = v.object({ lines: v.array(v.string()), expected: v.optional(v.array(CommitId)) });
 export type PushResult = v.InferOutput<typeof PushResult>;
 
-/** Waits out an election, unless too few nodes live for one. */
+/** Waits out an election, unless too few nodes are reachable to hold one. */
 async function readCurrentState({ view, peers }: Agent, job: Job): Promise<State> {
   if (!view.hasQuorum && peers.hasAskedAll && 2 * peers.living.length <= view.known.members.length) {
     const reached = `This node reaches ${peers.living.length} of ${view.known.members.length} nodes`;
-    throw new AgentError('noQuorum', `${reached}, too few for a change. Power on the others, or push to another node.`);
+    throw new AgentError(
+      'noQuorum',
+      `${reached}, which is not a majority. Power on the others, or push to another node.`,
+    );
   }
   const notice = setTimeout(() => job.send({ event: 'step', step: 'upload', text: 'Waiting for a leader' }), 2_000);
   return await patiently(() => readState(5_000), job.signal).finally(() => clearTimeout(notice));
@@ -45,7 +48,7 @@ async function readCurrentState({ view, peers }: Agent, job: Job): Promise<State
 export function describeRelease(state: State, app: string, version: number, status?: number): string[] {
   const scale = state.apps.find(({ name }) => name === app)?.scale ?? {};
   const released = `Released v${version} of ${app}`;
-  if (scale['web'] === undefined) return [`${released}. It has no web process, and so no address.`];
+  if (scale['web'] === undefined) return [`${released}. It has no web process, so it has no address.`];
   const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
   const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
   const answer = isGoodAnswer(status) ? '.' : `, but it ${describeBadAnswer(status)}. Run Show App Logs.`;

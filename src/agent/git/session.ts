@@ -11,7 +11,7 @@ import { mustRun } from '../system/program';
 import { askAgent, say } from './askAgent';
 import { KEY_VARIABLE } from './sshd';
 
-/** The unit's own, and on disk. Each push has a folder that is named by its process. */
+/** This folder is private to the unit, and is on disk. Each push has a subfolder named after its process id. */
 const FOLDER = '/var/tmp/pushes';
 export const APP_VARIABLE = 'DEIS_APP';
 
@@ -54,7 +54,10 @@ export async function runSession(): Promise<number> {
   const { freeBytes } = await readDisk(FOLDER);
   const most = Math.min(LIMITS.pushBytes, Math.floor((freeBytes - LIMITS.diskReserveBytes) / 2));
   if (most <= 0)
-    throw new AgentError('diskFull', `This node has only ${megabytes(freeBytes)} of disk free. Push to another node.`);
+    throw new AgentError(
+      'diskFull',
+      `This node has only ${megabytes(freeBytes)} of free disk space. Push to another node.`,
+    );
   try {
     await mustRun(['git', 'init', '--quiet', '--bare', '--template=', folder]);
     await mkdir(`${folder}/hooks`);
@@ -82,7 +85,7 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     'core.bigFileThreshold': '16m',
   };
   const words = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
-  // In a group of its own, with the hook. Once the hook is gone, the agent undoes the deploy.
+  // git and the hook run in their own process group. Once the hook is gone, the agent undoes the deploy.
   const git = spawn('git', [...words, 'receive-pack', folder], {
     detached: true,
     stdio: ['inherit', 'pipe', 'inherit'],
@@ -99,7 +102,7 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     if (tail.includes('pack exceeds maximum allowed size')) {
       tail = '';
       say(
-        `The push has more than the ${megabytes(mostBytes)} that this node takes. Push from a clone without history: git clone --depth 1.`,
+        `The push is larger than the ${megabytes(mostBytes)} that this node accepts. Push from a shallow clone: git clone --depth 1.`,
       );
     }
     if (!gone.aborted) process.stdout.write(chunk);

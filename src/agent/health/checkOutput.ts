@@ -12,5 +12,5 @@ export function describeChecks(checks: readonly { readonly ExitCode: number; rea
   const last = checks.at(checks.at(-1)?.ExitCode === KILLED ? -2 : -1);
   if (last === undefined || last.ExitCode === 0 || last.ExitCode === NOT_LISTENING) return [];
   const lines = last.Output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
-  return lines.length === 0 ? [`The check ended with exit code ${last.ExitCode}.`] : lines.slice(-MOST_LINES);
+  return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MOST_LINES);
 }

@@ -5,7 +5,7 @@ import { MINUTE } from '../system/timing';
 export const RESTART_SECONDS = 2;
 const LONGER_SECONDS = [10, 30, 60];
 const RECENT_MS = 5 * MINUTE;
-/** Fewer than a node remembers. */
+/** This must be less than the number of incidents that a node remembers. */
 const MOST_AWAITED = 9;
 
 /** When processes of a type have ended by their own fault in the last minutes. */

@@ -25,7 +25,7 @@ import { idOf, removeCertificateRecord, removeUnusedPems, storePem, updateCertif
 import { AcmeFailure, order } from './uacme';
 
 const AT_ONCE = 4;
-/** The pause before a domain is looked at again doubles between these. */
+/** The bounds of the exponential backoff between checks of a domain. */
 const LOOK_MS = { first: 2 * SECOND, last: MINUTE };
 
 interface Parts {
@@ -45,7 +45,7 @@ interface Check {
 export class Issuer {
   readonly #parts: Parts;
   readonly #busy = new Set<string>();
-  /** The last look at each domain that is due. */
+  /** The last check of each domain that is due for a certificate. */
   readonly #looks = new Map<string, { readonly at: number; readonly pauseMs: number }>();
   /** A certificate is stored before its record names it, and must not be removed in between. */
   readonly #writes = new Queue();
@@ -151,7 +151,7 @@ export class Issuer {
   async #store(domain: string, directory: string, pem: string): Promise<void> {
     const [expiresAt, time] = [await checkPem(domain, pem), Date.now()];
     if (expiresAt === undefined) throw new AcmeFailure("The routers can't use the certificate that was issued.", true);
-    if (expiresAt <= time) throw new AcmeFailure("The new certificate has expired already. Check the nodes' clocks.");
+    if (expiresAt <= time) throw new AcmeFailure("The new certificate has already expired. Check the nodes' clocks.");
     const issued = { id: idOf(pem), directory, expiresAt, renewAt: renewalTime(time, expiresAt) };
     await this.#writes.run(async () => {
       await patiently(async () => {

@@ -10,7 +10,7 @@ import { placeholderFor, writePlaceholder } from './placeholder';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 
-/** For a start without quorum. */
+/** These copies let the node start without quorum. */
 const SAVED = `${STATE_FOLDER}/certificates`;
 /** For HAProxy. It is in memory, so a full disk does not stop a renewal. */
 const SERVED = `${RUN_FOLDER}/certificates`;
@@ -124,7 +124,7 @@ export class OwnCertificates {
     if (!this.#view.hasQuorum) return;
     const pem = await readPem(id);
     if (pem !== undefined && (await this.#take(domain, pem))) return;
-    log(`The stored certificate of ${domain} is gone or broken.`);
+    log(`The stored certificate of ${domain} is missing or damaged.`);
     this.lost.add(id);
   }
 

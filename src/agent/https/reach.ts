@@ -24,7 +24,7 @@ export const Reach = v.array(
     answer: v.picklist(['cluster', 'stranger', 'silent', 'private']),
     /** The address has redirected to the same name with HTTPS, as a proxy may do. */
     redirectsToHttps: v.optional(v.boolean()),
-    /** Of the last reply. */
+    /** The status of the last response. */
     status: v.optional(v.number()),
   }),
 );
@@ -118,7 +118,7 @@ export function withIpv6Advice(refusal: string, reach: Reach): string {
 }
 
 /**
- * Undefined: order. As many addresses may be silent as there are `deadNodes`, because DNS may still list them. A renewal is tried as
+ * Returns undefined if an order may go ahead. Up to `deadNodes` addresses may be unreachable, because DNS may still list them. A renewal is tried as
  * long as any address leads here: a failed order costs less than an expired certificate.
  */
 export function reachProblem(

@@ -9,7 +9,7 @@ const DAY = 24 * 60 * MINUTE;
 /** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
 const PAUSES = [1, 5, 15, 45, 120] as const;
 const LONGEST_PAUSE = 360;
-/** After the user has enabled HTTPS again. However often that happens, an hour has at most five orders. */
+/** The delay after the user enables HTTPS again. It allows at most five orders an hour, however often the user does so. */
 const ASKED_PAUSE = 20;
 export const ORDER_MS = 3 * MINUTE;
 
@@ -25,7 +25,7 @@ export const activeAccount = ({ https }: State): HttpsRecord | undefined =>
 export const recordOf = ({ certificates }: State, domain: string): CertificateRecord =>
   certificates?.find((record) => record.domain === domain) ?? { kind: 'certificate', domain };
 
-/** With a third of its life left, or half of a short one, as Let's Encrypt advises. */
+/** A certificate is renewed with a third of its lifetime left, or half if it is short-lived, as Let's Encrypt advises. */
 export const renewalTime = (now: number, expiresAt: number): number =>
   now + Math.round((expiresAt - now) * (expiresAt - now < 10 * DAY ? 1 / 2 : 2 / 3));
 

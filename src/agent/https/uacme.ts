@@ -22,14 +22,14 @@ const LONGEST_WAIT_MS = 8 * 24 * 60 * MINUTE;
 
 export interface Account {
   readonly directory: string;
-  /** Private, as PEM. */
+  /** The private key, as PEM. */
   readonly key: string;
 }
 
 export class AcmeFailure extends AgentError {
   constructor(
     message: string,
-    /** The authority itself has said no. */
+    /** The certificate authority itself refused the order. */
     readonly isRefused = false,
     readonly notBefore?: number,
   ) {
@@ -77,7 +77,7 @@ async function withUacme<T>(
   work: (uacme: Uacme, folder: string) => Promise<T>,
 ): Promise<T> {
   const folder = await mkdtemp(`${RUN_FOLDER}/acme-`);
-  const late = new AcmeFailure(`The certificate authority has not finished within ${ms / SECOND} s.`);
+  const late = new AcmeFailure(`The request to the certificate authority timed out after ${ms / SECOND} s.`);
   try {
     await replaceFile(`${folder}/private/key.pem`, key, 0o600);
     return await within({ ms, late, signal }, (until) =>

@@ -9,7 +9,7 @@ import { MINUTE, within } from '../system/timing';
 
 const END = Buffer.alloc(1_024);
 
-const cutOff = (): AgentError => new AgentError('interrupted', 'The upload was cut off. Deploy again.');
+const cutOff = (): AgentError => new AgentError('interrupted', 'The upload was interrupted. Deploy again.');
 
 /** Passes an archive on. tar itself accepts one that ends between two files, which would deploy a part of the app. */
 async function* checked(body: Job['body'], freeBytes: number, onChunk: () => void): AsyncGenerator<Buffer> {
@@ -20,13 +20,13 @@ async function* checked(body: Job['body'], freeBytes: number, onChunk: () => voi
     if (bytes > LIMITS.archiveBytes)
       throw new AgentError(
         'invalidInput',
-        `The folder has more than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`,
+        `The folder is larger than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`,
       );
-    // Once here, and once in the builder's cache.
+    // The files are stored twice: here, and in the builder's cache.
     if (2 * bytes + LIMITS.diskReserveBytes > freeBytes)
       throw new AgentError(
         'diskFull',
-        `Not enough disk for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`,
+        `Not enough disk space for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`,
       );
     tail = Buffer.concat([tail, chunk.subarray(-END.length)]).subarray(-END.length);
     yield chunk;
@@ -35,7 +35,7 @@ async function* checked(body: Job['body'], freeBytes: number, onChunk: () => voi
 }
 
 export async function unpackArchive(job: Job, folder: string, freeBytes: number): Promise<void> {
-  // --touch: BuildKit takes a file with the size and time of the last build's for unchanged.
+  // --touch: BuildKit treats a file as unchanged if its size and time match those in the last build.
   const tar = [
     'tar',
     '--extract',
@@ -62,8 +62,8 @@ export async function readUnpacked(folder: string, name: string): Promise<string
   if (file === undefined) return undefined;
   const stats = await stat(file);
   if (!file.startsWith(`${await realpath(folder)}${path.sep}`) || !stats.isFile())
-    throw new AgentError('invalidInput', `${name} is not a file inside the folder. Replace it by one.`);
+    throw new AgentError('invalidInput', `${name} is not a file inside the folder. Replace it with a regular file.`);
   if (stats.size > LIMITS.textFileBytes)
-    throw new AgentError('invalidInput', `${name} has ${stats.size} bytes, at most ${LIMITS.textFileBytes} allowed.`);
+    throw new AgentError('invalidInput', `${name} is ${stats.size} bytes, but the limit is ${LIMITS.textFileBytes}.`);
   return await readFile(file, 'utf8');
 }

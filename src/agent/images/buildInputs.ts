@@ -131,7 +131,7 @@ function describe(
       ...about(
         lacking,
         'The build has no value for',
-        `Run Set App Configuration. A value in an .env file counts only if it is public, refers only to public values that exist, and has at most ${LIMITS.configValue} characters.`,
+        `Run Set App Configuration. A value in an .env file is used only if it is public, refers only to public values that exist, and has at most ${LIMITS.configValue} characters.`,
       ),
     ],
   };

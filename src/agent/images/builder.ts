@@ -23,12 +23,12 @@ import { explainDownload, isImageDownload } from './explainDownload';
 const FOLDER = `${STATE_FOLDER}/builds`;
 /** Where a new image has its name until it is in the registry. */
 const STAGING = 'deis-staging';
-/** Below this, the build cache goes. */
+/** With less free disk space than this, the build cache is cleared. */
 const LOW_DISK_BYTES = 3 * LIMITS.diskReserveBytes;
 
 export const stagedName = (id: string): string => `${STAGING}:${id}`;
 
-/** What a deploy knows beside the image. */
+/** What a deploy knows in addition to the image. */
 export interface Source {
   readonly procfile: Procfile | undefined;
   readonly exposedPort?: number | undefined;

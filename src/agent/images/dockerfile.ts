@@ -49,7 +49,7 @@ export function withoutSyntaxDownload(dockerfile: string): string {
   return [...kept, ...directives.slice(kept.length).map(() => '#'), ...lines].join('\n');
 }
 
-/** The first port of the last EXPOSE. The image alone does not tell it from a port of its base. */
+/** The first port of the last EXPOSE. The built image does not distinguish it from a port of the base image. */
 export function lastExposedPort(dockerfile: string): number | undefined {
   const port = [...dockerfile.matchAll(/^[ \t]*EXPOSE[ \t]+(\d+)/gim)].at(-1)?.[1];
   return port === undefined ? undefined : Number(port);

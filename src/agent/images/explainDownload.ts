@@ -52,7 +52,7 @@ export function explainDownload(reason: string, kind: NodeKind): AgentError | un
   const said = `Docker says: ${reason}`;
   if (/toomanyrequests: |too many requests/i.test(reason)) {
     const text =
-      "The registry's rate limit for downloads is reached. Deploy from VS Code and log in when asked, or try again later.";
+      "The registry's rate limit for downloads has been reached. Deploy from VS Code and log in when asked, or try again later.";
     return new AgentError('loginRejected', `${text} ${said}`, [reason]);
   }
   const cause = CAUSES.find(({ words }) => words.test(reason));

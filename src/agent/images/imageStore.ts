@@ -10,7 +10,7 @@ import { megabytes, readDisk } from '../system/files';
 import { Changes, log, MINUTE, now, Queue } from '../system/timing';
 import { copyImage, imageName, listStoredTags, peerHasImage, removeStoredImages, REPOSITORY } from './registry';
 
-/** A node keeps an image packed, and unpacked to about twice that. */
+/** A node stores each image twice: compressed, and unpacked to about twice the size. */
 const PACKED_AND_UNPACKED = 3;
 
 /** `kept` is in the order of need: what a deploy waits for, what runs, what a rollback would use. */
@@ -32,7 +32,7 @@ export class ImageStore {
   readonly #view: ClusterView;
   readonly #peers: Peers;
   #synced = { wanted: '', at: -Infinity };
-  /** What the images that found no room would take. */
+  /** The space needed by the images that did not fit on the disk. */
   readonly #waitingBytes = new Map<string, number>();
 
   constructor(view: ClusterView, peers: Peers) {
@@ -40,7 +40,7 @@ export class ImageStore {
     this.#peers = peers;
   }
 
-  /** Without those that find no room: there is no use in waiting for them. */
+  /** Excludes images that don't fit on the disk, because there is no point in waiting for them. */
   get missing(): number {
     const { kept } = wantedTags(this.#view.known.state);
     return kept.filter((tag) => !this.stored.has(tag) && !this.#waitingBytes.has(tag)).length;
@@ -102,7 +102,7 @@ export class ImageStore {
         );
     } else {
       for (const name of names) await untagImage(name);
-      // An image that was still in use when it lost its tag goes here.
+      // An image that was still in use when it lost its tag is removed here.
       await tellDocker('/images/prune', { idleMs: 5 * MINUTE });
     }
     const unwanted = [...this.stored].filter((tag) => !kept.includes(tag));
@@ -124,7 +124,7 @@ export class ImageStore {
     const have = await Promise.all(living.map((address) => peerHasImage(address, tag)));
     const sources = living.filter((_, index) => have[index]);
     const source = sources[Math.floor(Math.random() * sources.length)];
-    if (source === undefined) throw new Error(`No living node has the image ${tag}.`);
+    if (source === undefined) throw new Error(`No reachable node has the image ${tag}.`);
     await copyImage(source, tag, async (packed) => {
       const [bytes, { freeBytes }] = [packed * PACKED_AND_UNPACKED, await readDisk()];
       if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;

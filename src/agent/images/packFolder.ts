@@ -46,11 +46,13 @@ export async function packFolder(
     );
   let publicValues = await readPublicValues(folders, folder, [...new Set(['', place])], warn);
   if (Buffer.byteLength(JSON.stringify(publicValues)) > LIMITS.configBytes) {
-    warn(`The public values of the .env files have more than ${LIMITS.configBytes} bytes, so none reaches the build.`);
+    warn(
+      `The public values in the .env files exceed ${LIMITS.configBytes} bytes, so none of them is passed to the build.`,
+    );
     publicValues = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
   const stickyLibrary = await findStickyLibrary(folders, folder, ownNames);
-  // The image does not tell its own EXPOSE from that of its base.
+  // The built image does not distinguish its own EXPOSE from that of its base image.
   return { packed, instructions, publicValues, stickyLibrary, port: readPorts(dockerfile, true).port };
 }

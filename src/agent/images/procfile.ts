@@ -22,6 +22,6 @@ export function parseProcfile(text: string | undefined): Procfile | undefined {
 }
 
 function countProblem(commands: Procfile, type: string): string | undefined {
-  if (commands.has(type)) return `${type} is there twice. Remove one.`;
+  if (commands.has(type)) return `${type} is defined twice. Remove one.`;
   return commands.size < LIMITS.types ? undefined : `At most ${LIMITS.types} process types are allowed.`;
 }

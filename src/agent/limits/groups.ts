@@ -73,7 +73,7 @@ export class Group {
     return sumOf(this.read(IS_V2 ? 'memory.events' : 'memory.oom_control'), 'oom_kill') > 0;
   }
 
-  /** The percentage of the last ten seconds in which it only waited for memory. Version 1 does not tell. */
+  /** The percentage of the last ten seconds in which it only waited for memory. cgroup v1 does not report this. */
   stalledPercent(): number {
     return IS_V2 ? Number(/^full avg10=(\S+)/m.exec(this.read('memory.pressure'))?.[1] ?? 0) : 0;
   }

@@ -12,7 +12,7 @@ export class Growth {
   settled: number;
   #step: { bytes: number; at: number };
   #paceMs = 0;
-  /** Between the last two steps. */
+  /** The time between the last two steps. */
   #gapMs = 0;
 
   constructor(bytes: number, time: number) {
@@ -37,7 +37,7 @@ export class Growth {
     } else if (time - this.#step.at > Math.max(SETTLE_MS, 3 * this.#paceMs)) {
       this.settled = this.#step.bytes;
     }
-    // The ups and downs of a garbage collector are no steps, but a peak that has passed must not hide a later leak.
+    // The ups and downs of a garbage collector don't count as steps, but a peak that has passed must not hide a later leak.
     this.#step.bytes = Math.min(this.#step.bytes, 1.25 * bytes);
     this.settled = Math.min(this.settled, bytes);
     this.used = bytes;

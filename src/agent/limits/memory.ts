@@ -9,13 +9,13 @@ import { BUILD, type Report, type Workload } from './workloads';
 const STALLED = { percent: 50, ms: 10 * SECOND };
 /** The share of the apps' memory that is divided among the processes and kept out of swap. */
 const PROTECTED = 0.75;
-/** Before a process that does not grow is killed. On this computer, the leak may be on another node, which is about to end it. */
+/** The delay before a process that is not growing is killed. On this computer, the leak may be on another node, which is about to end it. */
 const PATIENCE_MS = 5 * SECOND;
 const ADVICE = 'Look for a leak, run fewer processes, or use larger nodes.';
 
 interface Tracked {
   readonly growth: Growth;
-  /** The discount that the kernel was last told. */
+  /** The reduction of `oom_score_adj` that was last written. */
   discount: number;
   isKilled: boolean;
 }
@@ -49,7 +49,7 @@ export class MemoryGuard {
     const [worst] = suspects.toSorted((a, b) => blameOf(b) - blameOf(a));
     const hasLasted = this.#shortage.longerThan(PATIENCE_MS, worst === undefined ? [] : ['node']).length > 0;
     if (worst !== undefined && (hasLasted || blameOf(worst) > worst.used / 10))
-      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps of its node ${cause}. ${ADVICE}`);
+      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps on its node ${cause}. ${ADVICE}`);
   }
 
   #findShortage(confined: Measured[], fairShare: number, budget: Budget) {
@@ -88,7 +88,7 @@ export class MemoryGuard {
       each,
       hasLimit
         ? `Its limit is ${megabytes(limit)}. Look for a leak, or raise the limit in App Settings.`
-        : `The apps of its node had used up their memory. ${ADVICE}`,
+        : `The apps on its node had used up their memory. ${ADVICE}`,
     );
   }
 
@@ -110,7 +110,7 @@ export class MemoryGuard {
 }
 
 /**
- * A fast leak reaches the kernel's limit between two looks. The kernel then ranks processes by their size in thousandths of that
+ * A fast leak reaches the kernel's limit between two checks. The kernel then ranks processes by their size in thousandths of that
  * limit, plus `oom_score_adj`. Apps start at 1000, so subtracting the settled size makes the kernel rank them by growth too.
  */
 function steerKernel({ group, tracked }: Measured, budget: Budget): void {

@@ -2,9 +2,9 @@ import type { Budget } from './budget';
 import { sumOf } from './groups';
 import type { Report, Workload } from './workloads';
 
-const ADVICE = 'Look for child processes or threads that never end.';
+const ADVICE = 'Look for child processes or threads that never exit.';
 
-/** The kernel refuses a container more tasks than its limit. This names it, and keeps several such containers from taking all ids. */
+/** The kernel enforces each container's task limit. This guard reports a container that reaches it, and keeps several such containers from taking all ids. */
 export class ProcessIdGuard {
   #refusals = new Map<string, number>();
 
@@ -30,7 +30,7 @@ export class ProcessIdGuard {
 
     const [largest] = counted.toSorted((a, b) => b.tasks - a.tasks);
     if (largest === undefined || counted.reduce((sum, { tasks }) => sum + tasks, 0) < 0.8 * budget.tasks) return;
-    const detail = `It had ${largest.tasks} processes and threads, and the apps of its node may have ${budget.tasks} together. ${ADVICE}`;
+    const detail = `It had ${largest.tasks} processes and threads, and the apps on its node may have ${budget.tasks} together. ${ADVICE}`;
     this.report(largest.process, 'processIds', detail);
     largest.group.kill();
   }

@@ -1,11 +1,11 @@
 import { Durations, now, SECOND } from '../system/timing';
 import type { Report, Workload } from './workloads';
 
-/** Of a build, and of a process that never rests. Other processes have 100. */
+/** The CPU weight of a build, and of a process that is never idle. Other processes have 100. */
 export const LOW_WEIGHT = 20;
 const BUSY_SECONDS = 20;
 
-/** Names a process that never rests, and lets the others go first. It is not killed, because it may do useful work. */
+/** Reports a process that is never idle, and lowers its priority. It is not killed, because it may do useful work. */
 export class ProcessorGuard {
   #last = { at: now(), usedMs: new Map<string, number>() };
   readonly #busy = new Durations();
@@ -30,7 +30,7 @@ export class ProcessorGuard {
     for (const { id, group, process } of containers) {
       if (lowered.includes(id)) {
         group.setProcessorWeight(LOW_WEIGHT);
-        const detail = `It has been busy without a pause for more than ${BUSY_SECONDS} seconds, so other apps now go first. Look for an endless loop, or run more processes.`;
+        const detail = `It has been busy without a pause for more than ${BUSY_SECONDS} seconds, so other apps now have priority. Look for an endless loop, or run more processes.`;
         this.report(process, 'processor', detail);
       } else if (this.#lowered?.includes(id) ?? true) group.setProcessorWeight(100);
     }

@@ -29,7 +29,7 @@ const DOWNLOADS: Chain = {
   entry: ['OUTPUT', '-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', REGISTRY_USER, '--suppl-groups'],
 };
 
-/** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. Of a node they reach only the router. */
+/** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. On a node, they can reach only the router. */
 function appRules(members: readonly string[]): string[] {
   const nodes = ['-m addrtype --dst-type LOCAL', ...members.map((address) => `-d ${address}`)];
   const platform = [

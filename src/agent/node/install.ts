@@ -112,6 +112,8 @@ export async function install(program: string, address: string, user: string, wi
     const silent = await findSilentParts();
     if (silent.length === 0) return;
     if (waited > MINUTE)
-      throw new Error(`These parts of the node don't answer: ${silent.join(', ')}. See journalctl on the node.`);
+      throw new Error(
+        `These services on the node are not responding: ${silent.join(', ')}. See journalctl on the node.`,
+      );
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A node that is a container asks Docker's resolver on its loopback, which its own containers can't reach. Docker would give them
- * 8.8.8.8 instead, which many networks block and which knows no private name. So they ask the node, and it passes the questions on.
+ * 8.8.8.8 instead, which many networks block and which knows no private name. So they ask the node, and it forwards their queries.
  */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import { SECOND } from '../system/timing';
 const DNS_PORT = 53;
 const DOCKER_RESOLVER = { host: '127.0.0.11', port: DNS_PORT };
 const ANSWER_MS = 5 * SECOND;
-/** Open questions. A client repeats one that is dropped. */
+/** The limit on pending DNS queries. A client retries a query that is dropped. */
 const MOST_OPEN = 256;
 
 interface Endpoint {
@@ -35,7 +35,7 @@ export async function relayNames(
   const datagrams = createSocket({ type: 'udp4', signal }, (question, client) => {
     if (open >= MOST_OPEN) return;
     open += 1;
-    // A socket for each question, since clients choose the same ids.
+    // Each query gets its own socket, because clients choose the same ids.
     const asker = createSocket('udp4');
     asker.send(question, resolver.port, resolver.host);
     once(asker, 'message', { signal: AbortSignal.timeout(ANSWER_MS) })

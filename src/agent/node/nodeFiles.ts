@@ -28,7 +28,7 @@ export interface NodeSettings {
   readonly user: string;
   /** What daemon.json has now. */
   readonly docker: Readonly<Record<string, unknown>>;
-  /** Containers must ask the node for names. */
+  /** Containers must use the node as their DNS resolver. */
   readonly relaysNames: boolean;
 }
 

@@ -18,7 +18,7 @@ const ID_LENGTH = 12;
 const CHOICES = 3;
 /** Deploys in quick succession leave more than two releases running. */
 const MOST_RELEASES = 4;
-/** Of one app. HAProxy needs a whole buffer for the copy of a GET that it may have to repeat. */
+/** The limit applies to each app. HAProxy needs a whole buffer for the copy of a GET that it may have to repeat. */
 const MOST_REPEATABLE = 500;
 /** GETs a second. Below this, reuse gains nothing, and an idle connection would block a server that handles one at a time. */
 const BUSY_RATE = 10;
@@ -64,7 +64,7 @@ function describeProcesses({ servers, spares, settings }: Route): string {
     ring: idsOf(servers)
       .repeat(CHOICES + 1)
       .slice(0, (servers.length + CHOICES) * ID_LENGTH),
-    // One process of each. The newest is asked last, so its answer stands if no release has the file.
+    // One process of each release. The newest is asked last, so its answer stands if no release has the file.
     releases: releases.length > 1 ? idsOf(releases.sort((a, b) => a.version - b.version).slice(-MOST_RELEASES)) : '',
     // The processes that a cookie may name. Another router may already use an upcoming one.
     sticky: settings.stickySessions ? idsOf([...servers, ...upcoming]) : '',

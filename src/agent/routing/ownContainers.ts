@@ -15,14 +15,14 @@ import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
 import { readDockerStart } from './portFence';
 
-/** From Swarm's stop signal, which does nothing, to the real one. Swarm does not wait for routers. */
+/** The delay between Swarm's stop signal, which does nothing, and the real signal. Swarm does not wait for routers. */
 const DRAIN_MS = 10 * SECOND;
 /** For this part of that time a router that knows of no successor may still use the process. */
 const FALLBACK_MS = 6 * SECOND;
 /** A process that has failed its health check may hang, and its successor starts only when it has ended. */
 const UNHEALTHY_STOP_MS = 2 * SECOND;
 const SIGCONT = '18';
-/** Longer than a list may be under way. */
+/** This is longer than a request to list the containers can take. */
 const LISTED_MS = 10 * SECOND;
 const MOST_REPLACED = 100;
 
@@ -77,7 +77,7 @@ export class OwnContainers {
     return this.#failures.get(id.slice(0, 12)) ?? 0;
   }
 
-  /** Apart from `refresh`, which routers wait for: Docker does not describe a container while it starts or stops it. */
+  /** This is separate from `refresh`, which routers wait for: Docker does not describe a container while it starts or stops it. */
   async readFailures(): Promise<void> {
     const failures = new Map<string, number>();
     for (const id of this.#checked) {
@@ -171,7 +171,7 @@ export class OwnContainers {
       );
     // Some workers end on purpose after a number of jobs.
     else if (exitCode !== '0' || process.type === 'web')
-      this.#incidents.add(process, 'crashed', `The process ended with exit code ${exitCode}.`);
+      this.#incidents.add(process, 'crashed', `The process exited with code ${exitCode}.`);
   }
 
   #drain({ ID, Attributes }: v.InferOutput<typeof Event>['Actor'], time: number): void {

@@ -11,7 +11,9 @@ import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import type { Routing } from './routes';
 
 async function command(socketPath: string, text: string): Promise<string> {
-  const socket = connect(socketPath).setTimeout(20 * SECOND, () => socket.destroy(new Error('HAProxy is silent.')));
+  const socket = connect(socketPath).setTimeout(20 * SECOND, () =>
+    socket.destroy(new Error('HAProxy did not respond.')),
+  );
   socket.end(`${text}\n`);
   return (await readAll(socket)).toString().trim();
 }
@@ -22,7 +24,7 @@ function fixedPartOf(routing: Routing): string {
   return JSON.stringify([...haproxyFiles('', { ...routing, routes }), routing.tls]);
 }
 
-/** By the name that HAProxy's commands take. */
+/** Keyed by the server name that HAProxy's commands use. */
 const serversOf = ({ routes }: Routing) =>
   new Map(
     routes.flatMap((route) =>
@@ -66,7 +68,7 @@ export class Router {
         replaced.set(file, await readIfPresent(file));
         if (replaced.get(file) !== text) await replaceFile(file, text, 0o600);
       }
-      // A reload forgets which servers are down and leaves a process behind, so a change of processes causes none.
+      // A reload forgets which servers are down and leaves a process behind, so app processes are changed without a reload.
       const isDone =
         old !== undefined &&
         fixedPartOf(old) === fixedPartOf(routing) &&

@@ -3,11 +3,11 @@ import { settingsOf, type State } from '../cluster/records';
 import type { Container } from '../protocol';
 
 export interface Server {
-  /** Of its container. */
+  /** The id of the process's container. */
   readonly id: string;
   readonly address: string;
   readonly port: number;
-  /** Of its release. */
+  /** The version of the process's release. */
   readonly version: number;
 }
 
@@ -36,7 +36,7 @@ export interface ServedCertificate {
 }
 
 export interface Tls {
-  /** Of the account's key. With it a router answers any challenge of the certificate authority. */
+  /** The thumbprint of the account's key. With it a router answers any challenge of the certificate authority. */
   readonly thumbprint: string;
   readonly certificates: readonly ServedCertificate[];
 }

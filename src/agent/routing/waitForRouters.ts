@@ -1,7 +1,7 @@
 import { readProgress, type Peers, type Progress } from '../cluster/peers';
 import { every, SECOND } from '../system/timing';
 
-/** Waits until the routers of all living nodes serve a change of `app`. Returns the addresses of those that are late. */
+/** Waits until the routers of all reachable nodes serve a change of `app`. Returns the addresses of those that are late. */
 export async function waitForRouters(
   peers: Peers,
   app: string,

@@ -8,7 +8,7 @@ export interface Ask {
   readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'DELETE';
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer | Readable;
-  /** The longest silence; 0 for no limit. */
+  /** The idle timeout; 0 for no limit. */
   readonly idleMs?: number;
   readonly signal?: AbortSignal;
   /** For frequent requests that have no body and change nothing. The kernel tracks each closed connection for a while. */

@@ -22,7 +22,7 @@ export async function runProgram(
 ): Promise<number> {
   const { stdin = [], signal, onLine, onData } = options;
   signal?.throwIfAborted();
-  // In a group of its own, since docker runs buildx as a child.
+  // The program gets its own process group, because docker runs buildx as a child.
   const child = spawn(program, words, { detached: true, env: { ...process.env, ...options.env } });
   let failure: Error | undefined;
   const stop = (): void => {
@@ -56,7 +56,7 @@ export async function runProgram(
   }
 }
 
-/** @throws Error with the program's last words, unless it succeeds */
+/** @throws Error with the program's last lines of output, unless it succeeds */
 export async function mustRun(command: readonly string[], options: Omit<RunOptions, 'onLine'> = {}): Promise<void> {
   let last: string[] = [];
   const code = await runProgram(command, { ...options, onLine: (text) => void (last = [...last.slice(-4), text]) });

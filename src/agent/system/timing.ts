@@ -9,7 +9,7 @@ export const now = (): number => performance.now();
 
 export const sleep = (ms: number, signal?: AbortSignal): Promise<void> => delay(ms, undefined, { signal });
 
-/** For a loop that looks again and again: yields at once, then after each pause. Gives the time since its start. */
+/** For a polling loop: yields at once, then after each pause. Gives the time since its start. */
 export async function* every(pauseMs: number, signal?: AbortSignal): AsyncGenerator<number> {
   const start = now();
   for (;;) {

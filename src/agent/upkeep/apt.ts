@@ -70,7 +70,7 @@ export async function addMissingPackages(): Promise<void> {
   const missing = await findMissingPackages();
   if (missing.length === 0) return;
   await finishInstalls();
-  // The lists that the node has may do.
+  // The node's existing package lists may be good enough.
   await readPackageLists().catch(() => undefined);
   await aptGet('install', ...missing).catch((error: unknown) => {
     throw new Error(`The node lacks ${joinNames(missing)}, and ${(error as Error).message}.`);

@@ -31,7 +31,7 @@ async function waitForTurn(turn: Input<'takeTurn'>): Promise<Result<'takeTurn'>>
     if (answer.purposes.length === 0) askedUntil = waited;
     if (waited > WAIT_MS || waited - askedUntil > TURN.drainMs) break;
   }
-  throw new Error(`The update was put off: ${shown}`);
+  throw new Error(`The update was postponed: ${shown}`);
 }
 
 async function waitUntilWell(): Promise<void> {
@@ -75,7 +75,7 @@ async function upgrade(
     isWell = true;
     return postponed.length === 0
       ? undefined
-      : `The update of ${joinNames(postponed)} would cost the quorum, because ${neededBecause ?? ''}`;
+      : `The update of ${joinNames(postponed)} could cause a loss of quorum, because ${neededBecause ?? ''}`;
   } finally {
     clearInterval(renewing);
     await renewed;
@@ -113,6 +113,6 @@ export async function installUpdates(address: string): Promise<void> {
   });
   for (const gap of gaps) log(gap);
   await storeUpdateFailure(
-    gaps.length === 0 ? undefined : [...gaps.map(withoutPeriod), 'Other updates are not held up'].join('. '),
+    gaps.length === 0 ? undefined : [...gaps.map(withoutPeriod), 'Other updates are not affected'].join('. '),
   );
 }

@@ -36,7 +36,7 @@ function isSpare(node: string, { apps, services, tasks }: Work): boolean {
   });
 }
 
-/** Swarm's availability for each member that needs another. What the owner has set by hand stays. */
+/** The new Swarm availability of each member whose availability must change. What the owner has set by hand stays. */
 export function planAvailability(
   members: readonly SwarmMember[],
   { leaving, full }: { readonly leaving: SwarmMember | undefined; readonly full: readonly SwarmMember[] },

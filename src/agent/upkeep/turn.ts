@@ -1,4 +1,4 @@
-/** The turn to go down, which one node of the cluster has at a time. */
+/** The "turn" is a cluster-wide lease. Only the node that holds it may go down for maintenance. */
 import { joinNames } from '../../core/model/format';
 import { quorumSize } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
@@ -19,7 +19,7 @@ export const withoutTurn = (turn: TurnRecord): TurnRecord => ({
   drains: false,
 });
 
-/** `turn` itself if another node has it, or if it says the same and was renewed a moment ago. */
+/** Returns `turn` unchanged if another node holds it, or if it already covers the request and was just renewed. */
 export function withTurn(turn: TurnRecord, { address, purpose, drains }: Input<'takeTurn'>, time: number): TurnRecord {
   if (turn.address !== undefined && turn.address !== address) return turn;
   const isSame = turn.purposes.includes(purpose) && (turn.drains || !drains);
@@ -41,7 +41,7 @@ async function findFault({ peers }: Agent, member: SwarmMember): Promise<string 
 type Faults = ReadonlyMap<string, string | undefined>;
 
 /**
- * What the other nodes allow an automatic update of the node at `address`. A node that the quorum needs installs only what leaves its
+ * Decides how far the node at `address` may update itself. A node that the quorum needs installs only what leaves its
  * vote alone. It installs nothing if the same updates may have broken the last node that got them.
  */
 export function judgeUpdate(
@@ -84,13 +84,14 @@ export function findWork({ peers }: Agent, { address, availability, state }: Swa
   return availability === 'drain' ? undefined : 'the leader has not drained the node yet';
 }
 
-/** A user's command has counted the votes itself. */
+/** Quorum is checked here only for automatic updates, because a user's command has already checked it. */
 export async function takeTurn(agent: Agent, input: Input<'takeTurn'>): Promise<Result<'takeTurn'>> {
   const { view } = agent;
   if (!view.hasQuorum) throw noQuorum();
   const { members } = view.known;
   const member = members.find(({ address }) => address === input.address);
-  if (member === undefined) throw new AgentError('notFound', `${input.address} is no member. Run Repair Cluster.`);
+  if (member === undefined)
+    throw new AgentError('notFound', `${input.address} is not a member of the cluster. Run Repair Cluster.`);
   const isUpdate = input.purpose === 'updates';
   const faults: Faults = isUpdate ? await readFaults(agent) : new Map();
   const change = findChange(agent);

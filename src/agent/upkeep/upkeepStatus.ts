@@ -13,7 +13,7 @@ export const SETTINGS_DUE = `${STATE_FOLDER}/settings-due`;
 /** Lists the units whose new settings are written, but not in use before the next boot. */
 export const REBOOT_DUE = `${RUN_FOLDER}/reboot-due`;
 
-/** The second is for a full disk. */
+/** The second file is used when the disk is full. */
 const FAILURE_FILES = [STATE_FOLDER, RUN_FOLDER].map((folder) => `${folder}/update-failure.json`);
 
 async function readUpdateFailure(): Promise<UpkeepStatus['updateFailure']> {
@@ -43,7 +43,7 @@ const runsOldCode = async (pid: string): Promise<boolean> =>
   / \/usr\/.* \(deleted\)$/m.test(await readFile(`/proc/${pid.trim()}/maps`, 'utf8'));
 
 async function isRebootDue(): Promise<boolean> {
-  // The agent stands for all that use the C library or OpenSSL.
+  // The agent represents all programs that use the C library or OpenSSL.
   const signs = [hasNewKernel(), runsOldCode('self'), readFile('/run/docker.pid', 'utf8').then(runsOldCode)];
   const found = await Promise.all(signs.map((sign) => sign.catch(() => false)));
   return found.includes(true) || existsSync('/run/reboot-required') || existsSync(REBOOT_DUE);

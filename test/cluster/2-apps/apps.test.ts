@@ -167,7 +167,7 @@ describe('Apps on Docker Swarm', () => {
     });
     await assert.rejects(
       deploy(cluster, 'site', siteOf('never', { first: 'echo no database >&2; exit 9' })),
-      /exit code 9\. v1 stays as it was\. Last lines: "no database"/,
+      /exited with code 9\. v1 remains the current release\. Last lines: "no database"/,
     );
     assert.equal(await visit(site), '200 first');
     assert.equal((await apps.readDetails(id, 'site', context.signal)).releases.length, 1);
@@ -185,7 +185,7 @@ describe('Apps on Docker Swarm', () => {
     const [winner = -1, ...more] = results.flatMap(({ status }, i) => (status === 'fulfilled' ? [i] : []));
     const loser = results[1 - winner];
     assert.ok(more.length === 0 && loser?.status === 'rejected' && ClusterError.is(loser.reason, 'locked'));
-    assert.match(loser.reason.message, /Another change of site is under way/);
+    assert.match(loser.reason.message, /Another change to site is in progress/);
     assert.equal(await visit(site), `200 ${pages[winner]}`);
   });
 
@@ -228,6 +228,6 @@ describe('Apps on Docker Swarm', () => {
       deploy(cluster, 'snake', siteOf('late', { first: 'sleep 1000' }), { write: (text) => (output += text) }),
       /did not listen on port 8080 within 2 s/,
     );
-    assert.match(output, /Warning: This release has no type worker/);
+    assert.match(output, /Warning: This release has no process type worker/);
   });
 });

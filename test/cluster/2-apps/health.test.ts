@@ -131,7 +131,7 @@ describe('The health of apps', { concurrency: true }, () => {
     await apps.removeDomain(id, 'crash', 'crash.example.com', context);
     await look(async () => assert.equal(await delay(), '10s'));
     await look(async () => assert.equal((await listed('crash'))?.isFailing, true));
-    assert.match(await logOf('crash'), /crashed: The process ended with exit code 7/);
+    assert.match(await logOf('crash'), /crashed: The process exited with code 7/);
     assert.equal(await docker('info', '--format', '{{.Swarm.Cluster.Spec.Raft.SnapshotInterval}}'), '200');
     await deploy(cluster, 'crash', worker('sleep 1000'));
     assert.deepEqual(

@@ -33,12 +33,18 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
     await commit('two');
     assert.match(await git('push', 'deis', 'main'), /Released v1/);
     await apps.scale(id, 'shop', { web: 1 }, context);
-    assert.match(await pushStale('--force'), /Warning: This push lacks.*replaces v1[^]*Released v2[^]*exit 0$/);
+    assert.match(
+      await pushStale('--force'),
+      /Warning: This push does not contain.*replaces v1[^]*Released v2[^]*exit 0$/,
+    );
     await apps.rollBack(id, 'shop', 1, context);
     await apps.setSettings(id, 'shop', { refuseStalePushes: true }, context);
     assert.match(await pushStale('--force'), /pushed as v1.*replace v3.*-o force[^]*exit 1$/);
     assert.equal(await visit(address), '200 two');
-    assert.match(await pushStale('-oforce'), /Warning: This push lacks.*replaces v3[^]*Released v4[^]*exit 0$/);
+    assert.match(
+      await pushStale('-oforce'),
+      /Warning: This push does not contain.*replaces v3[^]*Released v4[^]*exit 0$/,
+    );
     await git('clone', '--depth=1', `file://${folder}`, '../ci');
     assert.match(await git('-C', '../ci', 'push', plan.url, 'main'), /^(?![^]*lacks)[^]*Released v5/);
   });
@@ -57,7 +63,10 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
     await assert.rejects(change(), /release command is still running.*docker kill \w{12}" on releases-\d/);
     await letItGoOn();
     await eventually(change, 60_000);
-    assert.match(await onAll('journalctl -u deis-agent -o cat'), /exit code 0 after its client had left/);
+    assert.match(
+      await onAll('journalctl -u deis-agent -o cat'),
+      /exited with code 0 after its client had disconnected/,
+    );
     assert.equal(await visit(address), '200 two');
   });
 

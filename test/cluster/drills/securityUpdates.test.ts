@@ -68,6 +68,9 @@ it('Security updates', async (story) => {
     await update();
 
     assert.equal(await versionsOf('docker.io', 'probe', 'tailscale'), `${docker} probe=99 tailscale=2`);
-    assert.match((await readFailure()) ?? '', new RegExp(`docker.io.* would cost the quorum, because .*${other}`));
+    assert.match(
+      (await readFailure()) ?? '',
+      new RegExp(`docker.io.* could cause a loss of quorum, because .*${other}`),
+    );
   });
 });

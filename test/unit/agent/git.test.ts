@@ -127,7 +127,7 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
   });
 
   it('is refused without a Dockerfile, without room, and as a tag', async () => {
-    await assert.rejects(pack({ 'web/Dockerfile': Dockerfile }), /no Dockerfile at its top/);
+    await assert.rejects(pack({ 'web/Dockerfile': Dockerfile }), /no Dockerfile in its root folder/);
     await assert.rejects(pack({ Dockerfile }, { freeBytes: 2 ** 20 }), { code: 'diskFull' });
     await assert.rejects(pack({ Dockerfile }, { ref: 'v1' }), /This is a tag/);
   });

@@ -92,5 +92,5 @@ describe('A record that the agent cannot read', () => {
 it('A check that was killed with its container does not hide the check that failed', () => {
   const killed = { ExitCode: 137, Output: '' };
   assert.deepEqual(describeChecks([{ ExitCode: 1, Output: 'no answer\n' }, killed]), ['no answer']);
-  assert.deepEqual(describeChecks([killed, killed]), ['The check ended with exit code 137.']);
+  assert.deepEqual(describeChecks([killed, killed]), ['The check exited with code 137.']);
 });

@@ -42,7 +42,7 @@ describe("An image's port", () => {
   it('is 80 with a warning if it names none; a VOLUME gets a warning too', () => {
     const { build, warnings } = built({ Volumes: ['/data'] });
     assert.equal(build.port, 80);
-    assert.match(warnings.join('\n'), /VOLUME \(\/data\).*\n.*names no port/);
+    assert.match(warnings.join('\n'), /VOLUME \(\/data\).*\n.*does not set a port/);
     assert.deepEqual(built({ ExposedPorts }).warnings, []);
   });
 });
@@ -88,7 +88,7 @@ describe('Process types', () => {
   });
 
   it('are refused with the line that is wrong', () => {
-    assert.throws(() => parseProcfile('web: a\nweb: b'), /line 2: web is there twice/);
+    assert.throws(() => parseProcfile('web: a\nweb: b'), /line 2: web is defined twice/);
     assert.throws(() => parseProcfile('node server.js'), /line 1: Write TYPE: COMMAND/);
     assert.throws(() => parseProcfile('my type: a'), /line 1: "my type" is not a process type/);
     assert.throws(() => built({ Cmd: [] }, 'release: a'), /has no command/);
@@ -112,7 +112,7 @@ describe('Releases', () => {
       config: { B: '2', C: '' },
       summary: 'Set C; Remove A',
     });
-    assert.throws(() => changeConfig({ A: 'é'.repeat(LIMITS.configBytes / 2) }, { B: '' }), /at most 200000/);
+    assert.throws(() => changeConfig({ A: 'é'.repeat(LIMITS.configBytes / 2) }, { B: '' }), /the limit is 200000/);
   });
 });
 

@@ -77,7 +77,7 @@ describe('The start of a release', () => {
 
   it('fails if a process does not listen or ends', async () => {
     await assert.rejects(start('starting'), /did not listen on port 80/);
-    await assert.rejects(start('failed'), /ended with exit code 1/);
+    await assert.rejects(start('failed'), /exited with code 1/);
   });
 
   it('goes on if the cluster caused the end of a process', async () => {

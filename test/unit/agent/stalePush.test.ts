@@ -21,7 +21,7 @@ describe('A push that lacks the last pushed commit', () => {
   it('is warned of, and with the setting needs -o force, unless it is shallow', () => {
     const app = pushed(NEW, A);
     const strict = { ...app, settings: { refuseStalePushes: true } };
-    assert.match(check(app, []), /lacks commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
+    assert.match(check(app, []), /does not contain commit aaaaaaa.*replaces v1 of shop.*Roll Back App/);
     assert.throws(() => check(strict, []), /-o force/);
     assert.equal(check(strict, [], { isForced: true }), check(app, []));
     assert.deepEqual(
@@ -39,13 +39,13 @@ describe('A push that lacks the last pushed commit', () => {
 
   it('is noticed again after it has been rolled back', () => {
     const app = release(pushed(pushed(NEW, B), A), 'Roll back to v1', `0${B}`);
-    assert.match(check(app, [A]), /lacks commit bbbbbbb.*replaces v3/);
-    assert.match(check(app, [B]), /lacks commit aaaaaaa/);
+    assert.match(check(app, [A]), /does not contain commit bbbbbbb.*replaces v3/);
+    assert.match(check(app, [B]), /does not contain commit aaaaaaa/);
   });
 
   it('is noticed if an old agent made the release, but a deploy of a folder is not taken for a push', () => {
     const app = byOldAgent(byOldAgent(pushed(NEW, A), 'Deploy bbbbbbb', '0b'), 'Deploy 1234567', '12345678');
-    assert.match(check(app, [A]), /lacks commit bbbbbbb, which was pushed as v2/);
+    assert.match(check(app, [A]), /does not contain commit bbbbbbb, which was pushed as v2/);
     assert.equal(check(app, ['bbbbbbb']), 'fine');
   });
 });

@@ -131,8 +131,8 @@ describe('Room for a deploy', () => {
 
   it('is needed on the node that builds, and on most nodes', () => {
     assert.doesNotThrow(check('de'));
-    assert.throws(check('cde'), /Not enough disk on c: 0 MB free.*Make the image smaller/);
-    assert.throws(check('a'), /Not enough disk on a.*another node/);
+    assert.throws(check('cde'), /Not enough disk space on c: 0 MB free.*Make the image smaller/);
+    assert.throws(check('a'), /Not enough disk space on a.*another node/);
   });
 });
 

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import type { DatabasePlan } from '../../src/core/database/databaseOperations';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { Operator } from '../../src/core/operator';
+import type { Services } from '../../src/ui/calls/services';
+import { offerDatabase } from '../../src/ui/database/addDatabase';
+import { databaseCommands } from '../../src/ui/database/commands';
+import { LazyOperator } from '../../src/ui/lazyOperator';
+import { appTarget, readCall } from '../../src/ui/target';
+import { DEIS } from '../software';
+import { answerBoxes, choosing } from './window';
+
+const cluster = {
+  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', nodes: [], units: [], steps: [] },
+  software: { ...DEIS, hasDatabases: true },
+  platform: { state: 'complete' },
+} as unknown as ClusterSnapshot;
+const NEW: DatabasePlan = { app: 'shop', existing: undefined, hasOwnValue: false, appExists: true, isDeployed: false };
+
+describe('The commands for databases', () => {
+  let plan: DatabasePlan;
+  let done: unknown[];
+  const stubs: { restore(): void }[] = [];
+  function stub<T extends { restore(): void }>(made: T): T {
+    stubs.unshift(made);
+    return made;
+  }
+  beforeEach(() => ([plan, done] = [NEW, []]));
+  afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
+
+  const core = {
+    apps: { create: async () => done.push('created') },
+    databases: {
+      plan: async () => plan,
+      findClient: async () => 'pg',
+      read: async () => ({ databases: [{ app: 'shop', state: 'attached', sizeBytes: 2 ** 23 }] }),
+      add: async (_id: string, _app: string, _context: unknown, choices: object) => done.push(choices),
+      destroy: async () => done.push('destroyed'),
+    },
+    snapshots: () => [cluster],
+    onDidChange: () => ({ dispose: () => undefined }),
+  };
+  const services = {
+    operator: new LazyOperator(
+      async () => core as unknown as Operator,
+      async () => true,
+    ),
+    documents: { showWhile: (_title: string, _text: string, ask: () => unknown) => ask() },
+  } as unknown as Services;
+  const run = async (name: string, argument: unknown = appTarget(cluster, { name: 'shop' })) =>
+    databaseCommands[`deis.database.${name}`]?.(services, readCall(argument));
+  const offer = () => offerDatabase(services, { cluster, app: 'shop', source: { kind: 'docker', folder: 'shop' } });
+
+  it("Add Database takes over old data and replaces the user's value only after a confirmation of each", async () => {
+    plan = { ...NEW, existing: 'kept', hasOwnValue: true };
+    stub(answerBoxes(undefined, 'Use Existing Data', undefined, 'Use Existing Data', 'Replace'));
+    await run('add');
+    await run('add');
+    assert.equal(done.length, 0);
+    await run('add');
+    assert.deepEqual(done, [{ inherit: true, replace: true }]);
+  });
+
+  it('Add Database offers Resize Nodes on small droplets, and adds nothing without it', async () => {
+    plan = { ...NEW, setup: { facts: [], steps: [], nodeMb: 1024, hasSmallNodes: true } };
+    stub(choosing('Add Database'));
+    const { shown } = stub(answerBoxes(undefined));
+    await run('add');
+    assert.deepEqual([shown[0]?.buttons, done], [['Resize Nodes…'], []]);
+  });
+
+  it('Deploy offers a database only before the first release of an app without DATABASE_URL', async () => {
+    const { lists } = stub(choosing('Deploy Without', 'Add Database'));
+    for (const facts of [{ isDeployed: true }, { hasOwnValue: true }, { existing: 'attached' }, {}] as const) {
+      plan = { ...NEW, ...facts };
+      assert.equal(await offer(), true);
+    }
+    assert.deepEqual([lists.length, done], [1, []]);
+    plan = { ...NEW, appExists: false };
+    assert.equal(await offer(), true);
+    assert.deepEqual(done, ['created', { inherit: false, replace: false }]);
+  });
+
+  it('Destroy Database needs the name from a user, and "confirmed" from a program', async () => {
+    const { shown } = stub(answerBoxes(undefined, 'shop'));
+    await assert.rejects(run('destroy', { cluster: cluster.id, app: 'shop' }), /"confirmed": true/);
+    await run('destroy');
+    assert.equal(done.length, 0);
+    await run('destroy');
+    assert.deepEqual(done, ['destroyed']);
+    assert.match(shown[0]?.text ?? '', /shop \(8 MB\) will be permanently deleted\. No backup/);
+  });
+});

@@ -89,7 +89,10 @@ export default tseslint.config(
   // It runs on the nodes.
   {
     files: ['src/agent/**/*.ts'],
-    rules: forbid(['vscode', ...CLIENTS], [...PLATFORMS, ...PROVIDERS, ...NOT_IN_ENGINE]),
+    rules: forbid(
+      ['vscode', ...CLIENTS],
+      [...PLATFORMS, ...PROVIDERS, '!**/providers/reservedIpCalls', ...NOT_IN_ENGINE],
+    ),
   },
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],

@@ -14,6 +14,7 @@ import { createObserver } from './core/watch/observer';
 import { createDeisPlatform } from './platforms/deis/platform';
 import { swarmPlatform } from './platforms/swarm/platform';
 import { platformNameOf } from './core/model/cluster';
+import { partOf } from './core/ports/cloud';
 import { NODE_IMAGE } from './platforms/swarm/setup/nodeImage';
 import { listenOnLoopback } from './adapters/net/listenOnLoopback';
 
@@ -36,8 +37,9 @@ export async function createEngine(options: EngineOptions): Promise<Operator> {
     platformOf: (spec) => platforms[platformNameOf(spec)],
     mayHaveClusters: (name) => providers.mayHaveClusters(name),
     speedOf: (name) => providers.speedOf(name),
-    accountOf: async (token, signal) => await providers.cloudWithToken(token).getAccount(signal),
-    withToken: (token) => providers.withToken(token),
+    accountOf: async (name, token, signal) =>
+      await partOf(providers.withToken(name, token), 'account').getAccount(signal),
+    withToken: (name, token) => providers.withToken(name, token),
     readOpenSshKey,
     deployTools: { folders: folderReader, git: createGitClient(findUsersGit) },
     userTools: { listen: listenOnLoopback, ssh: userSsh, repositories: createRepositories(findUsersGit) },

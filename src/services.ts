@@ -2,7 +2,6 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { Redactor, rememberSecret } from './core/model/redact';
-import { tokenSecret } from './core/model/secretKeys';
 import type { Log, SecretStore } from './core/ports/host';
 import type { Services } from './ui/calls/services';
 import { LazyOperator } from './ui/lazyOperator';
@@ -11,6 +10,7 @@ import { redactingLog } from './ui/redactingLog';
 import { readEngineSettings } from './ui/settings';
 import { ClusterTree } from './ui/tree/clusterTree';
 import { UnitFiles } from './ui/unitFile';
+import { hasToken } from './ui/window/contextKeys';
 
 /** Creates a window's services. They are disposed with the extension. */
 export function createServices(context: vscode.ExtensionContext): Services {
@@ -33,7 +33,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
       });
     },
     async () => await hasJournals(path.join(storagePath, 'clusters')),
-    async () => (await secrets.get(tokenSecret('digitalocean'))) !== undefined,
+    () => hasToken(secrets),
   );
   const tree = new ClusterTree(operator, log);
   const documents = new PlanDocuments(context.workspaceState);

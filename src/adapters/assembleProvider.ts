@@ -20,7 +20,7 @@ interface Parts {
   readonly resolve: (name: string, signal: AbortSignal) => Promise<readonly string[]>;
 }
 
-/** Builds a provider: `parts` differ between DigitalOcean and a practice cloud, the rest is the same. */
+/** Builds a provider: `parts` differ between providers, and the rest is the same. */
 export function assemble({ resolve, ...parts }: Parts, keepaliveMs: () => number): Provider {
   const nodes = createNodeGateway({ ...parts, keepaliveMs });
   const names = createNameApi({ ...parts, resolve });

@@ -59,6 +59,8 @@ const isSafe = ({ protocol, hostname }: URL): boolean =>
   protocol === 'https:' || (protocol === 'http:' && /^(127\.\d+\.\d+\.\d+|localhost|\[::1\])$/.test(hostname));
 
 export const MoverSettings = v.object({
+  /** Absent for the default vendor, which is the only one that released agents know. */
+  provider: v.optional(v.pipe(v.string(), v.regex(/^[a-z-]{1,40}$/))),
   ip: Address,
   droplets: Droplets,
   apiUrl: v.pipe(

@@ -60,10 +60,10 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     onDidChange: changed,
   });
   const unknown = new UnknownClusters({
-    openCloud: async () =>
-      (await deps.secrets.get(tokenSecret('digitalocean'))) === undefined
+    openCloud: async (provider) =>
+      (await deps.secrets.get(tokenSecret(provider))) === undefined
         ? undefined
-        : (await deps.openProvider('digitalocean')).cloud,
+        : (await deps.openProvider(provider)).cloud,
     idsHere: () => clusterStore.folder.ids(),
     time: realTime,
     log,

@@ -2,19 +2,19 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { EngineOptions } from '../core/ports/engine';
-import { ClusterError } from '../core/model/errors';
-import type { ProviderName } from '../core/model/cluster';
-import type { CloudApi } from '../core/ports/cloud';
+import { ClusterError, invalidInput } from '../core/model/errors';
+import type { Cloud, VendorClient, VendorEndpoint } from '../core/ports/cloud';
 import type { Disposable } from '../core/ports/host';
 import type { Provider, SpeedApi } from '../core/ports/provider';
 import { tokenSecret } from '../core/model/secretKeys';
+import { type ProviderName, providerTitle, vendorWord } from '../core/model/providers';
 import { assemble, KEEPALIVE_MS } from '../adapters/assembleProvider';
-import { createCloudApi } from './digitalocean/cloudApi';
+import { digitalOceanClient } from './digitalocean/client';
 import { resolveOnSystem } from '../adapters/dns/systemResolver';
 import { createClock } from '../adapters/net/clock';
 import { createDialer } from '../adapters/net/dialer';
 import { createDiscoveryApi } from '../adapters/net/discovery';
-import { isLoopback, serviceOrigin } from '../adapters/net/serviceUrl';
+import { isLoopback } from '../adapters/net/serviceUrl';
 import { askInternet, mirrored } from '../adapters/outside/ask';
 import { createOutsideApi } from '../adapters/outside/outsideApi';
 import { FoundPractice } from './practice/foundPractice';
@@ -33,9 +33,8 @@ export interface Providers extends Disposable {
   mayHaveClusters(name: ProviderName): boolean;
   /** The speed of a practice cloud, which is not opened for it. */
   speedOf(name: ProviderName): SpeedApi | undefined;
-  /** DigitalOcean with a token that is not stored. */
-  cloudWithToken(token: string): CloudApi;
-  withToken(token: string): Promise<{ cloud: CloudApi; apiUrl: string }>;
+  /** A vendor's API with a token that is not stored, and the address of that API. */
+  withToken(name: ProviderName, token: string): { cloud: Cloud; apiUrl: string };
 }
 
 interface Found {
@@ -45,42 +44,54 @@ interface Found {
 
 interface Opener extends Disposable {
   readonly speed?: SpeedApi;
+  withToken?(token: string): ReturnType<Providers['withToken']>;
   open(): Promise<Provider>;
 }
 
 /** `nodeImage`: the build context of the nodes on this computer. */
 export function createProviders(options: EngineOptions, nodeImage: Readonly<Record<string, string>> = {}): Providers {
   const usedFolder = path.join(options.storagePath, 'local');
-  const create = (name: ProviderName): Opener => {
-    if (name === 'local') return local(options, nodeImage, usedFolder);
-    if (name === 'servers') return ownServers(options);
-    return name === 'digitalocean' ? digitalOcean(options) : practice(options, name);
+  const create: Record<ProviderName, (name: ProviderName) => Opener> = {
+    digitalocean: (name) => vendor(options, name, digitalOceanClient),
+    practice: (name) => practice(options, name),
+    'practice-today': (name) => practice(options, name),
+    local: () => local(options, nodeImage, usedFolder),
+    servers: () => ownServers(options),
   };
   const openers = new Map<ProviderName, Opener>();
   const openerOf = (name: ProviderName): Opener => {
-    const known = openers.get(name) ?? create(name);
+    const known = openers.get(name) ?? create[name](name);
     openers.set(name, known);
     return known;
   };
-  const clock = createClock();
   return {
     open: async (name) => await openerOf(name).open(),
     mayHaveClusters: (name) => (name === 'local' ? existsSync(usedFolder) : name !== 'servers'),
     speedOf: (name) => openerOf(name).speed,
-    async withToken(token) {
-      return { cloud: this.cloudWithToken(token), apiUrl: (await digitalOceanEndpoint(options, token)).origin };
+    withToken(name, token) {
+      const access = openerOf(name).withToken?.(token);
+      if (access === undefined)
+        throw invalidInput(`The provider "${providerTitle({ provider: name })}" does not use tokens.`);
+      return access;
     },
-    cloudWithToken: (token) =>
-      createCloudApi({ clock, endpoint: async () => await digitalOceanEndpoint(options, token) }),
     dispose: () => openers.forEach((opener) => opener.dispose()),
   };
 }
 
-/** DigitalOcean, or a practice cloud that was started by hand and set as `deis.digitalOcean.apiUrl`. */
-function digitalOcean(options: EngineOptions): Opener {
-  const endpoint = async (): Promise<Endpoint> =>
-    await digitalOceanEndpoint(options, await options.secrets.get(tokenSecret('digitalocean')));
-  const direct = directProvider(options, endpoint);
+/** A vendor that takes a token. If its API address is on this computer, a practice cloud that was started by hand may answer there. */
+function vendor(options: EngineOptions, name: ProviderName, client: VendorClient): Opener {
+  const endpointFor = (token: string | undefined): VendorEndpoint => ({
+    token: usableToken(name, token),
+    origin: client.origin(options.settings()),
+  });
+  const endpoint = async (): Promise<VendorEndpoint> => endpointFor(await options.secrets.get(tokenSecret(name)));
+  const clock = createClock();
+  const parts = {
+    cloud: client.createCloud({ clock, endpoint }),
+    dialer: createDialer(clock),
+    resolve: resolveOnSystem,
+  };
+  const direct = assemble({ clock, ...parts, ...internet(options) }, () => KEEPALIVE_MS);
   const found = new Map<string, Found>();
   const at = (origin: string): Found => {
     const address = async (): Promise<PracticeAddress> => ({ api: origin, token: (await endpoint()).token });
@@ -100,6 +111,10 @@ function digitalOcean(options: EngineOptions): Opener {
       const { source, provider } = at(origin);
       return (await source.isPractice()) ? provider : direct;
     },
+    withToken(token) {
+      const given = endpointFor(token);
+      return { cloud: client.createCloud({ clock, endpoint: () => Promise.resolve(given) }), apiUrl: given.origin };
+    },
     dispose() {
       direct.nodes.dispose();
       for (const { source, provider } of found.values()) {
@@ -108,13 +123,6 @@ function digitalOcean(options: EngineOptions): Opener {
       }
     },
   };
-}
-
-function directProvider(options: EngineOptions, endpoint: () => Promise<Endpoint>): Provider {
-  const clock = createClock();
-  // The endpoint is read for each request, so that a new token or address is used at once.
-  const parts = { cloud: createCloudApi({ clock, endpoint }), dialer: createDialer(clock), resolve: resolveOnSystem };
-  return assemble({ clock, ...parts, ...internet(options) }, () => KEEPALIVE_MS);
 }
 
 /** Containers on the user's Docker. */
@@ -154,7 +162,7 @@ function internet(options: EngineOptions): Pick<Provider, 'discovery' | 'outside
 }
 
 /** The extension's own practice cloud, in a process that is started when needed. */
-function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitalocean' | 'local' | 'servers'>): Opener {
+function practice(options: EngineOptions, name: ProviderName): Opener {
   const { source, provider } = createPracticeProvider(
     options.log,
     (onOpen) =>
@@ -184,23 +192,20 @@ function practice(options: EngineOptions, name: Exclude<ProviderName, 'digitaloc
   };
 }
 
-interface Endpoint {
-  readonly origin: string;
-  readonly token: string;
-}
-
-/** @throws ClusterError tokenMissing, tokenRejected, invalidInput */
-function digitalOceanEndpoint(options: EngineOptions, token: string | undefined): Promise<Endpoint> {
+/** @throws ClusterError tokenMissing, tokenRejected */
+function usableToken(provider: ProviderName, token: string | undefined): string {
   if (token === undefined || token === '') {
-    throw new ClusterError('No DigitalOcean token is set.', { code: 'tokenMissing', remedy: 'setToken' });
+    throw new ClusterError(`No ${vendorWord({ provider })} token is set.`, {
+      code: 'tokenMissing',
+      remedy: 'setToken',
+    });
   }
   // Pasted text often has a line break. As a header it would cause an error message that contains the token.
   if (!/^[\x21-\x7e]+$/.test(token)) {
-    throw new ClusterError('The DigitalOcean token contains invalid characters. Set it again.', {
+    throw new ClusterError(`The ${vendorWord({ provider })} token contains invalid characters. Set it again.`, {
       code: 'tokenRejected',
       remedy: 'setToken',
     });
   }
-  const origin = serviceOrigin(options.settings().apiUrl, "The address of DigitalOcean's API");
-  return Promise.resolve({ origin, token });
+  return token;
 }

@@ -2,14 +2,15 @@ import * as vscode from 'vscode';
 import type { Ability } from '../core/model/abilities';
 import type { AppSettings } from '../core/model/appSettings';
 import { ClusterError, invalidInput } from '../core/model/errors';
-import { joinNames } from '../core/model/format';
+import { joinNames, capitalize } from '../core/model/format';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
+import { providerTitle, machineWord } from '../core/model/providers';
 import { readArguments, type Arguments } from './arguments';
 import { choose, showInfo } from './dialogs';
 import type { LazyOperator } from './lazyOperator';
 import { canUse } from './needs';
 import { withProgress } from './progress';
-import { describeState, lastSeen, NODE_STATES, PROVIDER_NAMES } from './words';
+import { describeState, lastSeen, NODE_STATES } from './words';
 
 /** An app, or a part of it. */
 export interface AppTarget {
@@ -227,7 +228,10 @@ export function findNamed({ nodes }: ClusterSnapshot, name: string, machineId?: 
 /** Operations find a node by its name, so they would change the other one. */
 export function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): void {
   if (findNamed(cluster, node.name) !== node) {
-    const { dropletId, problem = `Droplet ${dropletId} is not a node of ${cluster.name}.` } = node;
+    const {
+      dropletId,
+      problem = `${capitalize(machineWord(cluster))} ${dropletId} is not a node of ${cluster.name}.`,
+    } = node;
     throw invalidInput(problem);
   }
 }
@@ -235,7 +239,7 @@ export function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): vo
 /** The quick pick item of a cluster. */
 export const clusterItem = (cluster: ClusterSnapshot): vscode.QuickPickItem => ({
   label: cluster.name,
-  description: `${PROVIDER_NAMES[cluster.provider]} · ${describeState(cluster)}`,
+  description: `${providerTitle(cluster)} · ${describeState(cluster)}`,
   detail: cluster.summary,
 });
 

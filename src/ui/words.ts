@@ -1,18 +1,10 @@
-import { isBilled, isOnServers, type ProviderName } from '../core/model/cluster';
-import { formatPrice } from '../core/model/cost';
+import { formatPrice, formatHourly } from '../core/model/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';
 import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
+import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers';
 
 /** Texts and number formats for the whole user interface. */
-
-export const PROVIDER_NAMES: Record<ProviderName, string> = {
-  local: 'This computer',
-  servers: 'My own servers',
-  digitalocean: 'DigitalOcean',
-  practice: 'Practice cloud',
-  'practice-today': "Practice cloud, today's catalogue",
-};
 
 export const CLUSTER_STATES: Record<ClusterState, string> = {
   creating: 'creating',
@@ -114,17 +106,19 @@ function describeTrouble({ trouble, nodes }: Pick<ClusterSnapshot, 'trouble' | '
   return text === undefined || text.length <= MAX_TROUBLE ? text : `${text.slice(0, MAX_TROUBLE - 1)}…`;
 }
 
-/** `$0.037/h`. Three decimals, because the smallest machine costs less than a cent an hour. */
-export const shortHourly = (dollars: number): string => `$${dollars.toFixed(3)}/h`;
+/** `$0.037/h`. */
+export const shortHourly = (amount: number, at: AtProvider): string => `${formatHourly(amount, at)}/h`;
 
 /** The current cost of a cluster. For a practice cluster, also the price of real machines. */
 export function describeCost({ cost, provider }: Pick<ClusterSnapshot, 'cost' | 'provider'>): string {
-  const price = cost.hourly === 0 ? undefined : formatPrice(cost);
+  const price = cost.hourly === 0 ? undefined : formatPrice(cost, { provider });
   if (isBilled({ provider })) {
-    return cost.isUnknown === true ? 'unknown; its droplets are billed' : (price ?? 'nothing billed');
+    return cost.isUnknown === true
+      ? `unknown; its ${machineWord({ provider })}s are billed`
+      : (price ?? 'nothing billed');
   }
   if (isOnServers({ provider })) return "billed by your servers' vendor";
-  return price === undefined ? 'free' : `free; real droplets would cost ${price}`;
+  return price === undefined ? 'free' : `free; real ${machineWord({ provider })}s would cost ${price}`;
 }
 
 export const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;

@@ -279,7 +279,14 @@ describe('Confirmation dialogs', () => {
   });
 
   it('Destroy Cluster lists the clusters that other computers have now, with their price', async () => {
-    const found = { machines: 5, hourly: 0.0372, monthly: 25, foundIn: 'x', isWithinReach: true };
+    const found = {
+      provider: 'digitalocean' as const,
+      machines: 5,
+      hourly: 0.0372,
+      monthly: 25,
+      foundIn: 'x',
+      isWithinReach: true,
+    };
     core.unknown = [{ clusterId: 'deis-yyyyy', ...found }];
     core.unknownNow = [{ clusterId: 'deis-zzzzz', ...found }];
     answer('deis-zzzzz');

@@ -29,7 +29,7 @@ const choices = (...sizes: Size[]): Choices => ({
   image: 'coreos-stable',
   minDiskGb: 20,
 });
-const spec = { regionSlug: 'nyc3', sizeSlug: '512mb' };
+const spec = { provider: 'practice', regionSlug: 'nyc3', sizeSlug: '512mb' } as const;
 const labels = (items: readonly { label: string }[]): string[] => items.map(({ label }) => label);
 
 describe('The questions of Create Cheap Cluster', () => {
@@ -86,7 +86,7 @@ describe('The questions of Create Cheap Cluster', () => {
   });
 
   it('the question for the number of nodes shows how many may fail, recommends five and warns about others', () => {
-    const items = instanceItems(choices(size('512mb', 20, 5)), '512mb');
+    const items = instanceItems(choices(size('512mb', 20, 5)), '512mb', spec);
     const detail = (n: number): string => items.find(({ value }) => value === n)?.detail ?? '';
 
     assert.equal(items[0]?.value, 5);

@@ -146,7 +146,7 @@ describe('The status bar', () => {
   });
 
   it('the status bar includes the price of clusters from other computers', async () => {
-    const price = { machines: 3, hourly: 0.02, monthly: 15 };
+    const price = { provider: 'digitalocean' as const, machines: 3, hourly: 0.02, monthly: 15 };
     const other = { ...price, clusterId: 'deis-zzzzz', foundIn: 'the account a@example.com', isWithinReach: true };
 
     const [, later] = await textsFor([cluster('try', 'practice')], [other]);

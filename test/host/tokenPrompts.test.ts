@@ -21,7 +21,7 @@ describe('The prompts for a token', () => {
     });
     try {
       Object.assign(vscode.env, { openExternal: (uri: vscode.Uri) => opened.push(uri.toString()) });
-      const box = createTokenBox('Token', '');
+      const box = createTokenBox({ provider: 'digitalocean' }, 'Token', '');
       for (const button of box.buttons) clicks.fire(button);
       box.dispose();
     } finally {

@@ -1,20 +1,23 @@
-/** DigitalOcean's two calls for a reserved IP. The extension says where the API is. */
+/** Reads and moves a reserved IP through the vendor's API. The extension says where the API is. */
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
-import * as v from 'valibot';
+import { DEFAULT_VENDOR } from '../../core/model/providers';
+import type { ReservedIpCalls } from '../../core/ports/cloud';
+import { RESERVED_IP_CALLS } from '../../providers/reservedIpCalls';
 import { messageOf } from '../errors';
 import { readJson } from '../system/http';
 import { SECOND } from '../system/timing';
 
 export interface Access {
+  readonly provider?: string | undefined;
   readonly ip: string;
   readonly apiUrl: string;
   readonly token: string;
 }
 
 export interface Held {
-  readonly dropletId: number | undefined;
+  readonly machineId: number | undefined;
   /** A move is under way. */
   readonly isLocked: boolean;
 }
@@ -22,14 +25,17 @@ export interface Held {
 /** Trying again does not help. */
 export class Refused extends Error {}
 
-const REFUSALS: Readonly<Record<number, string>> = {
-  401: 'DigitalOcean rejects the token',
-  403: 'The token lacks the scope reserved_ip:update',
-};
+function callsOf({ provider = DEFAULT_VENDOR }: Access): ReservedIpCalls {
+  const calls = RESERVED_IP_CALLS.get(provider);
+  if (calls === undefined) throw new Refused(`The nodes can't move a reserved IP of the provider ${provider}`);
+  return calls;
+}
 
 /** No message has a part of the reply, which might repeat the token. */
-async function ask({ ip, apiUrl, token }: Access, path: string, json?: unknown): Promise<unknown> {
-  const url = new URL(`/v2/reserved_ips/${ip}${path}`, apiUrl);
+async function ask(access: Access, path: string, json?: unknown): Promise<unknown> {
+  const { apiUrl, token } = access;
+  const { vendor, scope } = callsOf(access);
+  const url = new URL(path, apiUrl);
   const request = (url.protocol === 'https:' ? https : http).request(url, {
     method: json === undefined ? 'GET' : 'POST',
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
@@ -42,22 +48,20 @@ async function ask({ ip, apiUrl, token }: Access, path: string, json?: unknown):
   const { statusCode: status = 500 } = reply;
   const body = await readJson(reply).catch(() => undefined);
   if (status < 300) return body;
-  const refusal = REFUSALS[status];
-  throw refusal === undefined
-    ? new Error(`DigitalOcean answers the nodes with status ${status}`)
-    : new Refused(refusal);
+  if (status === 401) throw new Refused(`${vendor} rejects the token`);
+  if (status === 403) throw new Refused(`The token lacks the scope ${scope}`);
+  throw new Error(`${vendor} answers the nodes with status ${status}`);
 }
-
-const Reply = v.object({
-  reserved_ip: v.object({ droplet: v.nullish(v.object({ id: v.number() })), locked: v.optional(v.boolean(), false) }),
-});
 
 export const reservedIpApi = {
   async read(access: Access): Promise<Held> {
-    const reply = await ask(access, '');
-    if (!v.is(Reply, reply)) throw new Error("DigitalOcean's reply to the nodes is not valid");
-    return { dropletId: reply.reserved_ip.droplet?.id, isLocked: reply.reserved_ip.locked === true };
+    const calls = callsOf(access);
+    const held = calls.parse(await ask(access, calls.read(access.ip)));
+    if (held === undefined) throw new Error(`${calls.vendor}'s reply to the nodes is not valid`);
+    return held;
   },
-  assign: (access: Access, dropletId: number): Promise<unknown> =>
-    ask(access, '/actions', { type: 'assign', droplet_id: dropletId }),
+  async assign(access: Access, machineId: number): Promise<void> {
+    const { path, json } = callsOf(access).assign(access.ip, machineId);
+    await ask(access, path, json);
+  },
 };

@@ -34,7 +34,7 @@ const TARGETS: Partial<Record<Health, readonly Health[]>> = {
 
 /**
  * The private address of the node that should get the reserved IP, if it should move. It never moves back to a node that returns.
- * Each try takes the next node, because a droplet may refuse it.
+ * Each try takes the next node, because a machine may refuse it.
  */
 export function chooseNode(
   holderId: number | undefined,
@@ -42,9 +42,9 @@ export function chooseNode(
   health: ReadonlyMap<string, Health>,
 ): string | undefined {
   const holder = Object.keys(droplets).find((address) => droplets[address] === holderId);
-  // The owner has given it to another droplet.
+  // The owner has given it to another machine.
   if (holderId !== undefined && holder === undefined) return undefined;
-  // It has no droplet if its own was deleted. While no node is dead, the owner has unassigned it.
+  // It has no machine if its own was deleted. While no node is dead, the owner has unassigned it.
   const ofUnassigned = [...health.values()].includes('dead') ? 'dead' : 'well';
   const state = holder === undefined ? ofUnassigned : (health.get(holder) ?? 'dead');
   const best = TARGETS[state]
@@ -120,9 +120,9 @@ export class ReservedIpMover {
   }
 
   async #check(mover: MoverRecord, health: ReadonlyMap<string, Health>): Promise<'stays' | 'locked' | 'moved'> {
-    const { dropletId, isLocked } = await reservedIpApi.read(mover);
+    const { machineId, isLocked } = await reservedIpApi.read(mover);
     if (isLocked) return 'locked';
-    const target = chooseNode(dropletId, mover, health) ?? '';
+    const target = chooseNode(machineId, mover, health) ?? '';
     if (mover.droplets[target] === undefined) return 'stays';
     // A leader that has lost its majority still answers for a while. It can't write.
     const current = await updateMover((record) => ({ ...record, tries: record.tries + 1 }));

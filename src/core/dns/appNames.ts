@@ -14,7 +14,7 @@ const MAX_NAMED = 3;
 export interface AppName {
   readonly name: string;
   readonly addresses: readonly string[];
-  /** Of a name without an address: a record at DigitalOcean that makes the name exist, so that no wildcard covers it (RFC 4592, 2.2). */
+  /** Of a name without an address: a record at the vendor that makes the name exist, so that no wildcard covers it (RFC 4592, 2.2). */
   readonly hiddenBy?: DomainRecord;
 }
 
@@ -54,7 +54,7 @@ export async function resolveApps(
   });
   const found: AppName[] = [];
   while (left.length > 0) found.push(...(await Promise.all(left.splice(0, AT_ONCE).map(resolve))));
-  if (choice.kind !== 'digitalocean' || found.every(({ addresses }) => addresses.length > 0)) return found;
+  if (choice.kind !== 'managed' || found.every(({ addresses }) => addresses.length > 0)) return found;
   const records = await tolerate(run, 'the DNS records', () =>
     partOf(run.provider, 'domains').listDomainRecords(choice.zone, run.signal),
   );

@@ -11,7 +11,7 @@ import type { Run } from '../ports/step';
 import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
 import type { DnsChoice } from './dnsChoice';
 import { WHEN_A_NODE_DIES } from '../model/servers';
-import { type ProviderName, hasAccount, hasHostFirewall } from '../model/providers';
+import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/providers';
 
 /** A server to which the platform's names point. */
 export interface DnsServer {
@@ -141,10 +141,10 @@ export function evaluateDns(facts: DnsFacts): Verdict {
   );
 }
 
-const nameServers = (zone: string): string =>
-  `set ns1, ns2 and ns3.digitalocean.com as the name servers of ${zone} at your registrar`;
+const nameServers = (zone: string, provider: ProviderName): string =>
+  `set ${descriptorOf({ provider }).dns?.nameServers ?? "your provider's servers"} as the name servers of ${zone} at your registrar`;
 
-function checkName({ domain, name, choice, main, app }: DnsFacts): Verdict | undefined {
+function checkName({ domain, name, choice, main, app, provider }: DnsFacts): Verdict | undefined {
   if (main.length > 0) return undefined;
   if (app.length > 0) {
     return failed(
@@ -157,9 +157,9 @@ function checkName({ domain, name, choice, main, app }: DnsFacts): Verdict | und
       return failed(
         `${missing} The service sslip.io is down, or your network blocks it. Run Configure Platform to use another domain.`,
       );
-    case 'digitalocean':
+    case 'managed':
       return failed(
-        `${missing} If ${choice.zone} is new at DigitalOcean, ${nameServers(choice.zone)}. If its records were deleted, run Configure Platform to create them again.`,
+        `${missing} If ${choice.zone} is new at ${vendorWord({ provider })}, ${nameServers(choice.zone, provider)}. If its records were deleted, run Configure Platform to create them again.`,
       );
     case 'own':
       return failed(
@@ -202,15 +202,15 @@ function checkAnswers({
   if (servers.some(({ address }) => address === reservedIp?.address)) {
     return failed(`${pointsTo}, the reserved IP, which leads to no node. Run Repair Cluster.`, 'repairCluster');
   }
-  return failed(`${pointsTo}, outside of this cluster. ${describeCorrection(choice, nodes)}`);
+  return failed(`${pointsTo}, outside of this cluster. ${describeCorrection(choice, nodes, facts.provider)}`);
 }
 
-function describeCorrection(choice: DnsChoice, nodes: readonly string[]): string {
+function describeCorrection(choice: DnsChoice, nodes: readonly string[], provider: ProviderName): string {
   switch (choice.kind) {
     case 'automatic':
       return 'Run Configure Platform to use another domain.';
-    case 'digitalocean':
-      return `If this does not change within an hour, ${nameServers(choice.zone)}.`;
+    case 'managed':
+      return `If this does not change within an hour, ${nameServers(choice.zone, provider)}.`;
     case 'own':
       return `Change its DNS records to ${nodes.join(', ')}.`;
   }
@@ -234,7 +234,7 @@ function checkSilentServers({ name, choice, servers, silentApi }: DnsFacts): Ver
   const silent = servers.filter(({ answers }) => !answers);
   if (silent.length > 0) {
     const change =
-      choice.kind === 'digitalocean'
+      choice.kind === 'managed'
         ? 'The records are corrected within minutes while the Clusters view is open. Run Configure Platform to correct them now.'
         : 'Remove these addresses from DNS until a router runs there.';
     return limited(

@@ -19,12 +19,12 @@ import { RecordFollower } from './recordFollower';
 import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import { renderHosts, renderRecords } from './renderRecords';
 
-/** A name for a platform with records at DigitalOcean. */
+/** A name for a platform with records at the vendor. */
 export type DnsName = Required<Pick<ClusterSpec, 'domain' | 'dnsZone'>>;
 
 /** The DNS names of the platform. */
 export interface DnsOperations extends Disposable {
-  /** While the returned handle is open, DNS records at DigitalOcean follow the routers. The tree calls it while it is visible. */
+  /** While the returned handle is open, DNS records at the vendor follow the routers. The tree calls it while it is visible. */
   watch(): Disposable;
   /** For long work that holds the cluster's lock and leaves its DNS records alone: they follow the routers meanwhile too. */
   followDuring<T>(run: Run, work: () => Promise<T>): Promise<T>;

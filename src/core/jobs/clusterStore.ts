@@ -1,10 +1,11 @@
 import { watch, type FSWatcher } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { shownState } from '../provision/partlyDeleted';
-import type { ClusterSpec, ProviderName } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import { unfinishedChange } from '../model/describeChange';
 import { ClusterError, messageOf } from '../model/errors';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
+import { type ProviderName, DEFAULT_VENDOR } from '../model/providers';
 import { endpointOf } from '../ssh/nodes';
 import { JournalFile, JournalFolder } from '../plan/journalFile';
 import { lockedFor, type Activity } from '../plan/lock';
@@ -246,7 +247,7 @@ function damagedCluster(id: string, error: unknown, platform: Platform): Tracked
     name: id,
     // Only the id is known. No provider is called with these values.
     spec: {
-      provider: 'digitalocean',
+      provider: DEFAULT_VENDOR,
       prefix: id,
       regionSlug: '',
       sizeSlug: '',

@@ -3,15 +3,16 @@ import type { DeployTools, UserTools } from '../ports/tools';
 import type { OpenSshReader } from '../ssh/keys/privateKey';
 import type { Jobs } from './jobs';
 import type { Account } from '../model/cloud';
-import type { ClusterSpec, ProviderName } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
+import type { ProviderName } from '../model/providers';
 import type { RunningOperations } from '../plan/runningOperations';
 import type { StepSettings } from '../ports/step';
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider, SpeedApi } from '../ports/provider';
 import type { Observer } from '../watch/tracked';
 import type { Platform } from '../ports/platform';
-import type { CloudApi } from '../ports/cloud';
+import type { Cloud } from '../ports/cloud';
 
 export interface OperatorDeps {
   /** Opens the provider with the current settings. Rejects with tokenMissing, for example. */
@@ -22,9 +23,9 @@ export interface OperatorDeps {
   /** The speed of a practice cloud, which is not opened for it. Undefined: the provider's time is real. */
   speedOf?(name: ProviderName): SpeedApi | undefined;
   /** Reads the account of a token that is not stored. */
-  accountOf(token: string, signal?: AbortSignal): Promise<Account>;
-  /** DigitalOcean with a token that is not stored, and the address of its API. */
-  withToken?(token: string): Promise<{ readonly cloud: CloudApi; readonly apiUrl: string }>;
+  accountOf(name: ProviderName, token: string, signal?: AbortSignal): Promise<Account>;
+  /** A vendor with a token that is not stored, and the address of its API. */
+  withToken?(name: ProviderName, token: string): { readonly cloud: Cloud; readonly apiUrl: string };
   /** Reads a key in OpenSSH's own format. */
   readonly readOpenSshKey?: OpenSshReader;
   /** Reads folders and runs git for a deploy. */

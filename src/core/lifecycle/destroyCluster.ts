@@ -36,7 +36,7 @@ export async function destroyCluster(
   }
   const cloud = await openOwnAccount(parts, journal, context.signal);
   await operations.cancel(clusterId, cancelledByDestroy());
-  const teller = { ...context, clusterId, log: deps.log };
+  const teller = { ...context, clusterId, provider: journal.spec.provider, log: deps.log };
   const deletions = new Deletions();
   const addresses = new Set(journal.nodes.flatMap(({ publicAddress }) => publicAddress ?? []));
   let machines: readonly number[] = [];

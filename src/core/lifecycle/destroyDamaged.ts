@@ -5,9 +5,9 @@ import { ClusterError } from '../model/errors';
 import { ownerName } from '../provision/owner';
 import { clusterIdOfTag, firewallName, isNodeName, sshKeyName } from '../model/names';
 import type { Machine } from '../model/cloud';
-import { clusterTag, isBilled, PROVIDER_NAMES, type ProviderName } from '../model/cluster';
+import { clusterTag } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
-import { offers, type Cloud } from '../ports/cloud';
+import { offers, type Cloud, partOf } from '../ports/cloud';
 import type { Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import { waitUntil } from '../plan/poll';
@@ -16,6 +16,7 @@ import { readByTagAndIds } from '../provision/readMachines';
 import { joinNames } from '../model/format';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { UNDO_COMMAND } from '../model/servers';
+import { PROVIDER_NAMES, type ProviderName, isBilled, createsMachines, machineWord } from '../model/providers';
 
 type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 
@@ -41,7 +42,8 @@ export async function destroyDamaged(
 ): Promise<void> {
   const file = clusterStore.folder.fileOf(id);
   const text = await readFile(file, 'utf8').catch(() => '');
-  if (/"provider"\s*:\s*"servers"/.test(text)) {
+  const named = PROVIDER_NAMES.find((name) => name === /"provider"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
+  if (named !== undefined && !createsMachines({ provider: named })) {
     throw new ClusterError(
       `The journal of cluster ${id} is damaged, so its servers are unknown. Run "${UNDO_COMMAND}" on each of them, then delete the file ${file}.`,
       { code: 'journalDamaged', cause: damage },
@@ -86,9 +88,9 @@ export async function destroyDamaged(
   }
   const ip = lost.reservedIp === undefined ? '' : ` and its reserved IP ${lost.reservedIp}`;
   throw new ClusterError(
-    `${damage.message} No droplet with the tag ${clusterTag(id)} was found in ` +
+    `${damage.message} No machine with the tag ${clusterTag(id)} was found in ` +
       `${describeAccounts(searched)}. Set the token of the team that owns the cluster, then run Destroy Cluster again. ` +
-      `If the token is already the right one, delete the cluster's droplets${ip} in the control panel, if any are left, and the file.`,
+      `If the token is already the right one, delete the cluster's machines${ip} in the control panel, if any are left, and the file.`,
     { code: 'journalDamaged', remedy: 'setToken', cause: damage },
   );
 }
@@ -140,13 +142,13 @@ async function destroyFound(
   const billedNote = isBilled({ provider: name }) ? ' and are still billed' : '';
   const ids = machines.map(({ id }) => id);
   await deleteWithoutJournal({ cloud, clock, provider: name }, { ...lost, ids }, context);
-  context.report(`Deleting ${machines.length} droplets`);
+  context.report(`Deleting ${machines.length} ${machineWord({ provider: name })}s`);
   await waitUntil(() => deleteMachines(cloud, lost, signal), {
     clock,
     signal,
     timeoutMs: 5 * 60_000,
     onTimeout: () => ({
-      message: `Droplets of the cluster ${lost.id} could not be deleted${billedNote}.`,
+      message: `The ${machineWord({ provider: name })}s of the cluster ${lost.id} could not be deleted${billedNote}.`,
       remedy: 'destroyCluster',
     }),
   });
@@ -205,6 +207,6 @@ async function deleteOwnKeys(cloud: Cloud, id: string, context: OperationContext
 
 async function deleteMachines(cloud: Cloud, lost: Lost, signal: AbortSignal): Promise<true | undefined> {
   const left = await findMachines(cloud, lost, signal);
-  await Promise.all(left.map((machine) => cloud.deleteMachine(machine.id, signal)));
+  await Promise.all(left.map((machine) => partOf({ cloud }, 'creation').deleteMachine(machine.id, signal)));
   return left.length === 0 ? true : undefined;
 }

@@ -1,12 +1,12 @@
-import type { ProviderName } from '../model/cluster';
 import { ignoring } from '../model/errors';
 import type { Choices, Preferences, Suggestion } from '../model/requests';
+import type { ProviderName } from '../model/providers';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Planning } from '../ports/platformTraits';
 import { cheapestFitting, hasUserData } from '../preflight/placeRules';
 import { findOffered } from '../preflight/survey';
 
-/** The guide's region, used where DigitalOcean still offers it. */
+/** The guide's region, used where the vendor still offers it. */
 const GUIDE_REGION = 'nyc3';
 /** The region and the size at a provider without a catalogue. */
 const ONLY = 'local';

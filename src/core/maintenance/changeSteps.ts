@@ -184,8 +184,8 @@ async function ensureMachinesAvailable(run: Run, { dropletId }: JournalNode, nam
   const size = sizes.find(({ slug }) => slug === spec.sizeSlug);
   const machineCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
   const problems = [
-    ...checkAccount(account),
-    ...evaluateLimit({ account: { value: account }, machineCount }, { instances: 1 }).obstacles,
+    ...checkAccount(account, spec),
+    ...evaluateLimit({ account: { value: account }, machineCount }, { ...spec, instances: 1 }).obstacles,
     ...checkSize(sizes, spec, run.platform.planning),
     ...checkRegion(regions, spec, size),
   ]
@@ -193,10 +193,13 @@ async function ensureMachinesAvailable(run: Run, { dropletId }: JournalNode, nam
     .map(({ message }) => message);
   if (image === undefined) problems.push(`The image ${spec.image} of this cluster no longer exists.`);
   if (problems.length > 0) {
-    throw new ClusterError(`Can't create a new droplet for this cluster. Nothing was changed. ${problems.join(' ')}`, {
-      code: 'preflightFailed',
-      remedy: 'showLog',
-    });
+    throw new ClusterError(
+      `Can't create a new ${machineWord(spec)} for this cluster. Nothing was changed. ${problems.join(' ')}`,
+      {
+        code: 'preflightFailed',
+        remedy: 'showLog',
+      },
+    );
   }
 }
 

@@ -118,7 +118,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const run = await jobs.open(clusterId, context.signal);
     const advice = oldAddress === undefined ? undefined : await adviseOnAddress(run, node, oldAddress);
     const ips = await findUnassigned(run.provider.cloud, run.journal.data.otherReservedIps ?? [], run.signal);
-    if (ips.length > 0) notes.push(describeOtherIps(ips));
+    if (ips.length > 0) notes.push(describeOtherIps(ips, run.journal.data.spec));
     return {
       cluster: parts.snapshotOf(clusterId),
       node,
@@ -151,7 +151,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
         routersLost,
         // An interrupted change was checked when it began.
         ...(refusal === undefined || data.nodeChange?.verb === verb ? {} : { refusal }),
-        ...(size === undefined ? {} : { price: priceOf(size, 1) }),
+        ...(size === undefined ? {} : { price: priceOf(size, 1, run.journal.data.spec) }),
       };
     },
 

@@ -1,6 +1,8 @@
 import { effect, ensureSameAccount } from '../provision/account';
-import { isBilled, machineWord, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import type { LeavingNode } from '../model/journal';
+import { isBilled, machineWord } from '../model/providers';
+import { partOf } from '../ports/cloud';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../plan/poll';
 import type { Run, Step } from '../ports/step';
@@ -19,7 +21,7 @@ export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
   observe: async (run) => (await findLeft(run)).length === 0,
   async apply(run) {
     let left = await findLeft(run);
-    for (const id of left) await effect(run, (signal) => run.provider.cloud.deleteMachine(id, signal));
+    for (const id of left) await effect(run, (signal) => partOf(run.provider, 'creation').deleteMachine(id, signal));
     await waitFor(run, async () => (left = await findLeft(run)).length === 0, {
       timeoutMs: DELETE_MS,
       message: () =>

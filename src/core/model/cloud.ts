@@ -1,7 +1,4 @@
-/**
- * DigitalOcean's resources, as the adapters return them: validated, in camelCase, with money in dollars and sizes in MB and
- * GB.
- */
+/** A provider's resources, as its client returns them after validation. Prices are in the currency of its descriptor. */
 
 export interface Account {
   /** The user's id. Machines belong to the team. */
@@ -64,10 +61,11 @@ export interface Machine {
   readonly status: MachineStatus;
   readonly isLocked: boolean;
   readonly createdAt: string;
-  readonly regionSlug: string;
-  readonly sizeSlug: string;
-  readonly priceHourly: number;
-  readonly priceMonthly: number;
+  /** Only machines in an account have a region, a size and a price. */
+  readonly regionSlug?: string;
+  readonly sizeSlug?: string;
+  readonly priceHourly?: number;
+  readonly priceMonthly?: number;
   /** After a resize, it may be smaller than the disk of its size. */
   readonly diskGb?: number;
   readonly publicAddress?: string;
@@ -80,7 +78,7 @@ export interface Machine {
 }
 
 export interface MachineRequest {
-  /** At most ten names a call; DigitalOcean refuses more. */
+  /** At most ten names for each call. */
   readonly names: readonly string[];
   readonly regionSlug: string;
   readonly sizeSlug: string;

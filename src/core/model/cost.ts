@@ -1,22 +1,18 @@
-/**
- * DigitalOcean bills by the second, at least a cent and at most 672 hours (28 days) a calendar month. Powered-off machines
- * are still billed.
- */
+/** Prices and costs by the billing rules of a provider's descriptor. Powered-off machines are still billed. */
 
-import { isBilled, type ProviderName } from './cluster';
+import { type AtProvider, billingOf } from './providers';
 
-export const HOURS_PER_MONTH = 672;
 const MS_PER_HOUR = 3_600_000;
-const MIN_COST = 0.01;
+const CENT = 0.01;
 
 export interface Price {
   readonly hourly: number;
   readonly monthly: number;
 }
 
-/** The price of `count` machines. Without a monthly price, 672 hours are the maximum. */
-export function priceOf(size: { priceHourly: number; priceMonthly: number }, count: number): Price {
-  const monthly = size.priceMonthly > 0 ? size.priceMonthly : size.priceHourly * HOURS_PER_MONTH;
+/** The price of `count` machines. Without a monthly price, it follows from the hourly price. */
+export function priceOf(size: { priceHourly: number; priceMonthly: number }, count: number, at: AtProvider): Price {
+  const monthly = size.priceMonthly > 0 ? size.priceMonthly : size.priceHourly * billingOf(at).hoursPerMonth;
   return { hourly: size.priceHourly * count, monthly: monthly * count };
 }
 
@@ -24,10 +20,6 @@ export const addPrices = (prices: readonly Price[]): Price => ({
   hourly: prices.reduce((sum, price) => sum + price.hourly, 0),
   monthly: prices.reduce((sum, price) => sum + price.monthly, 0),
 });
-
-/** The real cost of these clusters: simulated machines are free. */
-export const billedPrice = (clusters: readonly { provider: ProviderName; cost: Price }[]): Price =>
-  addPrices(clusters.filter(isBilled).map(({ cost }) => cost));
 
 function startOfNextMonth(at: number): number {
   const date = new Date(at);
@@ -58,7 +50,7 @@ interface Pause {
 }
 
 /** Whether this hourly price adds up to a cent in this time. */
-export const isWorthACent = (hourly: number, ms: number): boolean => (Math.abs(hourly) * ms) / MS_PER_HOUR >= MIN_COST;
+export const isWorthACent = (hourly: number, ms: number): boolean => (Math.abs(hourly) * ms) / MS_PER_HOUR >= CENT;
 
 /** Adds the prices that ended during a pause. */
 export function extendHistory(history: PriceHistory, { from, to, before, after, resizes }: Pause): PriceHistory {
@@ -85,7 +77,13 @@ function costBetween(price: Price, from: number, to: number): number {
 }
 
 /** The cost of one machine between two times (milliseconds since the epoch). Each past price counts for its own time. */
-export function accruedCost(price: Price, from: number, to: number, pastPrices: readonly PastPrice[] = []): number {
+export function accruedCost(
+  price: Price,
+  from: number,
+  to: number,
+  cluster: AtProvider,
+  pastPrices: readonly PastPrice[] = [],
+): number {
   let total = 0;
   let at = from;
   for (const period of [...pastPrices, { ...price, until: to }]) {
@@ -93,22 +91,23 @@ export function accruedCost(price: Price, from: number, to: number, pastPrices: 
     total += costBetween(period, at, end);
     at = end;
   }
-  return price.hourly > 0 ? Math.max(total, MIN_COST) : 0;
+  return price.hourly > 0 ? Math.max(total, billingOf(cluster).minimum) : 0;
 }
 
 /** `$25`, `$0.05`, `$12.40`. */
-export function formatMoney(amount: number): string {
+export function formatMoney(amount: number, at: AtProvider): string {
   const cents = amount.toFixed(2);
-  return `$${cents.endsWith('.00') ? cents.slice(0, -3) : cents}`;
+  return `${billingOf(at).currency}${cents.endsWith('.00') ? cents.slice(0, -3) : cents}`;
 }
 
-/**
- * `$0.037 an hour ($25 a month)`. The hourly price has three decimals, or five machines at $0.00744 would look like four
- * cents.
- */
-export const formatPrice = (price: Price): string =>
-  `$${price.hourly.toFixed(3)} an hour (${formatMoney(price.monthly)} a month)`;
+/** `$0.037`. An hourly price needs three decimals, because a small machine costs less than a cent an hour. */
+export const formatHourly = (amount: number, at: AtProvider, decimals = 3): string =>
+  `${billingOf(at).currency}${amount.toFixed(decimals)}`;
+
+/** `$0.037 an hour ($25 a month)`. */
+export const formatPrice = (price: Price, at: AtProvider): string =>
+  `${formatHourly(price.hourly, at)} an hour (${formatMoney(price.monthly, at)} a month)`;
 
 /** `$12.40`, or `about $12.40`. */
-export const formatCostSoFar = (cost: { sinceCreation: number; isEstimate?: boolean }): string =>
-  `${cost.isEstimate === true ? 'about ' : ''}${formatMoney(cost.sinceCreation)}`;
+export const formatCostSoFar = (cost: { sinceCreation: number; isEstimate?: boolean }, at: AtProvider): string =>
+  `${cost.isEstimate === true ? 'about ' : ''}${formatMoney(cost.sinceCreation, at)}`;

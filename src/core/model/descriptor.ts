@@ -3,7 +3,7 @@ export interface ProviderDescriptor {
   /** As the user chooses it: "This computer". */
   readonly title: string;
   /** Selects the window's questions and rows. Core must ask for a fact or a part instead. */
-  readonly kind: 'cloud' | 'simulation' | 'containers' | 'servers';
+  readonly providerKind: 'cloud' | 'simulation' | 'containers' | 'servers';
   readonly facts: readonly ProviderFact[];
   readonly words: ProviderWords;
   /** Only if the user has to set an API token. */

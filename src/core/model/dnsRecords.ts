@@ -6,7 +6,7 @@ export interface DomainRecord {
   readonly data: string;
 }
 
-/** A record in a domain of the DigitalOcean account. */
+/** A record in a domain of the account. */
 export interface StoredRecord extends DomainRecord {
   readonly id: number;
 }
@@ -55,9 +55,9 @@ export function freeDomain(records: readonly DomainRecord[], zone: string): stri
 
 /** What to tell the user about a taken name. */
 export const describeTaken = (taken: DomainRecord, domain: string, free: string): string =>
-  `${domain} is taken: the DigitalOcean account has the record "${taken.name} ${taken.type} ${taken.data.slice(0, 80)}", which ` +
-  `is never changed. Use another name, such as ${free}, or delete the record in DigitalOcean's control panel.`;
+  `${domain} is taken: the account has the record "${taken.name} ${taken.type} ${taken.data.slice(0, 80)}", which ` +
+  `is never changed. Use another name, such as ${free}, or delete the record in the control panel.`;
 
 /** The error for a domain that was removed from the account, or never was in it. */
 export const describeMissingZone = (zone: string): string =>
-  `The DigitalOcean account has no domain ${zone}. Add it in the control panel under Networking, or choose another domain.`;
+  `The account has no domain ${zone}. Add it in the control panel, or choose another domain.`;

@@ -54,9 +54,9 @@ export const startsOnDemand = has('startsOnDemand');
 export const hasControlPanel = (at: AtProvider): boolean => descriptorOf(at).controlPanel !== undefined;
 
 // These three are for the window and the platforms. A test keeps core from using them.
-export const isSimulated = (at: AtProvider): boolean => descriptorOf(at).kind === 'simulation';
-export const isOnComputer = (at: AtProvider): boolean => descriptorOf(at).kind === 'containers';
-export const isOnServers = (at: AtProvider): boolean => descriptorOf(at).kind === 'servers';
+export const isSimulated = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'simulation';
+export const isOnComputer = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'containers';
+export const isOnServers = (at: AtProvider): boolean => descriptorOf(at).providerKind === 'servers';
 
 export const providerTitle = (at: AtProvider): string => descriptorOf(at).title;
 export const machineWord = (at: AtProvider): string => descriptorOf(at).words.machine;

@@ -1,9 +1,9 @@
+import { providersWithToken, tokenRulesOf } from './providers';
+
 const HIDDEN = '[hidden]';
 
 /** Patterns of secrets. */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
-  // DigitalOcean's tokens: personal, OAuth and refresh (openapi, securitySchemes).
-  [/\bdo[opr]_v1_[0-9a-zA-Z]+/g, HIDDEN],
   [/\bbearer\s+[\w.~+/=-]{8,}/gi, `Bearer ${HIDDEN}`],
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, HIDDEN],
   // The same in base64, as a platform may store and print it: it begins with "-----BEGIN".
@@ -38,6 +38,10 @@ export class Redactor {
 
   redact(text: string): string {
     let clean = text;
+    for (const provider of providersWithToken()) {
+      const { pattern } = tokenRulesOf({ provider });
+      if (pattern !== undefined) clean = clean.replace(pattern, HIDDEN);
+    }
     for (const [pattern, replacement] of PATTERNS) {
       clean = clean.replace(pattern, replacement);
     }

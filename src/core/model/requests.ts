@@ -1,7 +1,8 @@
 import type { Account, Region, Size } from './cloud';
-import type { ClusterSpec, ProviderName } from './cluster';
+import type { ClusterSpec } from './cluster';
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { Obstacle } from './obstacles';
+import type { ProviderName } from './providers';
 
 export interface StepProgress {
   /** Present if the step belongs to a plan. */
@@ -62,6 +63,7 @@ export interface Billed {
 
 /** A billed cluster without records on this computer: it was created on another one. */
 export interface UnknownCluster extends Billed {
+  readonly provider: ProviderName;
   /** `the account ann@example.com in the team Blue`. */
   readonly foundIn: string;
   /** False if the stored token is for another account or team. The cluster can't be destroyed from here then. */

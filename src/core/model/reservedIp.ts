@@ -1,11 +1,17 @@
-import { HOURS_PER_MONTH, type Price } from './cost';
+import { formatMoney, type Price } from './cost';
 import type { Journal } from './journal';
 import { joinNames } from './format';
 import type { ReservedIpSnapshot } from './snapshot';
+import { type AtProvider, billingOf } from './providers';
 
-/** While it has no machine. The API does not tell this price. */
-export const UNASSIGNED_PRICE: Price = { monthly: 5, hourly: 5 / HOURS_PER_MONTH };
-export const UNASSIGNED_COST = `about $${UNASSIGNED_PRICE.monthly} a month`;
+/** The price of a reserved IP while it is not assigned to a machine. */
+export function unassignedPrice(at: AtProvider): Price {
+  const { unassignedIpMonthly: monthly, hoursPerMonth } = billingOf(at);
+  return { monthly, hourly: monthly / hoursPerMonth };
+}
+
+export const unassignedCost = (at: AtProvider): string =>
+  `about ${formatMoney(unassignedPrice(at).monthly, at)} a month`;
 
 export const describeMoving = ({ movesByItself }: Pick<ReservedIpSnapshot, 'movesByItself'>): string =>
   movesByItself ? 'moves by itself' : 'moves only while VS Code is open';
@@ -22,10 +28,10 @@ export const WITHOUT_RESERVED_IP =
   'Without a reserved IP, an sslip.io name points to one node, and apps are unreachable while that node is down.';
 
 /** Reserved IPs without a machine that are not known to be the cluster's. */
-export function describeOtherIps(addresses: readonly string[]): string {
+export function describeOtherIps(addresses: readonly string[], at: AtProvider): string {
   const [ips, were, it] = addresses.length === 1 ? ['IP', 'was', 'it'] : ['IPs', 'were', 'them'];
   return (
     `The reserved ${ips} ${joinNames(addresses)} ${were} kept, because this computer has no record of creating ${it}. ` +
-    `An unassigned reserved IP costs ${UNASSIGNED_COST}: delete ${it} in the control panel, or assign ${it}.`
+    `An unassigned reserved IP costs ${unassignedCost(at)}: delete ${it} in the control panel, or assign ${it}.`
   );
 }

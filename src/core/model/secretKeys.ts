@@ -1,9 +1,12 @@
-import { isPublic, type ProviderName } from './cluster';
 import { ClusterError } from './errors';
 import type { Journal } from './journal';
+import { type ProviderName, isPublic, providersWithToken } from './providers';
 
 /** Names of all entries in SecretStorage. Only this file builds them. */
 export const tokenSecret = (provider: ProviderName): string => `${provider}/token`;
+
+/** The tokens that the user sets, one for each vendor. */
+export const vendorTokenSecrets = (): string[] => providersWithToken().map(tokenSecret);
 
 /** An unencrypted RSA key in PKCS#1 PEM: the oldest programs of a platform read no other. */
 export const privateKeySecret = (clusterId: string): string => `cluster/${clusterId}/private-key`;

@@ -1,6 +1,6 @@
 import { cleanText } from '../model/typedText';
 
-/** A DigitalOcean token, or why the text is not one. */
+/** An API token, or why the text is not one. */
 export type ParsedToken = { readonly token: string } | { readonly problem: string };
 
 /** Text before a token in a shell, in PowerShell, in a settings file and in an HTTP header. */

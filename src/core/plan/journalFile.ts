@@ -113,6 +113,6 @@ function parseJournal(clusterId: string, file: string, text: string): Journal {
 const damaged = (clusterId: string, file: string, detail: string, cause?: unknown): ClusterError =>
   new ClusterError(
     `The journal of cluster ${clusterId} is damaged (${detail}): ${file}. Restore the file from a backup, or run ` +
-      `Destroy Cluster, which finds the droplets by their tag deis-cluster:${clusterId}.`,
+      `Destroy Cluster, which finds the machines by their tag deis-cluster:${clusterId}.`,
     { code: 'journalDamaged', remedy: 'destroyCluster', cause },
   );

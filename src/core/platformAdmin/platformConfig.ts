@@ -18,7 +18,7 @@ import type { Run, Step } from '../ports/step';
 export interface PlatformSettings {
   /** If the cluster has none, the one that Configure Platform would set. */
   readonly domain: string;
-  /** The domain of the DigitalOcean account in which the extension manages the DNS records. Absent: it manages none. */
+  /** The domain of the vendor's account in which the extension manages the DNS records. Absent: it manages none. */
   readonly dnsZone?: string;
   /** A name that needs no DNS records: the sslip.io name of the reserved IP or of a node. Absent while no node has an address. */
   readonly automaticDomain?: string;
@@ -32,7 +32,7 @@ export interface PlatformSettings {
 export interface PlatformChanges {
   readonly domain?: string;
   /**
-   * Manage DNS records for `domain` in this domain of the DigitalOcean account. Null: manage none. Omitted: a new `domain` gets
+   * Manage DNS records for `domain` in this domain of the vendor's account. Null: manage none. Omitted: a new `domain` gets
    * none. Records that are no longer needed are deleted.
    */
   readonly dnsZone?: string | null;
@@ -60,7 +60,7 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
         reservedIp?.address ?? nodes.find(({ publicAddress }) => publicAddress !== undefined)?.publicAddress;
       return {
         domain,
-        ...(choice.kind === 'digitalocean' ? { dnsZone: choice.zone } : {}),
+        ...(choice.kind === 'managed' ? { dnsZone: choice.zone } : {}),
         ...(address === undefined ? {} : { automaticDomain: wildcardDomain(address) }),
         ...(offers(run.provider.cloud, 'reservedIps') && { hasReservedIp: reservedIp !== undefined }),
         ...(settings.hasKey ? { key } : {}),

@@ -16,9 +16,11 @@ import type {
 } from '../model/cloud';
 import type { DomainRecord, StoredRecord } from '../model/dnsRecords';
 import { invalidInput } from '../model/errors';
+import type { EngineSettings } from './engine';
+import type { Clock } from './host';
 
 /**
- * The machines, which every provider has. The words are those of DigitalOcean's API v2: a machine is a machine.
+ * The machines, which every provider has.
  *
  * Every call in this file rejects with a ClusterError: tokenMissing, tokenRejected, tokenForbidden, rateLimited, cloudRefused
  * (4xx, with the API's message), cloudUnavailable, badReply, or, for a POST whose reply was lost, outcomeUnknown. Reads are
@@ -28,12 +30,17 @@ export interface Machines {
   /** Reads all pages. Refuses an empty tag, which would mean every machine in the account. */
   listMachinesByTag(tag: string, signal?: AbortSignal): Promise<Machine[]>;
   getMachine(id: number, signal?: AbortSignal): Promise<Machine | undefined>;
-  createMachines(request: MachineRequest, signal?: AbortSignal): Promise<Machine[]>;
-  deleteMachine(id: number, signal?: AbortSignal): Promise<void>;
+
   /** A provider without `actions` resolves when the action is completed. Without the fact `canPowerOn`, power is that of the node's services. */
   actOnMachine(id: number, type: MachineActionType, signal?: AbortSignal): Promise<MachineAction>;
   /** Changes the processors and the memory of a machine that is off. Its disk stays as it is. */
   resizeMachine?(id: number, sizeSlug: string, signal?: AbortSignal): Promise<MachineAction>;
+}
+
+/** A provider has this part if its descriptor has the fact `createsMachines`. */
+export interface MachineCreation {
+  createMachines(request: MachineRequest, signal?: AbortSignal): Promise<Machine[]>;
+  deleteMachine(id: number, signal?: AbortSignal): Promise<void>;
 }
 
 interface Accounts {
@@ -113,13 +120,23 @@ export interface ReservedIps {
   deleteReservedIp(address: string, signal?: AbortSignal): Promise<void>;
 }
 
-/** A cloud with every part, such as DigitalOcean. */
-export type CloudApi = Machines & Accounts & Catalogue & SshKeys & Tags & Firewalls & Actions & Domains & ReservedIps;
+/** A cloud with every part. */
+export type CloudApi = Machines &
+  MachineCreation &
+  Accounts &
+  Catalogue &
+  SshKeys &
+  Tags &
+  Firewalls &
+  Actions &
+  Domains &
+  ReservedIps;
 
 /** A provider has the machines, and each other part whole or not at all. */
 export type Cloud = Machines & Partial<CloudApi>;
 
 interface Parts {
+  readonly creation: MachineCreation;
   readonly account: Accounts;
   readonly catalogue: Catalogue;
   readonly sshKeys: SshKeys;
@@ -131,22 +148,51 @@ interface Parts {
 }
 export type CloudPart = keyof Parts;
 
-const FIRST_CALL: { readonly [P in CloudPart]: keyof Parts[P] & keyof CloudApi } = {
-  account: 'getAccount',
-  catalogue: 'listSizes',
-  sshKeys: 'getSshKey',
-  tags: 'hasTag',
-  firewalls: 'listFirewalls',
-  actions: 'getAction',
-  domains: 'listDomains',
-  reservedIps: 'listReservedIps',
+/** For each part, a call that shows whether a provider has it, and its name in a message. */
+const PARTS: { readonly [P in CloudPart]: { call: keyof Parts[P] & keyof CloudApi; title: string } } = {
+  creation: { call: 'createMachines', title: 'creating or deleting machines' },
+  account: { call: 'getAccount', title: 'accounts' },
+  catalogue: { call: 'listSizes', title: 'regions and sizes' },
+  sshKeys: { call: 'getSshKey', title: 'stored SSH keys' },
+  tags: { call: 'hasTag', title: 'tags' },
+  firewalls: { call: 'listFirewalls', title: 'cloud firewalls' },
+  actions: { call: 'getAction', title: 'a history of actions' },
+  domains: { call: 'listDomains', title: 'DNS records' },
+  reservedIps: { call: 'listReservedIps', title: 'reserved IPs' },
 };
 
 export const offers = <P extends CloudPart>(cloud: Cloud, part: P): cloud is Cloud & Parts[P] =>
-  cloud[FIRST_CALL[part]] !== undefined;
+  cloud[PARTS[part].call] !== undefined;
 
 /** For code that runs only where the part exists, such as a step that `needs` it. @throws ClusterError invalidInput */
 export function partOf<P extends CloudPart>({ cloud }: { readonly cloud: Cloud }, part: P): Cloud & Parts[P] {
   if (offers(cloud, part)) return cloud;
-  throw invalidInput(`The provider of this cluster has no ${part}.`);
+  throw invalidInput(`The provider of this cluster does not support ${PARTS[part].title}.`);
+}
+
+/** Where a vendor's API is, and the token for it. */
+export interface VendorEndpoint {
+  readonly origin: string;
+  readonly token: string;
+}
+
+/** The API client of a vendor that takes a token. */
+export interface VendorClient {
+  /** @throws ClusterError invalidInput if a setting has an invalid address */
+  origin(settings: EngineSettings): string;
+  /** `endpoint` must be called for each request, so that a new token or address takes effect at once. */
+  createCloud(parts: { readonly clock: Clock; readonly endpoint: () => Promise<VendorEndpoint> }): Cloud;
+}
+
+/** A vendor's two calls for a reserved IP, which the nodes make with a bearer token. Paths are relative to the API's origin. */
+export interface ReservedIpCalls {
+  readonly vendor: string;
+  /** The scope that a move needs. */
+  readonly scope: string;
+  /** The path of a GET. */
+  read(ip: string): string;
+  /** Returns undefined if the reply to `read` is not valid. `isLocked` means that a move is in progress. */
+  parse(reply: unknown): { readonly machineId: number | undefined; readonly isLocked: boolean } | undefined;
+  /** A POST. */
+  assign(ip: string, machineId: number): { readonly path: string; readonly json: unknown };
 }

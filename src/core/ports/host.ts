@@ -2,7 +2,7 @@ export interface Disposable {
   dispose(): void;
 }
 
-/** The provider's time: real for DigitalOcean, scaled by the practice cloud's announced speed. */
+/** The provider's time: real, or scaled by the practice cloud's announced speed. */
 export interface Clock {
   /** Milliseconds since the epoch. */
   now(): number;

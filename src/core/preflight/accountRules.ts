@@ -4,20 +4,24 @@ import { freePrefix, nodeNames } from '../model/names';
 import type { Survey } from './survey';
 import { evaluate } from './verdict';
 import { obstacle, type Obstacle, type Verdict } from '../model/obstacles';
+import { machineWord, type AtProvider, vendorWord } from '../model/providers';
+import { capitalize } from '../model/format';
 
 /** `Blue (ann@example.com)`, or only the address when the API names no team. */
 export const describeTeam = ({ team, email }: Account): string =>
   team === undefined ? email : `${team.name} (${email})`;
 
-export function checkAccount(account: Account): Obstacle[] {
+export function checkAccount(account: Account, spec: AtProvider): Obstacle[] {
   const reason = account.statusMessage === '' ? '' : ` (${account.statusMessage})`;
   const found: Obstacle[] = [];
   if (account.status !== 'active') {
     const status = account.status === 'locked' ? 'locked' : 'under a warning';
-    found.push(obstacle(`The account ${account.email} is ${status}${reason} and can't create droplets.`));
+    found.push(obstacle(`The account ${account.email} is ${status}${reason} and can't create ${machineWord(spec)}s.`));
   }
   if (!account.isEmailVerified) {
-    found.push(obstacle(`The email address ${account.email} is not verified. Verify it to create droplets.`));
+    found.push(
+      obstacle(`The email address ${account.email} is not verified. Verify it to create ${machineWord(spec)}s.`),
+    );
   }
   return found;
 }
@@ -25,9 +29,9 @@ export function checkAccount(account: Account): Obstacle[] {
 /** The limit counts every machine in the account, powered-off ones too. */
 export function evaluateLimit(
   { account, machineCount }: Pick<Survey, 'account' | 'machineCount'>,
-  { instances }: Pick<ClusterSpec, 'instances'>,
+  { provider, instances }: Pick<ClusterSpec, 'provider' | 'instances'>,
 ): Verdict {
-  const subject = 'Droplet limit';
+  const subject = `${capitalize(machineWord({ provider }))} limit`;
   const needed = `${instances} more needed`;
   const limit = 'value' in account ? account.value.machineLimit : undefined;
   if ('value' in account && limit === undefined) {
@@ -38,15 +42,22 @@ export function evaluateLimit(
   const use = 'value' in machineCount ? `${machineCount.value} of ${limit} in use, ${needed}` : needed;
   return evaluate({ subject, name: use }, machineCount, (count) =>
     count + instances > limit
-      ? [obstacle(`Droplet limit reached: ${use}. Ask DigitalOcean for a higher limit${describeOthers(count, limit)}.`)]
+      ? [
+          obstacle(
+            `${subject} reached: ${use}. Ask ${vendorWord({ provider })} for a higher limit${describeOthers(count, limit, { provider })}.`,
+          ),
+        ]
       : [],
   );
 }
 
 /** What else the user can do. */
-function describeOthers(count: number, limit: number): string {
+function describeOthers(count: number, limit: number, spec: AtProvider): string {
   const left = limit - count;
-  const ways = [...(count > 0 ? ['destroy droplets'] : []), ...(left >= MIN_NODES ? [`choose ${left} nodes`] : [])];
+  const ways = [
+    ...(count > 0 ? [`destroy ${machineWord(spec)}s`] : []),
+    ...(left >= MIN_NODES ? [`choose ${left} nodes`] : []),
+  ];
   return ways.map((way, i) => (i === ways.length - 1 ? `, or ${way}` : `, ${way}`)).join('');
 }
 
@@ -56,5 +67,9 @@ export function checkNames(taken: readonly string[], spec: ClusterSpec): Obstacl
   const clashes = nodeNames(spec).filter((name) => names.has(name));
   if (clashes.length === 0) return [];
   const free = freePrefix(spec.prefix, taken);
-  return [obstacle(`These droplet names are already in use: ${clashes.join(', ')}. The prefix "${free}" is free.`)];
+  return [
+    obstacle(
+      `These ${machineWord(spec)} names are already in use: ${clashes.join(', ')}. The prefix "${free}" is free.`,
+    ),
+  ];
 }

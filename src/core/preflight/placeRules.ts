@@ -3,6 +3,7 @@ import type { ClusterSpec } from '../model/cluster';
 import { formatMoney } from '../model/cost';
 import { joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
+import { machineWord } from '../model/providers';
 import type { Planning } from '../ports/platformTraits';
 
 /** Nodes read their user data from the metadata service. */
@@ -15,7 +16,9 @@ export function checkRegion(regions: readonly Region[], spec: ClusterSpec, size:
   }
   if (!region.isAvailable) {
     return [
-      obstacle(`Region ${region.slug} (${region.name}) does not accept new droplets. ${suggestRegions(regions, spec)}`),
+      obstacle(
+        `Region ${region.slug} (${region.name}) does not accept new ${machineWord(spec)}s. ${suggestRegions(regions, spec)}`,
+      ),
     ];
   }
   const found = hasUserData(region)
@@ -70,5 +73,5 @@ export function cheapestFitting(sizes: readonly Size[], regionSlug: string, { mi
 function suggestSize(size: Size | undefined, spec: ClusterSpec): string {
   return size === undefined
     ? `No size in ${spec.regionSlug} has a large enough disk.`
-    : `The cheapest size that works is ${size.slug} (${size.memoryMb} MB, ${size.diskGb} GB, ${formatMoney(size.priceMonthly)} a month each).`;
+    : `The cheapest size that works is ${size.slug} (${size.memoryMb} MB, ${size.diskGb} GB, ${formatMoney(size.priceMonthly, spec)} a month each).`;
 }

@@ -4,13 +4,22 @@ import { formatMoney, formatPrice, priceOf } from '../model/cost';
 import { capitalize } from '../model/format';
 import { listPorts } from '../model/network';
 import { failureTolerance, quorumSize } from '../model/quorum';
-import { UNASSIGNED_COST } from '../model/reservedIp';
 import type { Obstacle, Verdict } from '../model/obstacles';
 import { nodeName } from '../model/names';
 import { describeTeam } from './accountRules';
 import type { PlanTexts } from '../ports/platformTraits';
 import { WHEN_A_NODE_DIES } from '../model/servers';
-import { descriptorOf, isBilled, hasAccount, needsDns, reachedFrom } from '../model/providers';
+import {
+  descriptorOf,
+  isBilled,
+  hasAccount,
+  needsDns,
+  reachedFrom,
+  vendorWord,
+  billingOf,
+  machineWord,
+} from '../model/providers';
+import { unassignedCost } from '../model/reservedIp';
 
 export interface PlanFacts {
   readonly spec: ClusterSpec;
@@ -71,7 +80,7 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
   const rows =
     onComputer === undefined
       ? [
-          ['Droplets', names],
+          [`${capitalize(machineWord(spec))}s`, names],
           ['Size', plain(spec.sizeSlug) + dimensions],
           ['Region', plain(spec.regionSlug)],
           ['Image', `${plain(spec.image)}, set up as ${texts.baseTitle}`],
@@ -91,22 +100,22 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
   return `## Resources\n\n| | |\n| --- | --- |\n${rows.map((row) => `| ${row.join(' | ')} |`).join('\n')}`;
 }
 
-export function describeDomain({ domain, dnsZone, reservedIp }: ClusterSpec): string {
+export function describeDomain({ provider, domain, dnsZone, reservedIp }: ClusterSpec): string {
   if (domain === undefined) return `sslip.io name of the ${reservedIp === true ? 'reserved IP' : 'first node'}`;
   return dnsZone === undefined
     ? `${plain(domain)}, with DNS records that you create`
-    : `${plain(domain)}, with DNS records at DigitalOcean`;
+    : `${plain(domain)}, with DNS records at ${vendorWord({ provider })}`;
 }
 
 function renderPrice({ spec, size }: PlanFacts): string {
-  const price = size === undefined ? undefined : formatPrice(priceOf(size, spec.instances));
+  const price = size === undefined ? undefined : formatPrice(priceOf(size, spec.instances, spec), spec);
   if (!isBilled(spec)) {
-    const real = price === undefined ? '' : ` Real droplets of this size would cost ${price}.`;
-    return `**Free.** The ${spec.instances} droplets are simulated on this computer.${real}`;
+    const real = price === undefined ? '' : ` Real ${machineWord(spec)}s of this size would cost ${price}.`;
+    return `**Free.** The ${spec.instances} ${machineWord(spec)}s are simulated on this computer.${real}`;
   }
   return size === undefined || price === undefined
     ? 'The price is unknown, because the API did not return the size.'
-    : `**${price}** for ${spec.instances} droplets at ${formatMoney(size.priceMonthly)} a month each, until the cluster is destroyed.`;
+    : `**${price}** for ${spec.instances} ${machineWord(spec)}s at ${formatMoney(size.priceMonthly, spec)} a month each, until the cluster is destroyed.`;
 }
 
 function renderBilling({ spec }: PlanFacts): string {
@@ -116,11 +125,11 @@ function renderBilling({ spec }: PlanFacts): string {
   return [
     '## Billing',
     bullets([
-      'Billing starts when a droplet is created and ends when it is **destroyed**. Powered-off droplets are still billed. A month costs at most 672 hours.',
+      `Billing starts when a ${machineWord(spec)} is created and ends when it is **destroyed**. Powered-off ${machineWord(spec)}s are still billed. A month costs at most ${billingOf(spec).hoursPerMonth} hours.`,
       'The tag, the firewall and the SSH key are free. A custom image is billed separately, and Destroy Cluster does not delete it.',
       ...(spec.reservedIp === true
         ? [
-            `The reserved IP is free while a droplet has it, and costs ${UNASSIGNED_COST} without one, for example after you delete the droplets by hand.`,
+            `The reserved IP is free while a ${machineWord(spec)} has it, and costs ${unassignedCost(spec)} without one, for example after you delete the ${machineWord(spec)}s by hand.`,
           ]
         : []),
     ]),
@@ -165,21 +174,26 @@ export function renderFaultTolerance({ spec, texts }: PlanFacts): string {
 }
 
 function renderCalls({ spec, texts, ports }: PlanFacts): string {
+  const api = descriptorOf(spec).calls ?? {};
+  const listed = (call: string | undefined, purpose: string): string[] =>
+    call === undefined ? [] : [`${call}: ${purpose}`];
   const calls = [
-    'POST /v2/account/keys: upload the public SSH key, unless the account has it',
-    'POST /v2/tags: create the tag that marks the resources of this cluster',
-    'POST /v2/firewalls: allow SSH from anywhere and all traffic between the nodes, block everything else',
+    ...listed(api.sshKey, 'upload the public SSH key, unless the account has it'),
+    ...listed(api.tag, 'create the tag that marks the resources of this cluster'),
+    ...listed(api.firewall, 'allow SSH from anywhere and all traffic between the nodes, block everything else'),
     ...(spec.bootstrap === 'discovery'
       ? [`GET /new?size=${spec.instances}: get a URL from the discovery service`]
       : []),
-    `POST /v2/droplets: create ${spec.instances} droplets with user data`,
-    ...(spec.reservedIp === true ? ['POST /v2/reserved_ips: create a reserved IP, assigned to a droplet'] : []),
+    ...listed(api.machines, `create ${spec.instances} ${machineWord(spec)}s with user data`),
+    ...(spec.reservedIp === true
+      ? listed(api.reservedIp, `create a reserved IP, assigned to a ${machineWord(spec)}`)
+      : []),
     ...texts.calls,
     ...(spec.openPorts && spec.installPlatform
-      ? [`POST /v2/firewalls/…/rules: allow ${listPorts(ports)} from anywhere`]
+      ? listed(api.firewallRules, `allow ${listPorts(ports)} from anywhere`)
       : []),
     ...(spec.dnsZone !== undefined && spec.installPlatform
-      ? [`POST /v2/domains/${spec.dnsZone}/records: create an A record for each node with a router, and a wildcard`]
+      ? listed(api.dnsRecords?.(spec.dnsZone), `create an A record for each node with a router, and a wildcard`)
       : []),
   ];
   return `## API calls\n\n${calls.map((call, i) => `${i + 1}. ${call}`).join('\n')}`;
@@ -202,7 +216,7 @@ function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string 
       ...(spec.installPlatform && onComputer === undefined ? [firewall] : []),
       'You can cancel the setup at any time. Run Resume Setup to continue.',
       onComputer === undefined
-        ? `**Destroy Cluster** deletes ${spec.reservedIp === true ? 'the reserved IP, ' : ''}the droplets, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? 'no droplet is still billed' : 'nothing is left'}.`
+        ? `**Destroy Cluster** deletes ${spec.reservedIp === true ? 'the reserved IP, ' : ''}the ${machineWord(spec)}s, the firewall, the tag and the SSH key, and checks that ${isBilled(spec) ? `no ${machineWord(spec)} is still billed` : 'nothing is left'}.`
         : '**Destroy Cluster** removes the containers, volumes and network of this cluster and nothing else. It offers to remove the image.',
     ]),
   ].join('\n\n');

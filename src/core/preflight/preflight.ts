@@ -92,7 +92,7 @@ function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict
   const owner = evaluate(
     { subject: 'Team', name: 'value' in account ? describeTeam(account.value) : 'of the token' },
     account,
-    checkAccount,
+    (found) => checkAccount(found, spec),
   );
   if (lacksToken(account)) return [owner];
   const size = 'value' in sizes ? sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;

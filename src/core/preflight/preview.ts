@@ -37,7 +37,7 @@ export async function previewPlan(
   return {
     obstacles,
     markdown,
-    ...(size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances)),
+    ...(size === undefined ? { hourly: 0, monthly: 0 } : priceOf(size, spec.instances, spec)),
     ...(canClosePorts && { ports: { list: listPorts(ports), purpose: texts.portUse.inQuestion } }),
     isPlatformRuledOut: verdicts.some(({ rulesOutPlatform }) => rulesOutPlatform === true),
   };

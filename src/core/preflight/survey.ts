@@ -20,7 +20,7 @@ export interface Survey extends Findings {
   readonly regions: Answer<readonly Region[]>;
   readonly sizes: Answer<readonly Size[]>;
   readonly image: Answer<Image | undefined>;
-  /** DigitalOcean's images that nodes can run and that are still available. */
+  /** The vendor's images that nodes can run and that are still available. */
   readonly availableBases: Answer<readonly string[]>;
   /** The value is always undefined: only a failure matters. */
   readonly discovery: Answer<unknown>;

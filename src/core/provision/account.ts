@@ -1,8 +1,9 @@
 import type { ClusterError } from '../model/errors';
-import { clusterTag, isBilled } from '../model/cluster';
+import { clusterTag } from '../model/cluster';
 import type { Account } from '../model/cloud';
 import type { Run } from '../ports/step';
 import { firewallName } from '../model/names';
+import { isBilled, machineWord } from '../model/providers';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
 import { machineIds, readMachines } from './readMachines';
@@ -72,11 +73,14 @@ const mayHaveMachines = (run: Run): boolean =>
 
 function unknownOwner(run: Run, account: Account): ClusterError {
   const ids = machineIds(run.journal.data);
-  const machines = ids.length === 0 ? 'its droplets' : `its droplets ${ids.join(', ')}`;
+  const machines =
+    ids.length === 0
+      ? `its ${machineWord(run.journal.data.spec)}s`
+      : `its ${machineWord(run.journal.data.spec)}s ${ids.join(', ')}`;
   return wrongOwner(run.clusterId, account, {
     cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${machines}.`,
     consequence:
       `They may still ${isBilled(run.journal.data.spec) ? 'be billed' : 'exist'}, so the cluster is kept. ` +
-      `If you deleted the droplets yourself, delete the file ${run.journal.file}.`,
+      `If you deleted the ${machineWord(run.journal.data.spec)}s yourself, delete the file ${run.journal.file}.`,
   });
 }

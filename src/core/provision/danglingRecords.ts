@@ -9,7 +9,7 @@ export const danglingRecordsOf = (clusterId: string): readonly string[] => dangl
 
 /**
  * The journal of this computer may be damaged or older than the records. Then it is not known which of them were created for the
- * cluster, so they are named, not deleted. They matter: DigitalOcean gives the addresses to other customers, who could then serve
+ * cluster, so they are named, not deleted. They matter: the vendor gives the addresses to other customers, who could then serve
  * pages under the user's domain.
  */
 export async function noteDangling(
@@ -26,7 +26,7 @@ export async function noteDangling(
       }
     }
   } catch (error) {
-    log.warn(`${clusterId}: can't look for DNS records that point to its deleted droplets: ${String(error)}`);
+    log.warn(`${clusterId}: can't look for DNS records that point to its deleted machines: ${String(error)}`);
   }
   danglingRecords.set(clusterId, [...names]);
 }

@@ -1,9 +1,10 @@
 import type { Machine } from '../model/cloud';
-import { clusterTag, isBilled, type ClusterSpec } from '../model/cluster';
+import { clusterTag, type ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import { machineWord } from '../model/providers';
+import { machineWord, isBilled, vendorWord } from '../model/providers';
 import { clusterSecrets } from '../model/secretKeys';
+import { formatHourly } from '../model/cost';
 import { waitFor } from '../plan/poll';
 import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
@@ -84,7 +85,9 @@ const deleteMachines = (spec: ClusterSpec, deletions: Deletions, addresses: Set<
 async function deleteAll(run: Run, deletions: Deletions, machines: readonly Machine[]): Promise<unknown[]> {
   await ensureSameAccount(run);
   const results = await Promise.allSettled(
-    machines.map(({ id }) => deletions.make(run, (signal) => run.provider.cloud.deleteMachine(id, signal))),
+    machines.map(({ id }) =>
+      deletions.make(run, (signal) => partOf(run.provider, 'creation').deleteMachine(id, signal)),
+    ),
   );
   run.signal.throwIfAborted();
   return results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
@@ -95,7 +98,7 @@ const reasonOf = (cause: unknown): string => (cause instanceof Error ? ` (${caus
 /** The error that lists the remaining machines and their price, as the account shows them. */
 async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
   const machines = await findRemaining(run);
-  const hourly = machines.reduce((sum, { priceHourly }) => sum + priceHourly, 0);
+  const hourly = machines.reduce((sum, { priceHourly = 0 }) => sum + priceHourly, 0);
   const names = joinNames(machines.map(({ name }) => name));
   const details = { code: 'stillBilled', remedy: 'destroyCluster', cause } as const;
   if (!isBilled(run.journal.data.spec)) {
@@ -103,7 +106,7 @@ async function stillBilled(run: Run, cause?: unknown): Promise<ClusterError> {
   }
   return new ClusterError(
     `${names} could not be deleted${reasonOf(cause)} and ${machines.length === 1 ? 'is' : 'are'} still billed` +
-      `${hourly > 0 ? ` at $${hourly.toFixed(4)} an hour` : ''}. Run Destroy Cluster again, or delete them in DigitalOcean's control panel.`,
+      `${hourly > 0 ? ` at ${formatHourly(hourly, run.journal.data.spec, 4)} an hour` : ''}. Run Destroy Cluster again, or delete them in ${vendorWord(run.journal.data.spec)}'s control panel.`,
     details,
   );
 }

@@ -5,7 +5,7 @@ import { coversMachine, describeSshSources, findExposure, hasPort, isInternet, t
 import type { Journal } from '../model/journal';
 import { firewallName } from '../model/names';
 import { SSH_PORT } from '../model/network';
-import { hasHostFirewall } from '../model/providers';
+import { hasHostFirewall, machineWord } from '../model/providers';
 import { offers, partOf } from '../ports/cloud';
 import { record, type Run } from '../ports/step';
 import { effect } from './account';
@@ -135,7 +135,7 @@ export async function refuseOpenMachine(run: Run): Promise<void> {
   );
   if (!covering.some(({ tags }) => tags.includes(tag))) {
     throw invalidInput(
-      `A new droplet would be open to the Internet: your cloud firewall ${covering.map(({ name }) => name).join(', ')} ` +
+      `A new ${machineWord(run.journal.data.spec)} would be open to the Internet: your cloud firewall ${covering.map(({ name }) => name).join(', ')} ` +
         `does not apply to the tag ${tag}. Add the tag to the firewall in the control panel, then run the command again.`,
     );
   }

@@ -1,6 +1,8 @@
 import { clusterTag } from '../model/cluster';
 import type { Machine } from '../model/cloud';
 import type { JournalNode } from '../model/journal';
+import { machineWord } from '../model/providers';
+import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 import { effect } from './account';
 import { withOwnAddress } from './ownAddress';
@@ -104,8 +106,10 @@ export async function deleteDuplicates(run: Run): Promise<void> {
   const names = new Set(nodesInScope(run).map(({ name }) => name));
   for (const { id, name } of listed) {
     if (!kept.has(id) && names.has(name)) {
-      run.log.warn(`${run.clusterId}: droplet ${id} (${name}) is a duplicate and is deleted`);
-      await effect(run, (signal) => run.provider.cloud.deleteMachine(id, signal));
+      run.log.warn(
+        `${run.clusterId}: ${machineWord(run.journal.data.spec)} ${id} (${name}) is a duplicate and is deleted`,
+      );
+      await effect(run, (signal) => partOf(run.provider, 'creation').deleteMachine(id, signal));
     }
   }
 }

@@ -3,7 +3,7 @@ import { clusterTag, type ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { isPublic, machineWord, vendorWord } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
-import { offers } from '../ports/cloud';
+import { offers, partOf } from '../ports/cloud';
 import type { PlatformSetup } from '../ports/platform';
 import { record, type Run, type Step } from '../ports/step';
 import { effect } from './account';
@@ -75,7 +75,7 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
   await noteRequest(run);
   let created: Machine[];
   try {
-    created = await effect(run, (signal) => run.provider.cloud.createMachines(request, signal));
+    created = await effect(run, (signal) => partOf(run.provider, 'creation').createMachines(request, signal));
   } catch (error) {
     // The API refused the call, so no machines will appear. After a cancel or a lost reply they may.
     if (ClusterError.is(error, ...REFUSED)) {

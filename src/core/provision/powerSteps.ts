@@ -2,7 +2,7 @@ import type { Machine, MachineActionType } from '../model/cloud';
 import { ClusterError } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
-import { hasOwnKernel, machineWord } from '../model/providers';
+import { hasOwnKernel, machineWord, vendorWord } from '../model/providers';
 import { ensureSameEngine } from './owner';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, withNode } from '../ssh/nodes';
@@ -82,16 +82,19 @@ async function performAction(run: Run, nodeName: string, type: MachineActionType
   const isCompleted = async (): Promise<boolean> => {
     const action = offers(cloud, 'actions') ? await cloud.getAction(begun.id, run.signal) : begun;
     if (action?.status === 'errored') {
-      throw new ClusterError(`DigitalOcean could not ${verbOf(type)} ${nodeName}. Refresh, then try again.`, {
-        code: 'cloudRefused',
-        remedy: 'refresh',
-      });
+      throw new ClusterError(
+        `${vendorWord(run.journal.data.spec)} could not ${verbOf(type)} ${nodeName}. Refresh, then try again.`,
+        {
+          code: 'cloudRefused',
+          remedy: 'refresh',
+        },
+      );
     }
     return action?.status === 'completed';
   };
   await waitFor(run, isCompleted, {
     timeoutMs: ACTION_MS,
-    message: `DigitalOcean did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
+    message: `${vendorWord(run.journal.data.spec)} did not ${verbOf(type)} ${nodeName} within 5 minutes. Refresh, then try again.`,
     remedy: 'refresh',
   });
   nodes.forget(run.clusterId, nodeName);
@@ -107,7 +110,7 @@ const STATUS = { power_off: 'off', power_on: 'active' } as const;
 
 /**
  * Powers the node on or off, and waits for its status. When the reply was lost, the request may have had no effect. It is sent again
- * only after a minute, because DigitalOcean refuses a second one while the first takes effect.
+ * only after a minute, because the vendor refuses a second one while the first takes effect.
  */
 async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): Promise<void> {
   let isUnknown = false;
@@ -120,7 +123,7 @@ async function setPower(run: Run, nodeName: string, type: keyof typeof STATUS): 
   await waitFor(run, async () => (await statusOf(run, nodeName)) === STATUS[type], {
     timeoutMs: 60_000,
     message: async () =>
-      `DigitalOcean was asked to ${verbOf(type)} ${nodeName}, but a minute later its status is still "${await statusOf(run, nodeName)}". Refresh, then try again.`,
+      `${vendorWord(run.journal.data.spec)} was asked to ${verbOf(type)} ${nodeName}, but a minute later its status is still "${await statusOf(run, nodeName)}". Refresh, then try again.`,
     remedy: 'refresh',
   }).catch((error: unknown) => {
     // Temporary, so the step looks at the status and sends the request again.

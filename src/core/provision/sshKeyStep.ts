@@ -2,6 +2,7 @@ import { describeKey, readPrivateKey } from '../ssh/keys/privateKey';
 import type { SshKey } from '../model/cloud';
 import { ClusterError } from '../model/errors';
 import { sshKeyName } from '../model/names';
+import { vendorWord } from '../model/providers';
 import { partOf } from '../ports/cloud';
 import { record, type Run, type Step } from '../ports/step';
 import { effect } from './account';
@@ -33,11 +34,14 @@ export const sshKeyStep: Step = {
     await adopt(run, key);
   },
 
-  noEffect: () =>
-    new ClusterError('DigitalOcean accepted the SSH key but does not list it. Run Resume Setup to try again.', {
-      code: 'badReply',
-      remedy: 'resumeSetup',
-    }),
+  noEffect: (run) =>
+    new ClusterError(
+      `${vendorWord(run.journal.data.spec)} accepted the SSH key but does not list it. Run Resume Setup to try again.`,
+      {
+        code: 'badReply',
+        remedy: 'resumeSetup',
+      },
+    ),
 };
 
 /** Uses the key. One that was in the account before is never deleted. */

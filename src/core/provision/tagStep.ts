@@ -1,6 +1,7 @@
 import type { Machine } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { vendorWord } from '../model/providers';
 import { tryAgain } from '../plan/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
@@ -53,7 +54,7 @@ export const tagStep: Step = {
 
   noEffect: (run) =>
     new ClusterError(
-      `DigitalOcean accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
+      `${vendorWord(run.journal.data.spec)} accepted the tag ${clusterTag(run.clusterId)} but does not list it. ${tryAgain(run)}`,
       { code: 'badReply', remedy: 'tryAgain' },
     ),
 };

@@ -2,8 +2,8 @@ import { ensureSameAccount } from '../provision/account';
 import type { Deletions } from '../provision/deletions';
 import { withOwnAddress } from '../provision/ownAddress';
 import { machineIds, readByTagAndIds, readMachines } from '../provision/readMachines';
-import { isBilled, type ProviderName } from '../model/cluster';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
+import { type ProviderName, type AtProvider, isBilled, machineWord } from '../model/providers';
 import { withRetry } from '../plan/retry';
 import { waitFor, waitUntil } from '../plan/poll';
 import type { Clock } from '../ports/host';
@@ -48,7 +48,7 @@ export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string
       if (isCancelled(error) || ClusterError.is(error, 'wrongAccount', 'tokenMissing', 'tokenRejected')) throw error;
       const { reservedIp, spec } = run.journal.data;
       if (!(await lacksAllScopes(run.provider.cloud, error, run.signal)))
-        throw notDeleted(reservedIp?.address, isBilled(spec), error);
+        throw notDeleted(reservedIp?.address, spec, error);
       if (reservedIp === undefined) tellUnread(teller);
       else tellWithoutScopes(teller, reservedIp.address);
     }
@@ -62,14 +62,14 @@ async function lacksAllScopes(cloud: Cloud, failure: unknown, signal: AbortSigna
   return isForbidden(failure) && (await cloud.listReservedIps?.(signal).then(() => false, isForbidden)) === true;
 }
 
-function notDeleted(address: string | undefined, areBilled: boolean, cause: unknown): ClusterError {
+function notDeleted(address: string | undefined, spec: AtProvider, cause: unknown): ClusterError {
   const lacksScope = ClusterError.is(cause, 'tokenForbidden');
   const advice = lacksScope
     ? 'Set a token with the reserved_ip scopes, or delete the reserved IP in the control panel. Then run Destroy Cluster again.'
     : 'Run Destroy Cluster again, or first delete the reserved IP in the control panel.';
   return new ClusterError(
-    `The reserved IP ${address ?? 'of the cluster'} could not be deleted (${messageOf(cause)}). It would be billed without its droplet, so the ` +
-      `droplets were kept${areBilled ? ' and are still billed' : ''}. ${advice}`,
+    `The reserved IP ${address ?? 'of the cluster'} could not be deleted (${messageOf(cause)}). It would be billed without its ${machineWord(spec)}, so the ` +
+      `${machineWord(spec)}s were kept${isBilled(spec) ? ' and are still billed' : ''}. ${advice}`,
     { code: 'stillBilled', remedy: lacksScope ? 'setToken' : 'destroyCluster', cause },
   );
 }
@@ -105,7 +105,7 @@ async function findSecondAddresses(run: Run): Promise<string[]> {
     .flatMap(({ publicAddress, publicAddresses = [] }) => publicAddresses.filter((each) => each !== publicAddress));
 }
 
-/** Stores which reserved IPs of the user will lose their droplets: afterwards nothing ties them to the cluster. */
+/** Stores which reserved IPs of the user will lose their machines: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
   const found =
     (await findAtMachines(run.provider.cloud, () => findMachineIds(run), run)) ?? (await findSecondAddresses(run));
@@ -123,11 +123,11 @@ export async function rememberOtherIps(run: Run): Promise<void> {
 export async function deleteWithoutJournal(
   { cloud, clock, provider }: { readonly cloud: Cloud; readonly clock: Clock; readonly provider: ProviderName },
   lost: { readonly id: string; readonly ids: readonly number[]; readonly reservedIp: string | undefined },
-  context: Omit<Teller, 'clusterId'> & Pick<Run, 'signal'>,
+  context: Omit<Teller, 'clusterId' | 'provider'> & Pick<Run, 'signal'>,
 ): Promise<void> {
   const { id: clusterId, ids, reservedIp: address } = lost;
   const { signal } = context;
-  const teller = { ...context, clusterId };
+  const teller = { ...context, clusterId, provider };
   if (address !== undefined && offers(cloud, 'reservedIps')) {
     const isSettled = async (): Promise<true | undefined> => {
       const ip = await cloud.getReservedIp(address, signal);
@@ -142,7 +142,7 @@ export async function deleteWithoutJournal(
     const onTimeout = () => ({ message: 'the account still lists it' });
     await waitUntil(isSettled, { clock, signal, timeoutMs: PENDING_MS, onTimeout }).catch(async (error: unknown) => {
       signal.throwIfAborted();
-      if (!(await lacksAllScopes(cloud, error, signal))) throw notDeleted(address, isBilled({ provider }), error);
+      if (!(await lacksAllScopes(cloud, error, signal))) throw notDeleted(address, { provider }, error);
       tellWithoutScopes(teller, address);
     });
   }

@@ -1,11 +1,12 @@
 import type { OperationContext } from '../model/requests';
-import { describeOtherIps, UNASSIGNED_COST } from '../model/reservedIp';
+import { describeOtherIps, unassignedCost } from '../model/reservedIp';
+import { type AtProvider, machineWord } from '../model/providers';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Run } from '../ports/step';
 
 type Context = Pick<Run, 'clusterId' | 'log' | 'signal'>;
 
-export type Teller = Pick<Run, 'clusterId' | 'log'> & Pick<OperationContext, 'onLeft'>;
+export type Teller = AtProvider & Pick<Run, 'clusterId' | 'log'> & Pick<OperationContext, 'onLeft'>;
 
 function tell({ clusterId, log, onLeft }: Teller, note: string): void {
   log.warn(`${clusterId}: ${note}`);
@@ -14,22 +15,22 @@ function tell({ clusterId, log, onLeft }: Teller, note: string): void {
 
 /** Those that are not known to be the cluster's. They have no machine now, and are billed. */
 export function tellOtherIps(teller: Teller, addresses: readonly string[]): void {
-  if (addresses.length > 0) tell(teller, describeOtherIps(addresses));
+  if (addresses.length > 0) tell(teller, describeOtherIps(addresses, teller));
 }
 
 export const tellGivenIp = (teller: Teller, address: string): void =>
-  tell(teller, `You assigned the reserved IP ${address} to another droplet, so it was kept.`);
+  tell(teller, `You assigned the reserved IP ${address} to another ${machineWord(teller)}, so it was kept.`);
 
 export const tellWithoutScopes = (teller: Teller, address: string): void =>
   tell(
     teller,
-    `The token lacks the reserved_ip scopes, so the reserved IP ${address} was not deleted. Without a droplet it costs ${UNASSIGNED_COST}: delete it in the control panel.`,
+    `The token lacks the reserved_ip scopes, so the reserved IP ${address} was not deleted. Without a ${machineWord(teller)} it costs ${unassignedCost(teller)}: delete it in the control panel.`,
   );
 
 export const tellUnread = (teller: Teller): void =>
   tell(
     teller,
-    `The account's reserved IPs could not be read. If the cluster had one, it now costs ${UNASSIGNED_COST}: delete it in the control panel.`,
+    `The account's reserved IPs could not be read. If the cluster had one, it now costs ${unassignedCost(teller)}: delete it in the control panel.`,
   );
 
 /** The reserved IPs that these machines have. Undefined if they can't be read: that must not keep billed machines from being deleted. */
@@ -45,7 +46,7 @@ export async function findAtMachines(
     return ips.flatMap(({ address, dropletId }) => (dropletId !== undefined && ids.includes(dropletId) ? address : []));
   } catch (error) {
     signal.throwIfAborted();
-    log.info(`${clusterId}: can't look for reserved IPs at its droplets: ${String(error)}`);
+    log.info(`${clusterId}: can't look for reserved IPs at its machines: ${String(error)}`);
     return undefined;
   }
 }

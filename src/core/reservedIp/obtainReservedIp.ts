@@ -3,6 +3,7 @@ import { REFUSED } from '../provision/deletions';
 import { ClusterError, ignoring } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { describeOtherIps } from '../model/reservedIp';
+import { machineWord, vendorWord } from '../model/providers';
 import { readExactTime } from '../plan/readExactTime';
 import { Stopwatch } from '../plan/stopwatch';
 import { tryAgain } from '../plan/tryAgain';
@@ -35,17 +36,17 @@ export async function obtainReservedIp(run: Run): Promise<void> {
     } catch (error) {
       if (!ClusterError.is(error, 'cloudRefused') || stopwatch.elapsedMs >= BUSY_MS) throw error;
       await ensureQuota(run, error);
-      run.report('Waiting until a droplet can take the reserved IP');
+      run.report(`Waiting until a ${machineWord(run.journal.data.spec)} can take the reserved IP`);
       await run.provider.clock.sleep(PAUSE_MS, run.signal);
     }
   }
 }
 
-async function ensureQuota({ provider, signal }: Run, cause: unknown): Promise<void> {
+async function ensureQuota({ provider, journal, signal }: Run, cause: unknown): Promise<void> {
   const cloud = partOf(provider, 'reservedIps');
   const [ips, limit] = await Promise.all([cloud.listReservedIps(signal), cloud.getReservedIpLimit(signal)]);
   if (limit === undefined || ips.length < limit) return;
-  const message = `DigitalOcean's limit of reserved IPs is reached (${ips.length} of ${limit}). Delete one, or ask for a higher limit.`;
+  const message = `${vendorWord(journal.data.spec)}'s limit of reserved IPs is reached (${ips.length} of ${limit}). Delete one, or ask for a higher limit.`;
   throw new ClusterError(message, { code: 'cloudRefused', cause });
 }
 
@@ -132,5 +133,5 @@ const giveUpRequest = (run: Run, unclear: readonly string[]): Promise<void> =>
     delete journal.reservedIpRequest;
     if (unclear.length === 0) return;
     journal.otherReservedIps = [...(journal.otherReservedIps ?? []), ...unclear];
-    journal.reservedIpProblem = `The reply to creating a reserved IP was lost. ${describeOtherIps(unclear)}`;
+    journal.reservedIpProblem = `The reply to creating a reserved IP was lost. ${describeOtherIps(unclear, run.journal.data.spec)}`;
   });

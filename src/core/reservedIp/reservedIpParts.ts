@@ -4,6 +4,7 @@ import { obtainReservedIp } from './obtainReservedIp';
 import { holderOf, readSettled } from './readReservedIp';
 import { ClusterError } from '../model/errors';
 import { wildcardDomain } from '../model/names';
+import { machineWord } from '../model/providers';
 import { readDomain } from '../ssh/readDomain';
 import type { Findings, Part } from '../ports/maintenance';
 import type { Settings } from '../ports/platformAdmin';
@@ -26,7 +27,7 @@ async function findLoss(run: Run): Promise<Findings> {
   const holder = holderOf(run, ip);
   if (ip.dropletId !== undefined && holder === undefined) {
     return left(
-      `The reserved IP ${address} is assigned to another droplet. To get it back, unassign it in the control panel and run Repair Cluster again.`,
+      `The reserved IP ${address} is assigned to another ${machineWord(run.journal.data.spec)}. To get it back, unassign it in the control panel and run Repair Cluster again.`,
     );
   }
   if ((await findBetterHolder(run, ip)) !== undefined) {

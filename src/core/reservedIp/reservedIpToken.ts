@@ -8,7 +8,7 @@ import { tokenSecret } from '../model/secretKeys';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { vendorWord, tokenRulesOf } from '../model/providers';
 import type { ReservedIpMover, MoverState } from '../ports/maintenance';
-import type { CloudApi } from '../ports/cloud';
+import { type Cloud, partOf } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';
 import type { OperatorParts } from '../jobs/operatorParts';
@@ -23,7 +23,8 @@ export interface ReservedIpTokenOperations {
 const LAG_MS = 3_000;
 
 /** No call lists the scopes of a token, so they are tried. */
-async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<void> {
+async function checkToken(run: Run, token: string, access: { readonly cloud: Cloud }): Promise<void> {
+  const cloud = partOf(access, 'reservedIps');
   const { signal } = run;
   const { spec } = run.journal.data;
   const refuse = (cause: string): ClusterError =>
@@ -36,13 +37,13 @@ async function checkToken(run: Run, token: string, cloud: CloudApi): Promise<voi
     throw new ClusterError(message, { code: 'invalidInput', remedy: 'repairCluster' });
   }
   const forbidden = {
-    firewalls: () => cloud.listFirewalls(signal),
-    'SSH keys': () => cloud.listSshKeys(signal),
-    domains: () => cloud.listDomains(signal),
+    firewalls: () => cloud.listFirewalls?.(signal),
+    'SSH keys': () => cloud.listSshKeys?.(signal),
+    domains: () => cloud.listDomains?.(signal),
   };
   try {
     for (const [what, read] of Object.entries(forbidden))
-      if ((await read().catch(ignoring('tokenForbidden'))) !== undefined)
+      if ((await read()?.catch(ignoring('tokenForbidden'))) !== undefined)
         throw refuse(`The token can read ${what}, and every node could read the token.`);
     if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
       throw refuse(`The token is for another team: it does not show ${ip.address}.`);
@@ -108,9 +109,9 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
   return {
     give: (clusterId, token, context) =>
       change(clusterId, context, true, async (run, mover) => {
-        const access = await deps.withToken?.(token);
+        const access = deps.withToken?.(run.journal.data.spec.provider, token);
         if (access === undefined) throw invalidInput('This provider has no tokens.');
-        await checkToken(run, token, access.cloud);
+        await checkToken(run, token, access);
         await mover.give(run, { token, apiUrl: access.apiUrl });
       }),
     withdraw: (clusterId, context) => change(clusterId, context, false, (run, mover) => mover.withdraw(run)),

@@ -1,7 +1,7 @@
 import { separatesNodes } from '../provision/nodeTraffic';
-import { machineWord } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { findExposure } from '../model/exposure';
+import { machineWord } from '../model/providers';
 import { offers } from '../ports/cloud';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import type { FirewallList } from './firewallList';
@@ -68,7 +68,7 @@ async function checkNamesakes(check: Check, machines: readonly MachineSeen[]): P
   const namesakesAt = check.time.now();
   const isDue = namesakesAt - (check.seen().namesakesAt ?? -Infinity) >= NAMESAKES_INTERVAL_MS;
   if (cluster.activity !== undefined || !isDue) return {};
-  const untaggedNamesakes = await tryToRead(check, 'the droplets by name', () =>
+  const untaggedNamesakes = await tryToRead(check, `the ${machineWord(cluster.spec)}s by name`, () =>
     withDeadline(check, CLOUD_MS, (until) => readUntaggedNamesakes(provider, cluster, machines, until)),
   );
   return { namesakesAt, ...(untaggedNamesakes === undefined ? {} : { untaggedNamesakes }) };

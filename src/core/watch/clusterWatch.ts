@@ -1,6 +1,6 @@
 import { ClusterError, isCancelled } from '../model/errors';
-import type { ProviderName } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
+import type { ProviderName } from '../model/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Cache } from './cache';
@@ -208,7 +208,7 @@ export class ClusterWatch implements Disposable {
       const check = this.#checkOf(this.#provider);
       const cloud =
         this.#isCloudDue() || kind === 'refresh'
-          ? this.#cloudReads.run('droplets', () => checkCloud(check, this.#deps.firewalls))
+          ? this.#cloudReads.run('machines', () => checkCloud(check, this.#deps.firewalls))
           : Promise.resolve();
       const onAnswer = (tookMs: number): number => (this.#slowestMs = Math.max(this.#slowestMs, tookMs));
       await checkCluster({ ...check, nodeReads: this.#nodeReads, unitReads: this.#unitReads, onAnswer }, cloud);

@@ -1,9 +1,7 @@
 import { describeAbilities } from '../model/abilities';
-import { isBilled, machineWord } from '../model/cluster';
 import { accruedCost, addPrices, isWorthACent, type Price } from '../model/cost';
 import { joinNames } from '../model/format';
 import { quorumSize, remainingTolerance } from '../model/quorum';
-import { UNASSIGNED_COST, UNASSIGNED_PRICE } from '../model/reservedIp';
 import type {
   ClusterSnapshot,
   CostSnapshot,
@@ -12,6 +10,8 @@ import type {
   ReservedIpSnapshot,
   Software,
 } from '../model/snapshot';
+import { type AtProvider, isBilled, machineWord } from '../model/providers';
+import { unassignedPrice, unassignedCost } from '../model/reservedIp';
 import type { Platform } from '../ports/platform';
 import { describeFirewall } from './describeFirewall';
 import { describeNodes, unexpectedMachineRemedy } from './describeNodes';
@@ -84,7 +84,12 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(units.platform === undefined ? {} : { platform: units.platform }),
     steps: cluster.steps,
     cost: {
-      ...describeCost(seen.machines, providerNow, address.snapshot?.state === 'unassigned' ? [UNASSIGNED_PRICE] : []),
+      ...describeCost(
+        seen.machines,
+        providerNow,
+        cluster.spec,
+        address.snapshot?.state === 'unassigned' ? [unassignedPrice(cluster.spec)] : [],
+      ),
       ...(isPriceUnknown(cluster, seen) ? { isUnknown: true } : {}),
     },
     ...(seen.exposure === undefined ? {} : { exposure: seen.exposure }),
@@ -132,6 +137,7 @@ function lastSeen(seen: Observation): number | undefined {
 export function describeCost(
   machines: readonly MachineSeen[],
   providerNow: number,
+  at: AtProvider,
   others: readonly Price[] = [],
 ): CostSnapshot {
   const priceOf = ({ priceHourly: hourly, priceMonthly: monthly }: MachineSeen): Price => ({ hourly, monthly });
@@ -141,6 +147,7 @@ export function describeCost(
         priceOf(machine),
         machine.createdOn,
         machine.status === 'gone' ? machine.listedOn : providerNow,
+        at,
         machine.pastPrices,
       ),
     )
@@ -216,7 +223,7 @@ export function describeReservedIp(
   const state = stateOf(ip, holder);
   const losses: Partial<Record<typeof state, string>> = {
     deleted: `the reserved IP ${address} was deleted`,
-    unassigned: `the reserved IP ${address} is unassigned${isBilled(spec) ? ` and costs ${UNASSIGNED_COST}` : ''}`,
+    unassigned: `the reserved IP ${address} is unassigned${isBilled(spec) ? ` and costs ${unassignedCost(spec)}` : ''}`,
   };
   const loss = losses[state];
   return {

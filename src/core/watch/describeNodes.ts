@@ -126,7 +126,7 @@ function problemOf(node: {
     return seen?.failure ?? 'It does not answer over SSH.';
   }
   if (machine?.hasTag === false && state !== 'missing') {
-    return "The droplet has lost the cluster's tag, which the cloud firewall needs. Run Repair Cluster to restore it.";
+    return `The ${machineWord(spec)} has lost the cluster's tag, which the cloud firewall needs. Run Repair Cluster to restore it.`;
   }
   if (state !== 'ready') {
     return undefined;

@@ -60,4 +60,4 @@ function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapsho
 
 /** Replace Node deletes only a machine with the cluster's tag. */
 const describeNoMember = ({ name, state }: NodeSnapshot, consensus: string): string =>
-  `${name} is no member of ${consensus}: run Replace Node. Its droplet was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;
+  `${name} is no member of ${consensus}: run Replace Node. Its machine was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;

@@ -1,9 +1,10 @@
 import { withOwnAddress } from '../provision/ownAddress';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
 import type { Machine } from '../model/cloud';
-import { clusterTag, isBilled } from '../model/cluster';
+import { clusterTag } from '../model/cluster';
 import { extendHistory, priceOf, type Price, type PriceHistory } from '../model/cost';
 import type { ClusterError } from '../model/errors';
+import { isBilled, machineWord } from '../model/providers';
 import type { Provider } from '../ports/provider';
 import type { MachineSeen } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -21,7 +22,7 @@ export async function readCloud(
   const known = new Map(before.map((machine) => [machine.id, machine]));
   const see = async (machine: Machine, hasTag: boolean): Promise<MachineSeen> => {
     const last = known.get(machine.id);
-    const history = await readPriceHistory(provider, { machine, last, firstSize: cluster.spec.sizeSlug }, signal);
+    const history = await readPriceHistory(provider, { machine, last, spec: cluster.spec }, signal);
     return { ...toMachineSeen(withOwnAddress(machine, cluster.nodes), hasTag, last, now), ...history };
   };
   const tagged = await Promise.all(listed.map((machine) => see(machine, true)));
@@ -80,8 +81,12 @@ async function checkOwner(
   const { name, spec } = cluster;
   const isCertain = outcome === 'another';
   const error = wrongOwner(name, account, {
-    ...(isCertain ? {} : { cause: `The account shows no droplet of ${name}, which may belong to another team.` }),
-    ...(isBilled(spec) && { consequence: `Its droplets ${isCertain ? 'are still' : 'may still be'} billed there.` }),
+    ...(isCertain
+      ? {}
+      : { cause: `The account shows no ${machineWord(spec)} of ${name}, which may belong to another team.` }),
+    ...(isBilled(spec) && {
+      consequence: `Its ${machineWord(spec)}s ${isCertain ? 'are still' : 'may still be'} billed there.`,
+    }),
   });
   if (isCertain) {
     throw error;
@@ -100,8 +105,8 @@ function toMachineSeen(machine: Machine, hasTag: boolean, last: MachineSeen | un
     tags: machine.tags,
     createdOn: Number.isNaN(createdOn) ? now : createdOn,
     listedOn: now,
-    priceHourly: machine.priceHourly,
-    priceMonthly: machine.priceMonthly,
+    priceHourly: machine.priceHourly ?? 0,
+    priceMonthly: machine.priceMonthly ?? 0,
     ...(activeOn === undefined ? {} : { activeOn }),
     ...(machine.publicAddress === undefined ? {} : { publicAddress: machine.publicAddress }),
     ...(machine.privateAddress === undefined ? {} : { privateAddress: machine.privateAddress }),
@@ -119,15 +124,17 @@ const MAX_PAUSE_MS = 3_600_000;
 
 /**
  * The prices that a machine had before its present one. Its actions tell when it was resized, but not to which size. A machine that
- * was never listed began with `firstSize`.
+ * was never listed began with the size in `spec`.
  */
 async function readPriceHistory(
   { cloud, clock }: Provider,
-  { machine, last, firstSize }: { machine: Machine; last: MachineSeen | undefined; firstSize: string },
+  { machine, last, spec }: { machine: Machine; last: MachineSeen | undefined; spec: TrackedCluster['spec'] },
   signal: AbortSignal,
 ): Promise<PriceHistory> {
+  const { priceHourly, priceMonthly = 0 } = machine;
+  if (priceHourly === undefined) return {};
   const [from, to] = [last?.listedOn ?? Date.parse(machine.createdAt), clock.now()];
-  const isSame = last === undefined ? machine.sizeSlug === firstSize : last.priceHourly === machine.priceHourly;
+  const isSame = last === undefined ? machine.sizeSlug === spec.sizeSlug : last.priceHourly === machine.priceHourly;
   const history = last?.pastPrices === undefined ? {} : { pastPrices: last.pastPrices };
   if (Number.isNaN(from) || (isSame && to - from < MAX_PAUSE_MS)) return history;
   const orUnknown = (): undefined => {
@@ -140,11 +147,11 @@ async function readPriceHistory(
     .filter((at) => at > from);
   // Without a resize, a machine that is listed for the first time was created with its size.
   if (last === undefined && resizes?.length === 0) return history;
-  const price = priceOf(machine, 1);
-  let before: Price | undefined = last === undefined ? price : priceOf(last, 1);
+  const price = priceOf({ priceHourly, priceMonthly }, 1, spec);
+  let before: Price | undefined = last === undefined ? price : priceOf(last, 1, spec);
   if (last === undefined && !isSame) {
-    const size = (await cloud.listSizes?.(signal).catch(orUnknown))?.find(({ slug }) => slug === firstSize);
-    before = size === undefined ? undefined : priceOf(size, 1);
+    const size = (await cloud.listSizes?.(signal).catch(orUnknown))?.find(({ slug }) => slug === spec.sizeSlug);
+    before = size === undefined ? undefined : priceOf(size, 1, spec);
   }
   return extendHistory(history, { from, to, before, after: price, resizes: resizes ?? [] });
 }

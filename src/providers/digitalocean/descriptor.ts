@@ -4,7 +4,7 @@ const PANEL = 'https://cloud.digitalocean.com';
 
 export const digitalOcean = {
   title: 'DigitalOcean',
-  kind: 'cloud',
+  providerKind: 'cloud',
   facts: ['billed', 'public', 'account', 'createsMachines', 'powerOn', 'ownKernel', 'needsDns'],
   words: { machine: 'droplet', vendor: 'DigitalOcean' },
   token: {
@@ -12,6 +12,7 @@ export const digitalOcean = {
     placeholder: 'dop_v1_…',
     // Personal, OAuth and refresh tokens.
     pattern: /\bdo[opr]_v1_[0-9a-zA-Z]+/g,
+    // No call needs vpc (read), but without it the API does not report the private network of a droplet.
     scopes: `full access or these scopes: account, regions, sizes, image, actions, vpc (read); ssh_key, tag (read, create, delete); firewall, droplet (read, create, update, delete); for a reserved IP also reserved_ip (all) and project (read)`,
     // If this token expired, fail-over would stop working without notice.
     reservedIpScopes:

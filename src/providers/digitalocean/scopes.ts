@@ -37,14 +37,6 @@ const RESERVED_IP_SCOPES: typeof SCOPES = [
   ['DELETE', /^\/reserved_ips\//, 'reserved_ip:delete'],
 ];
 
-/** No call of its own needs it, but without it the API does not say in which private network a machine is. */
-const NETWORK_SCOPE = 'vpc:read';
-
-/** The scopes that every cluster needs. */
-export const NEEDED_SCOPES: readonly string[] = [
-  ...new Set([...SCOPES.flatMap(([, , ...scopes]) => scopes), NETWORK_SCOPE]),
-];
-
 /**
  * `method` is in upper case, `path` relative to /v2 and without query. If a call needs several scopes, the API does not say
  * which one is missing.
@@ -54,19 +46,4 @@ export function scopeOf(method: string, path: string): string | undefined {
     ([wanted, pattern]) => wanted === method && pattern.test(path),
   ) ?? ['', /^$/];
   return scopes.length === 0 ? undefined : scopes.join(' and ');
-}
-
-/** Groups the scopes like the control panel: `machine, firewall (read, create, update, delete)`. */
-export function describeScopes(scopes = NEEDED_SCOPES): string {
-  const rights = new Map<string, string[]>();
-  for (const scope of scopes) {
-    const [resource = '', right = ''] = scope.split(':');
-    rights.set(resource, [...(rights.get(resource) ?? []), right]);
-  }
-  const resources = new Map<string, string[]>();
-  for (const [resource, held] of rights) {
-    const words = held.join(', ');
-    resources.set(words, [...(resources.get(words) ?? []), resource]);
-  }
-  return [...resources].map(([words, names]) => `${names.join(', ')} (${words})`).join('; ');
 }

@@ -2,7 +2,7 @@ import type { ProviderDescriptor } from '../../core/model/descriptor';
 
 export const local: ProviderDescriptor = {
   title: 'This computer',
-  kind: 'containers',
+  providerKind: 'containers',
   facts: ['createsMachines', 'powerOn', 'split'],
   words: { machine: 'container', vendor: 'Docker' },
 };

@@ -1,10 +1,10 @@
 import type { Machine } from '../../core/model/cloud';
 import { clusterTag } from '../../core/model/cluster';
-import type { Machines } from '../../core/ports/cloud';
+import type { MachineCreation, Machines } from '../../core/ports/cloud';
 import type { Container, Containers } from './containers';
 
 /** Containers as core knows machines. */
-export function createMachines(containers: Containers): Machines {
+export function createMachines(containers: Containers): Machines & MachineCreation {
   const show = async (node: Container, signal?: AbortSignal): Promise<Machine> =>
     asMachine(await containers.finishCreate(node, signal));
   return {
@@ -35,10 +35,7 @@ const asMachine = ({ id, name, status, createdAt, address, tag }: Container): Ma
   createdAt,
   tags: [tag],
   isLocked: false,
-  regionSlug: 'local',
-  sizeSlug: 'local',
-  priceHourly: 0,
-  priceMonthly: 0,
+
   publicAddress: address,
   privateAddress: address,
 });

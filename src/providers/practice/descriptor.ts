@@ -6,7 +6,7 @@ const { words, billing, dns, calls } = digitalOcean;
 /** Simulates DigitalOcean with the catalogue that the settings name, by default that of 2016. */
 export const practice: ProviderDescriptor = {
   title: 'Practice cloud',
-  kind: 'simulation',
+  providerKind: 'simulation',
   facts: [
     'disposable',
     'account',

@@ -2,7 +2,7 @@ import type { ProviderDescriptor } from '../../core/model/descriptor';
 
 export const servers: ProviderDescriptor = {
   title: 'My own servers',
-  kind: 'servers',
+  providerKind: 'servers',
   facts: ['public', 'ownKernel', 'hostFirewall', 'needsDns'],
   words: {
     machine: 'server',

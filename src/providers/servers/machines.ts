@@ -13,8 +13,6 @@ const TIMER_MS = DRILL_TIMER_MINUTES * 60_000;
 /** Docker may need that long to start. */
 const COMMAND_MS = 3 * 60_000;
 
-const refuse = (): Promise<never> => Promise.reject(invalidInput('Servers of your own are never created or deleted.'));
-
 /**
  * Servers as core knows machines. "Off" is a server whose services a drill has stopped. All windows know that by a file in `folder`,
  * because a question to a dead server would take long.
@@ -36,7 +34,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
       ...{ id, name, publicAddress, privateAddress, tags: [clusterTag(clusterId)] },
       status: Date.now() - stoppedAt < TIMER_MS ? 'off' : 'active',
       createdAt: new Date(createdAt).toISOString(),
-      ...{ isLocked: false, regionSlug: 'local', sizeSlug: 'local', priceHourly: 0, priceMonthly: 0 },
+      isLocked: false,
     };
   }
 
@@ -77,8 +75,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
       const server = await find(id);
       return server && (await show(server));
     },
-    createMachines: refuse,
-    deleteMachine: refuse,
+
     async actOnMachine(id, type, signal = new AbortController().signal) {
       const server = await find(id);
       if (server === undefined) throw new ClusterError('The server has left its cluster.', { code: 'notFound' });

@@ -4,10 +4,11 @@ import type {
   NodeChangeResult,
   NodeVerb,
 } from '../../core/maintenance/memberOperations';
-import { canPowerOn, isBilled, isOnComputer, isSimulated } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import { ClusterError } from '../../core/model/errors';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { isBilled, canPowerOn, isSimulated, isOnComputer, machineWord } from '../../core/model/providers';
+import { capitalize } from '../../core/model/format';
 import { confirm, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { REMEDIES, runRemedy } from '../reportError';
@@ -45,7 +46,7 @@ export async function confirmChange({ cluster, forecast, title, button, sentence
   ensurePossible(cluster, forecast);
   const namesakes = (forecast.namesakeIds ?? []).map(
     (id) =>
-      `Droplet ${id} has the name ${forecast.node} and the cluster's tag, but is not a member. It is permanently deleted with all its data.`,
+      `${capitalize(machineWord(cluster))} ${id} has the name ${forecast.node} and the cluster's tag, but is not a member. It is permanently deleted with all its data.`,
   );
   const detail = [...sentences, ...namesakes, forecast.sentence].filter((text) => text !== undefined).join('\n\n');
   return await confirm(title, detail, button);
@@ -53,12 +54,12 @@ export async function confirmChange({ cluster, forecast, title, button, sentence
 
 /** `machine 1234`, as the control panel shows it. The id of a container is not Docker's. */
 export const nameMachine = (cluster: ClusterSnapshot, { name, dropletId }: NodeSnapshot): string =>
-  isOnComputer(cluster) ? `container ${name}` : `droplet ${dropletId}`;
+  isOnComputer(cluster) ? `container ${name}` : `${machineWord(cluster)} ${dropletId}`;
 
 /** The price of one node: `$0.007 an hour ($5 a month)`. */
 export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeForecast): string {
   if (!isBilled(cluster)) return isSimulated(cluster) ? 'free (simulated)' : 'free';
-  return price === undefined ? 'unknown' : formatPrice(price);
+  return price === undefined ? 'unknown' : formatPrice(price, cluster);
 }
 
 /** Reports the change. Warns if the domain still points to the old address. */

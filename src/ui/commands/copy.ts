@@ -2,9 +2,9 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { NodeAccess } from '../../core/maintenance/nodeOperations';
-import { hasControlPanel } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
+import { descriptorOf, hasControlPanel } from '../../core/model/providers';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { serverSshCommand } from '../servers/serverSshCommand';
@@ -37,9 +37,7 @@ async function copyOrReturn(text: string, isProgram: boolean): Promise<string | 
 }
 
 export const copyAddress = copyProperty('address', ({ publicAddress }) => publicAddress);
-export const copyMachineId = copyProperty('droplet ID', ({ dropletId }) =>
-  dropletId === 0 ? undefined : String(dropletId),
-);
+export const copyMachineId = copyProperty('ID', ({ dropletId }) => (dropletId === 0 ? undefined : String(dropletId)));
 
 export const copySshCommand: Command = async ({ operator }, call) => {
   const isProgram = call.by === 'program';
@@ -86,18 +84,19 @@ async function askForKeyFile(defaultFile: string, access: NodeAccess, cluster: s
   return (await vscode.window.showSaveDialog(options))?.fsPath;
 }
 
-const NO_PAGE = "Simulated droplets are not in DigitalOcean's control panel.";
+const NO_PAGE = 'Only the nodes of a real cloud account have a page in a control panel.';
 
 export const openInControlPanel: Command = async ({ operator }, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'node');
   const found = await resolveTarget(operator, call, {
-    question: 'Which droplet do you want to open?',
+    question: 'Which node do you want to open?',
     cluster: hasControlPanel,
     node: ({ dropletId }) => dropletId !== 0,
     anyMachine: true,
     none: NO_PAGE,
   });
   if (found?.node === undefined) return;
-  if (!hasControlPanel(found.cluster)) throw notFound(NO_PAGE);
-  await vscode.env.openExternal(vscode.Uri.parse(`https://cloud.digitalocean.com/droplets/${found.node.dropletId}`));
+  const { controlPanel } = descriptorOf(found.cluster);
+  if (controlPanel === undefined) throw notFound(NO_PAGE);
+  await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(found.node.dropletId)));
 };

@@ -1,7 +1,15 @@
-import { isBilled, isOnComputer, isOnServers, isSimulated, machineWord } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import {
+  isBilled,
+  isSimulated,
+  isOnComputer,
+  isOnServers,
+  machineWord,
+  DEFAULT_VENDOR,
+  type AtProvider,
+} from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Command } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';
@@ -45,7 +53,7 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
     const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;
     if (isInteractive && left === undefined) void showInfo(done);
   } else if (!isOnComputer(cluster)) {
-    if (isInteractive) showDestroyed(cluster.name, isBilled(cluster), describeLeftRecords(core.dns, cluster.id));
+    if (isInteractive) showDestroyed(cluster.name, cluster, describeLeftRecords(core.dns, cluster.id));
   } else if (isInteractive) {
     offerToRemoveImage(core, cluster).catch((error: unknown) => reportError(error, log));
   } else if (removesImage) {
@@ -126,7 +134,7 @@ async function pickAny(
     ...unknown.map((cluster) => ({
       label: cluster.clusterId,
       description: `created on another computer${cluster.isWithinReach ? '' : ` · in ${cluster.foundIn}`}`,
-      detail: `${count(cluster.machines, 'droplet')} · ${formatPrice(cluster)}`,
+      detail: `${count(cluster.machines, machineWord(cluster))} · ${formatPrice(cluster, cluster)}`,
       id: cluster.clusterId,
     })),
   ];
@@ -141,24 +149,24 @@ async function destroyUnknown(core: Operator, id: string, call: Call): Promise<L
   const isInteractive = call.by === 'user';
   const { warning, deleteDatabases } = await checkDatabases(core, { id, name: id }, call);
   const known = core.account.unknownClusters().find(({ clusterId }) => clusterId === id);
-  const price = known === undefined ? '' : `This ends the charges of ${formatPrice(known)}. `;
-  const prompt = `This computer has no record of the cluster. This permanently deletes all droplets with its tag. ${price}Type ${id} to confirm.`;
+  const price = known === undefined ? '' : `This ends the charges of ${formatPrice(known, known)}. `;
+  const prompt = `This computer has no record of the cluster. This permanently deletes all ${known === undefined ? 'machine' : machineWord(known)}s with its tag. ${price}Type ${id} to confirm.`;
   if (isInteractive && !(await confirmByTyping(id, `Destroy Cluster ${id}`, warning + prompt))) {
     return undefined;
   }
   const left = await destroy(core, { id, name: id }, { isInteractive, deleteDatabases });
-  if (isInteractive) showDestroyed(id, true, describeLeftRecords(core.dns, id));
+  if (isInteractive) showDestroyed(id, known ?? { provider: DEFAULT_VENDOR }, describeLeftRecords(core.dns, id));
   return left;
 }
 
-function showDestroyed(name: string, wasBilled: boolean, leftovers = ''): void {
-  const machines = wasBilled ? 'deleted and no longer billed' : 'deleted';
-  void showInfo(`${name} is destroyed. All its droplets are ${machines}.${leftovers}`);
+function showDestroyed(name: string, cluster: AtProvider, leftovers = ''): void {
+  const state = isBilled(cluster) ? 'deleted and no longer billed' : 'deleted';
+  void showInfo(`${name} is destroyed. All its ${machineWord(cluster)}s are ${state}.${leftovers}`);
 }
 
 async function isConfirmed(core: Operator, cluster: ClusterSnapshot, warning: string): Promise<boolean> {
   const { name, nodes } = cluster;
-  const kind = isSimulated(cluster) ? 'simulated droplet' : machineWord(cluster);
+  const kind = isSimulated(cluster) ? `simulated ${machineWord(cluster)}` : machineWord(cluster);
   const machines = nodes.length === 0 ? 'everything created for it' : `${count(nodes.length, kind)} and all their data`;
   const address = cluster.reservedIp === undefined ? '' : `, and the reserved IP ${cluster.reservedIp.address}`;
   const effect = isOnServers(cluster)
@@ -174,9 +182,9 @@ function describeSavings(cluster: ClusterSnapshot): string {
     return 'The cluster is free.';
   }
   if (cluster.cost.isUnknown === true) {
-    return 'This ends the charges for its droplets. Their price is unknown.';
+    return `This ends the charges for its ${machineWord(cluster)}s. Their price is unknown.`;
   }
   return cluster.cost.hourly === 0
     ? 'Nothing is billed for it.'
-    : `This ends the charges of ${formatPrice(cluster.cost)}.`;
+    : `This ends the charges of ${formatPrice(cluster.cost, cluster)}.`;
 }

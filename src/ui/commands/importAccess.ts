@@ -3,12 +3,12 @@ import type { AccessOperations } from '../../core/lifecycle/access/access';
 import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { needsToken, machineWord, vendorWord } from '../../core/model/providers';
 import type { Command, Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';
 import { FILTERS, passphraseOf, readAccess } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
-import { isOnServers } from '../../core/model/cluster';
 
 /** Gives this computer access to a cluster from another one, with a file from Export Access. */
 export const importAccess: Command = async (services, call) => {
@@ -56,11 +56,11 @@ async function importByHand(access: AccessOperations, text: string): Promise<Clu
 }
 
 async function showNextSteps({ secrets }: Services, { name, provider }: ClusterSnapshot): Promise<void> {
-  if (isOnServers({ provider }) || (await secrets.get(tokenSecret('digitalocean'))) !== undefined) {
+  if (!needsToken({ provider }) || (await secrets.get(tokenSecret(provider))) !== undefined) {
     void showInfo(`Imported access to ${name}.`);
     return;
   }
   const { title } = REMEDIES.setToken;
-  const message = `Imported access to ${name}. To monitor and destroy its droplets, set a DigitalOcean token of its team.`;
+  const message = `Imported access to ${name}. To monitor and destroy its ${machineWord({ provider })}s, set a ${vendorWord({ provider })} token of its team.`;
   if ((await showInfo(message, title)) === title) await runRemedy('setToken');
 }

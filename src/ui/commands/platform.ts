@@ -42,7 +42,7 @@ const TEXTS: Record<Verb, Texts> = {
     done: 'Platform uninstalled. The nodes are still running.',
     confirmation: {
       detail:
-        'This stops all units and removes them from fleet, so all apps are unavailable. The nodes keep running, and real droplets are still billed.',
+        'This stops all units and removes them from fleet, so all apps are unavailable. The nodes keep running, and real machines are still billed.',
       button: 'Uninstall Platform',
     },
   },

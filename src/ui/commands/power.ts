@@ -1,9 +1,9 @@
 import { hasAbility } from '../../core/model/abilities';
-import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import type { PowerDecision, PowerOffForecast, PowerVerb } from '../../core/model/requests';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled, unitWords } from '../../core/model/units';
+import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
 import { dropRunningNode, isPoweredOn } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { showInfo, tell } from '../dialogs';
@@ -58,9 +58,9 @@ const TEXTS: Readonly<Record<PowerVerb, Texts>> = {
 
 function describePowerOff(cluster: ClusterSnapshot, { sentence, breaksQuorum }: PowerOffForecast): string {
   const billed = isBilled(cluster)
-    ? 'Powered-off droplets are still billed.'
+    ? `Powered-off ${machineWord(cluster)}s are still billed.`
     : isSimulated(cluster)
-      ? 'This droplet is simulated and free. Real droplets are still billed while powered off.'
+      ? `This ${machineWord(cluster)} is simulated and free. Real ${machineWord(cluster)}s are still billed while powered off.`
       : 'Its container is killed. Its disk is kept.';
   const platform =
     hasAbility(cluster, 'installation') && isPlatformInstalled(cluster)

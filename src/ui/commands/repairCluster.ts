@@ -1,5 +1,6 @@
-import { hasDroplets, machineWord } from '../../core/model/cluster';
+import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { machineWord } from '../../core/model/providers';
 import type { Findings } from '../../core/ports/maintenance';
 import type { RepairOperations } from '../../core/maintenance/repairOperations';
 import { canBeChanged } from '../calls/nodes';
@@ -74,7 +75,7 @@ async function ask(
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
     hasDroplets(cluster)
-      ? 'Existing firewall rules are not changed, and no droplets are deleted.'
+      ? `Existing firewall rules are not changed, and no ${machineWord(cluster)}s are deleted.`
       : `No ${machineWord(cluster)}s are deleted.`,
   ].join('\n');
   const button = await showWarning(`Repair ${cluster.name}?`, { modal: true, detail }, BUTTON, ...keep);

@@ -1,6 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { tokenRulesOf } from '../../core/model/providers';
+import { tokenRulesOf, machineWord, vendorWord } from '../../core/model/providers';
 import { parseToken } from '../../core/parse/token';
 import { breakLinks } from '../breakLinks';
 import { canBeChanged } from '../calls/nodes';
@@ -17,14 +17,15 @@ const choice = (question: string) => ({
   none: 'No Docker Swarm cluster has a reserved IP. Configure Platform adds one.',
 });
 
-const WARNING =
-  'With a second DigitalOcean token, the cluster moves its reserved IP while this computer is off. ' +
-  "Every node can read this token, and can list the team's droplets and move its other reserved IPs with it.";
+const warning = (cluster: ClusterSnapshot): string =>
+  `With a second ${vendorWord(cluster)} token, the cluster moves its reserved IP while this computer is off. ` +
+  `Every node can read this token, and can list the team's ${machineWord(cluster)}s and move its other reserved IPs with it.`;
 
 async function askForToken(cluster: ClusterSnapshot): Promise<string | undefined> {
   const { name } = cluster;
-  if (!(await confirm(`Give ${name} a token for its reserved IP?`, WARNING, 'Enter Token'))) return undefined;
+  if (!(await confirm(`Give ${name} a token for its reserved IP?`, warning(cluster), 'Enter Token'))) return undefined;
   const box = createTokenBox(
+    cluster,
     'Give Reserved IP Token',
     `Create a token there with ${tokenRulesOf(cluster).reservedIpScopes}.`,
   );
@@ -70,7 +71,7 @@ export const withdrawReservedIpToken: Command = async ({ operator }, call) => {
   );
   tell(
     call,
-    `${name} no longer uses the token. A copy may remain on its disks, so delete the token in DigitalOcean's control panel.`,
+    `${name} no longer uses the token. A copy may remain on its disks, so delete the token in ${vendorWord(cluster)}'s control panel.`,
   );
   return cluster;
 };

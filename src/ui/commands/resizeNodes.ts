@@ -22,13 +22,13 @@ async function askForSize(cluster: ClusterSnapshot, offers: readonly SizeOffer[]
     .filter(({ nodes, refusal }) => nodes.length > 0 && refusal === undefined)
     .map(({ size, nodes }) => ({
       label: size.slug,
-      description: `${formatMoney(size.priceMonthly)} a month each${nodes.length < total ? ` · ${count(nodes.length, 'node')} left to resize` : ''}`,
+      description: `${formatMoney(size.priceMonthly, cluster)} a month each${nodes.length < total ? ` · ${count(nodes.length, 'node')} left to resize` : ''}`,
       detail: describeCapacity(size) + databaseNote(size, { platform: cluster.software.name }),
       size,
     }));
   const { size } = (await choose(items, { title: `Which size should the nodes of ${cluster.name} have?` })) ?? {};
   if (size === undefined) return undefined;
-  const price = `The cluster will cost ${formatPrice(priceOf(size, total))}. It now costs ${formatPrice(cluster.cost)}.`;
+  const price = `The cluster will cost ${formatPrice(priceOf(size, total, cluster), cluster)}. It now costs ${formatPrice(cluster.cost, cluster)}.`;
   const isSmaller = offers.some((now) => now.nodes.length < total && now.size.memoryMb > size.memoryMb);
   const detail = [
     price,

@@ -3,40 +3,43 @@ import { ownerName } from '../../core/provision/owner';
 import type { Account } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
-import { DEFAULT_VENDOR, tokenRulesOf } from '../../core/model/providers';
+import { tokenRulesOf, type AtProvider, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
 import type { Log } from '../../core/ports/host';
 import { breakLinks } from '../breakLinks';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
+import { chooseVendor } from './chooseVendor';
 import { createTokenBox } from './tokenBox';
 
-/** Checks the token with DigitalOcean before storing it. The input box shows why a token is rejected. */
+/** Checks the token with the vendor before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {
   const core = await operator.get();
-  const key = tokenSecret('digitalocean');
+  const vendor = await chooseVendor(call, 'token');
+  if (vendor === undefined) return;
+  const key = tokenSecret(vendor.provider);
   if (call.by === 'program') {
-    const parsed = parseToken(call.args.allow('token').string('token'));
+    const parsed = parseToken(call.args.string('token'));
     if ('problem' in parsed) throw invalidInput(parsed.problem);
     const { token } = parsed;
-    await check(core, token, log);
+    await check(core, vendor, token, log);
     await secrets.store(key, token);
     return;
   }
-  const answer = await askForToken(core);
+  const answer = await askForToken(core, vendor);
   if (answer === undefined) {
     return;
   }
   await secrets.store(key, answer.token);
-  log.info('DigitalOcean token stored');
-  void showInfo(`Token stored. ${describe(answer)}`);
+  log.info(`${vendorWord(vendor)} token stored`);
+  void showInfo(`Token stored. ${describe(answer, vendor)}`);
 };
 
-/** @throws ClusterError if DigitalOcean rejects the token. If DigitalOcean is unreachable, the token is stored unchecked. */
-async function check(core: Operator, token: string, log: Log): Promise<void> {
+/** @throws ClusterError if the vendor rejects the token. If the vendor is unreachable, the token is stored unchecked. */
+async function check(core: Operator, vendor: AtProvider, token: string, log: Log): Promise<void> {
   try {
-    await core.account.checkToken(token);
+    await core.account.checkToken(vendor.provider, token);
   } catch (error) {
     if (!ClusterError.is(error, 'cloudUnavailable', 'timedOut')) {
       throw error;
@@ -47,25 +50,26 @@ async function check(core: Operator, token: string, log: Log): Promise<void> {
 
 interface Answer {
   readonly token: string;
-  /** Absent: DigitalOcean was unreachable, and the user stored the token unchecked. */
+  /** Absent: the vendor was unreachable, and the user stored the token unchecked. */
   readonly account?: Account;
 }
 
-function describe({ account }: Answer): string {
+function describe({ account }: Answer, vendor: AtProvider): string {
   if (account === undefined) {
-    return 'It was not checked, because DigitalOcean is unreachable.';
+    return `It was not checked, because ${vendorWord(vendor)} is unreachable.`;
   }
   const { machineLimit } = account;
-  const limit = machineLimit === undefined ? '' : ` (limit: ${machineLimit} droplets)`;
+  const limit = machineLimit === undefined ? '' : ` (limit: ${machineLimit} ${machineWord(vendor)}s)`;
   return `It belongs to ${ownerName(account)}${limit}.`;
 }
 
-async function askForToken(core: Operator): Promise<Answer | undefined> {
+async function askForToken(core: Operator, vendor: AtProvider): Promise<Answer | undefined> {
   const controller = new AbortController();
   const box = createTokenBox(
-    'Set DigitalOcean Token',
-    'Create a token there, in the team that will own the droplets. ' +
-      `Choose ${tokenRulesOf({ provider: DEFAULT_VENDOR }).scopes}. The token is stored only in VS Code's secret storage.`,
+    vendor,
+    `Set ${vendorWord(vendor)} Token`,
+    `Create a token there, in the team that will own the ${machineWord(vendor)}s. ` +
+      `Choose ${tokenRulesOf(vendor).scopes}. The token is stored only in VS Code's secret storage.`,
   );
   try {
     return await new Promise<Answer | undefined>((resolve) => {
@@ -82,7 +86,7 @@ async function askForToken(core: Operator): Promise<Answer | undefined> {
           resolve({ token });
           return;
         }
-        const { account, problem, isUnreachable } = await checkToken(core, token, box, controller.signal);
+        const { account, problem, isUnreachable } = await checkToken(core, vendor, token, box, controller.signal);
         unreachable = isUnreachable ? token : undefined;
         box.validationMessage = breakLinks(problem);
         if (account !== undefined) resolve({ token, account });
@@ -104,6 +108,7 @@ interface CheckResult {
 
 async function checkToken(
   core: Operator,
+  vendor: AtProvider,
   token: string,
   box: vscode.InputBox,
   signal: AbortSignal,
@@ -111,7 +116,7 @@ async function checkToken(
   box.busy = true;
   box.enabled = false;
   try {
-    return { account: await core.account.checkToken(token, signal), isUnreachable: false };
+    return { account: await core.account.checkToken(vendor.provider, token, signal), isUnreachable: false };
   } catch (error) {
     const message = ClusterError.is(error) ? error.message : "Can't check the token.";
     const isUnreachable = ClusterError.is(error, 'cloudUnavailable', 'timedOut');

@@ -1,18 +1,20 @@
 import * as vscode from 'vscode';
 import { breakLinks } from '../breakLinks';
+import { type AtProvider, tokenRulesOf, vendorWord } from '../../core/model/providers';
 
-const TOKEN_PAGE = 'https://cloud.digitalocean.com/account/api/tokens/new';
-
-/** An input box for a DigitalOcean token, with a button that opens the page where one is created. */
-export function createTokenBox(title: string, prompt: string): vscode.InputBox {
+/** An input box for a vendor's token, with a button that opens the page where one is created. */
+export function createTokenBox(vendor: AtProvider, title: string, prompt: string): vscode.InputBox {
+  const { page, placeholder } = tokenRulesOf(vendor);
   const box = vscode.window.createInputBox();
   box.title = title;
-  box.prompt = breakLinks(`The button above opens DigitalOcean's page. ${prompt}`);
-  box.placeholder = 'dop_v1_…';
+  box.prompt = breakLinks(`The button above opens ${vendorWord(vendor)}'s page. ${prompt}`);
+  box.placeholder = placeholder;
   box.password = true;
   box.ignoreFocusOut = true;
-  box.buttons = [{ iconPath: new vscode.ThemeIcon('link-external'), tooltip: 'Create a Token at DigitalOcean' }];
-  box.onDidTriggerButton(() => vscode.env.openExternal(vscode.Uri.parse(TOKEN_PAGE)));
+  box.buttons = [
+    { iconPath: new vscode.ThemeIcon('link-external'), tooltip: `Create a Token at ${vendorWord(vendor)}` },
+  ];
+  box.onDidTriggerButton(() => vscode.env.openExternal(vscode.Uri.parse(page)));
   box.onDidChangeValue(() => (box.validationMessage = undefined));
   return box;
 }

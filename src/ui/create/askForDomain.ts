@@ -2,14 +2,14 @@ import * as vscode from 'vscode';
 import { isWithin } from '../../core/model/dnsRecords';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { parseDomain } from '../../core/model/domain';
-import { hasControlPanel, isOnServers, isSimulated, type ProviderName } from '../../core/model/cluster';
+import { type ProviderName, descriptorOf, isSimulated, isOnServers, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { showError } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';
 import { withProgress } from '../progress';
 import { ask, pick, type Choice, type Outcome, type StepInfo } from '../wizard';
 
-/** Without `domain`: an sslip.io name. With `dnsZone`: DNS records at DigitalOcean, in this domain of the account. */
+/** Without `domain`: an sslip.io name. With `dnsZone`: DNS records at the vendor, in this domain of the account. */
 export interface DomainAnswer {
   readonly domain?: string;
   readonly dnsZone?: string;
@@ -30,7 +30,7 @@ export interface DomainQuestion {
   readonly hasReservedIp?: boolean | undefined;
 }
 
-type Kind = 'automatic' | 'digitalocean' | 'own' | 'reservedIp';
+type Kind = 'automatic' | 'managed' | 'own' | 'reservedIp';
 
 /** Asks where the names of the platform and its apps come from. */
 export async function askForDomain(question: DomainQuestion, info: StepInfo): Promise<Outcome<DomainAnswer>> {
@@ -57,15 +57,15 @@ export async function askForDomain(question: DomainQuestion, info: StepInfo): Pr
 }
 
 function kindOf({ before: { domain, dnsZone }, automaticDomain }: DomainQuestion): Kind {
-  if (dnsZone !== undefined) return 'digitalocean';
+  if (dnsZone !== undefined) return 'managed';
   return domain === undefined || domain === automaticDomain ? 'automatic' : 'own';
 }
 
 const accountItem = (provider: ProviderName): Choice<Kind> => ({
-  label: '$(cloud) DNS records at DigitalOcean…',
+  label: `$(cloud) DNS records at ${vendorWord({ provider })}…`,
   description: isSimulated({ provider }) ? 'free, simulated' : 'free',
   detail: 'For a domain in the account. Requests go to every node with a router, even after nodes have changed.',
-  value: 'digitalocean',
+  value: 'managed',
 });
 
 const RESERVED_IP_ITEM: Choice<Kind> = {
@@ -89,7 +89,7 @@ export const kindItems = ({
         : 'No DNS setup needed. All requests go to one node: not fault tolerant, but enough for a demo.',
     value: 'automatic',
   },
-  ...(isOnServers({ provider }) ? [] : [accountItem(provider)]),
+  ...(descriptorOf({ provider }).dns === undefined ? [] : [accountItem(provider)]),
   {
     label: '$(edit) Use your own domain…',
     detail: isOnServers({ provider })
@@ -141,9 +141,8 @@ async function askForAccountDomain(question: DomainQuestion, info: StepInfo): Pr
   }
 }
 
-const CONTROL_PANEL = 'https://cloud.digitalocean.com/networking/domains';
-
 async function askForZone({ provider, dns, before }: DomainQuestion, info: StepInfo): Promise<Outcome<string>> {
+  const page = descriptorOf({ provider }).controlPanel?.domains;
   for (;;) {
     const zones = await withProgress('Loading domains', ({ signal }) => dns.listZones(provider, signal));
     const answer = await pick<string | undefined>({
@@ -155,11 +154,11 @@ async function askForZone({ provider, dns, before }: DomainQuestion, info: StepI
           : 'Which domain of the account do you want to use?',
       items: [
         ...zones.map((zone) => ({ label: zone, value: zone })),
-        ...(hasControlPanel({ provider })
+        ...(page !== undefined
           ? [
               {
                 label: '$(link-external) Add a domain…',
-                detail: "Opens DigitalOcean's control panel. Then choose this again to load the domains.",
+                detail: `Opens ${vendorWord({ provider })}'s control panel. Then choose this again to load the domains.`,
                 value: undefined,
               },
             ]
@@ -169,7 +168,7 @@ async function askForZone({ provider, dns, before }: DomainQuestion, info: StepI
     });
     if (typeof answer !== 'object') return answer;
     if (answer.value !== undefined) return { value: answer.value };
-    await vscode.env.openExternal(vscode.Uri.parse(CONTROL_PANEL));
+    if (page !== undefined) await vscode.env.openExternal(vscode.Uri.parse(page));
   }
 }
 

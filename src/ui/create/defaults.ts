@@ -1,6 +1,7 @@
 import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Choices, Preferences } from '../../core/model/requests';
+import { DEFAULT_VENDOR } from '../../core/model/providers';
 import { readSetting } from '../settings';
 import { toImageRef } from './imageRef';
 
@@ -31,7 +32,7 @@ export const takenNames = (clusters: readonly ClusterSnapshot[], choices?: Choic
   ...clusters.flatMap(({ id, nodes }) => [id.replace(/-[^-]*$/, '-1'), ...nodes.map(({ name }) => name)]),
 ];
 
-/** The user's settings for image and bootstrap method. The image setting applies to DigitalOcean only. */
+/** The user's settings for image and bootstrap method. The image setting applies to the default vendor only. */
 export function preferencesFromSettings({
   provider,
   ...place
@@ -40,7 +41,7 @@ export function preferencesFromSettings({
   const image = readSetting('image');
   const method = readSetting('bootstrap.method');
   return {
-    ...(provider === 'digitalocean' && image !== '' ? { image: toImageRef(image) } : {}),
+    ...(provider === DEFAULT_VENDOR && image !== '' ? { image: toImageRef(image) } : {}),
     ...(method === 'automatic' ? {} : { bootstrap: method }),
   };
 }

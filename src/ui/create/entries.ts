@@ -1,17 +1,10 @@
-import {
-  hasDroplets,
-  isBilled,
-  isOnComputer,
-  isOnServers,
-  MAX_NODES,
-  MIN_NODES,
-  type ClusterSpec,
-} from '../../core/model/cluster';
+import { hasDroplets, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
 import { failureTolerance } from '../../core/model/quorum';
-import { UNASSIGNED_COST, WITHOUT_RESERVED_IP } from '../../core/model/reservedIp';
+import { WITHOUT_RESERVED_IP, unassignedCost } from '../../core/model/reservedIp';
 import type { Choices, OwnKey } from '../../core/model/requests';
+import { isBilled, isOnComputer, isOnServers, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
 import { askForServers } from '../servers/askForServers';
@@ -133,13 +126,13 @@ const SIZE: Entry = {
   describe(draft) {
     const size = sizeOf(draft);
     if (size === undefined) return draft.spec.sizeSlug;
-    return `${isBilled(draft.spec) ? `${formatMoney(size.priceMonthly)} a month each` : size.slug} · ${describeSize(size)}${databaseNote(size, draft.spec)}`;
+    return `${isBilled(draft.spec) ? `${formatMoney(size.priceMonthly, draft.spec)} a month each` : size.slug} · ${describeSize(size)}${databaseNote(size, draft.spec)}`;
   },
   async ask({ choices, spec }, info) {
     const { items, preferred } = sizeItems(choices, spec);
     const outcome = await pick<string>({
       ...info,
-      placeholder: 'Which droplet size do you want to use for each node?',
+      placeholder: `Which ${machineWord(spec)} size do you want to use for each node?`,
       items,
       active: (slug) => slug === preferred,
     });
@@ -151,10 +144,10 @@ const DOMAIN: Entry = {
   label: 'Domain',
   icon: 'globe',
   isFor: (place) => !isOnComputer(place),
-  describe: ({ spec: { domain, dnsZone } }) =>
+  describe: ({ spec: { provider, domain, dnsZone } }) =>
     domain === undefined
       ? 'automatic (sslip.io)'
-      : `${domain} · ${dnsZone === undefined ? 'you create the DNS records' : 'DNS records at DigitalOcean'}`,
+      : `${domain} · ${dnsZone === undefined ? 'you create the DNS records' : `DNS records at ${vendorWord({ provider })}`}`,
   async ask({ operator, spec }, info) {
     const question = { provider: spec.provider, dns: operator.dns, before: spec };
     const outcome = await askForDomain({ ...question, ...(spec.reservedIp === true && { hasReservedIp: true }) }, info);
@@ -175,7 +168,7 @@ const RESERVED_IP: Entry = {
       items: [
         {
           label: 'With a reserved IP',
-          detail: `Free while a droplet has it, otherwise ${UNASSIGNED_COST}. Destroy Cluster deletes it.`,
+          detail: `Free while a ${machineWord(spec)} has it, otherwise ${unassignedCost(spec)}. Destroy Cluster deletes it.`,
           value: true,
         },
         { label: 'Without', detail: WITHOUT_RESERVED_IP, value: false },

@@ -22,17 +22,15 @@ export function regionItems(choices: Choices | undefined, place: Pick<ClusterSpe
 /** Sizes with enough disk come first. Preferred is the guide's size if available, otherwise the cheapest with enough disk. */
 export function sizeItems(
   choices: Choices | undefined,
-  wanted: Pick<ClusterSpec, 'regionSlug' | 'sizeSlug' | 'platform'> | undefined,
+  wanted: Pick<ClusterSpec, 'regionSlug' | 'sizeSlug' | 'platform' | 'provider'>,
 ): { items: (Choice<string> | vscode.QuickPickItem)[]; preferred: string | undefined } {
-  const available = (choices?.sizes ?? []).filter(
-    (size) => wanted === undefined || isInRegion(size, wanted.regionSlug),
-  );
+  const available = (choices?.sizes ?? []).filter((size) => isInRegion(size, wanted.regionSlug));
   const largeEnough = available.filter((size) => size.diskGb >= (choices?.minDiskGb ?? 0));
   const tooSmall = available.filter((size) => !largeEnough.includes(size));
-  const preferred = (largeEnough.find(({ slug }) => slug === wanted?.sizeSlug) ?? largeEnough[0])?.slug;
+  const preferred = (largeEnough.find(({ slug }) => slug === wanted.sizeSlug) ?? largeEnough[0])?.slug;
   const item = (size: Size): Choice<string> => ({
     label: size.slug,
-    description: `${formatMoney(size.priceMonthly)} a month each`,
+    description: `${formatMoney(size.priceMonthly, wanted)} a month each`,
     detail: describeSize(size, size === largeEnough[0]) + databaseNote(size, wanted),
     value: size.slug,
   });
@@ -68,11 +66,11 @@ export function describeSize(size: Size, isCheapest = false): string {
 export function instanceItems(
   choices: Choices | undefined,
   sizeSlug: string | undefined,
-  place: Pick<ClusterSpec, 'platform'> = {},
+  place: Pick<ClusterSpec, 'provider' | 'platform'>,
 ): Choice<number>[] {
   const size = choices?.sizes.find(({ slug }) => slug === sizeSlug);
   return [5, 3, 4, 6, 7, 8, 9].map((n) => {
-    const money = size === undefined ? undefined : `${formatMoney(size.priceMonthly * n)} a month`;
+    const money = size === undefined ? undefined : `${formatMoney(size.priceMonthly * n, place)} a month`;
     return {
       label: count(n, 'node'),
       ...(money === undefined ? {} : { description: money }),

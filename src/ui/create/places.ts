@@ -1,6 +1,6 @@
-import type { ClusterSpec, PlatformName, ProviderName } from '../../core/model/cluster';
+import type { ClusterSpec, PlatformName } from '../../core/model/cluster';
+import { type ProviderName, providerTitle } from '../../core/model/providers';
 import type { EngineSettings } from '../../core/ports/engine';
-import { PROVIDER_NAMES } from '../words';
 import type { Choice } from '../wizard';
 
 /** Where a cluster runs, and on which platform. */
@@ -66,7 +66,7 @@ export function providerItems(
       practiceCatalogue === 'today' && offer.provider === 'practice' ? TODAY : offer;
     const lacksDocker = provider === 'local' && dockerProblem !== undefined;
     return {
-      label: `$(${icon}) ${PROVIDER_NAMES[provider]}`,
+      label: `$(${icon}) ${providerTitle({ provider })}`,
       description: lacksDocker ? 'not available' : cost,
       detail: lacksDocker ? `$(warning) ${dockerProblem}` : detail,
       value: offer.provider,

@@ -1,16 +1,9 @@
-import {
-  GUIDE_NODES,
-  isOnComputer,
-  isOnServers,
-  MAX_NODES,
-  MIN_NODES,
-  PLATFORM_NAMES,
-  type ClusterSpec,
-} from '../../core/model/cluster';
+import { GUIDE_NODES, MAX_NODES, MIN_NODES, PLATFORM_NAMES, type ClusterSpec } from '../../core/model/cluster';
 import { parseDomain } from '../../core/model/domain';
 import { invalidInput } from '../../core/model/errors';
 import { freePrefix } from '../../core/model/names';
 import type { Preferences } from '../../core/model/requests';
+import { PROVIDER_NAMES, descriptorOf, isOnComputer, isOnServers } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
@@ -42,7 +35,7 @@ const ARGUMENTS = [
 ];
 
 const ONLY_DEIS = ['bootstrap', 'routerMeshSize', 'release', 'installPlatform'];
-const ONLY_DROPLETS = ['region', 'size', 'image', 'domain', 'dns', 'reservedIp', 'swapSizeMb', 'openPorts'];
+const ONLY_IN_ACCOUNT = ['region', 'size', 'image', 'domain', 'dns', 'reservedIp', 'swapSizeMb', 'openPorts'];
 
 /** Reads the argument object of `deis.cluster.create`. Missing arguments get the preselected answers of the questions. */
 export async function readSpec(args: Arguments, operator: Operator): Promise<ClusterSpec> {
@@ -83,7 +76,7 @@ export async function readSpec(args: Arguments, operator: Operator): Promise<Clu
   const spec = args.has('swapSizeMb') ? { ...completed, swapSizeMb: draft.swapSizeMb } : completed;
   if (given !== undefined) return { ...spec, servers: await logInForProgram(operator, given, place) };
   const parsed = parseDomain(draft.domain ?? '');
-  return dns === 'digitalocean' && 'domain' in parsed
+  return dns === 'managed' && 'domain' in parsed
     ? { ...spec, ...parsed, dnsZone: await operator.dns.zoneOf(place.provider, parsed.domain) }
     : spec;
 }
@@ -93,31 +86,27 @@ function readServerList(args: Arguments): GivenServers {
   if (!Array.isArray(list) || list.length < MIN_NODES || list.length > MAX_NODES) {
     throw invalidInput(`"servers" must be a list of ${MIN_NODES} to ${MAX_NODES} servers, such as "root@203.0.113.7".`);
   }
-  if (readDns(args) === 'digitalocean')
+  if (readDns(args) === 'managed')
     throw invalidInput('On your own servers, "dns" must be own: you create the records.');
   return readServers(args, list);
 }
 
 /** Refuses arguments that would have no effect there. */
 function readPlace(args: Arguments): Place {
-  const provider = args.oneOf(
-    'provider',
-    ['practice', 'digitalocean', 'practice-today', 'local', 'servers'],
-    'practice',
-  );
+  const provider = args.oneOf('provider', [...new Set(['practice', ...PROVIDER_NAMES] as const)], 'practice');
   const platform = args.oneOf('platform', PLATFORM_NAMES, platformsOf(provider)[0]);
   const refuse = (names: readonly string[], where: string): void => {
     const given = names.filter((name) => args.has(name)).map((name) => `"${name}"`);
     if (given.length === 0) return;
     throw invalidInput(`A cluster ${where} has no ${given.join(', ')}. Leave it out.`);
   };
-  if (isOnComputer({ provider })) refuse(ONLY_DROPLETS, 'on this computer');
+  if (isOnComputer({ provider })) refuse(ONLY_IN_ACCOUNT, 'on this computer');
   if (!isOnServers({ provider })) refuse(ONLY_SERVERS, `with the provider ${provider}`);
   else if (platform !== 'swarm')
     throw invalidInput('Deis V1 does not run on servers of your own. Leave "platform" out.');
   else
     refuse(
-      ONLY_DROPLETS.filter((name) => name !== 'domain' && name !== 'dns'),
+      ONLY_IN_ACCOUNT.filter((name) => name !== 'domain' && name !== 'dns'),
       'on your own servers',
     );
   if (hasSettings({ platform })) return { provider };
@@ -125,14 +114,15 @@ function readPlace(args: Arguments): Place {
   return { provider, platform };
 }
 
-/** Who manages the DNS records: the extension at DigitalOcean, or the user. */
-export type DnsManager = 'digitalocean' | 'own';
+/** Who manages the DNS records: the extension at the vendor, or the user. */
+export type DnsManager = 'managed' | 'own';
 
 /** Undefined: not given. */
 export function readDns(args: Arguments): DnsManager | undefined {
   if (!args.has('dns')) return undefined;
   args.string('domain'); // Required with `dns`.
-  return args.oneOf<DnsManager>('dns', ['digitalocean', 'own'], 'own');
+  const kinds = new Set(PROVIDER_NAMES.flatMap((provider) => descriptorOf({ provider }).dns?.kind ?? []));
+  return args.oneOf('dns', [...kinds, 'own'], 'own') === 'own' ? 'own' : 'managed';
 }
 
 function readPreferences(args: Arguments): Preferences {

@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
-import { isBilled, isOnServers, isPublic, isSimulated, reachedFrom, type ClusterSpec } from '../../core/model/cluster';
+import type { ClusterSpec } from '../../core/model/cluster';
 import { formatPrice } from '../../core/model/cost';
 import type { Remedy } from '../../core/model/errors';
 import type { Obstacle } from '../../core/model/obstacles';
 import type { PlanPreview } from '../../core/model/requests';
+import { isBilled, isPublic, isSimulated, isOnServers, reachedFrom, machineWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { choose, showWarning } from '../dialogs';
 import type { PlanDocuments } from '../planDocument';
@@ -68,10 +69,10 @@ async function confirm(spec: ClusterSpec, preview: PlanPreview): Promise<Answer 
   ];
   const chosen = await choose<Item>(items, {
     title: isBilled(spec)
-      ? `Create ${count(spec.instances, 'droplet')} for ${preview.hourly === 0 ? 'an unknown price' : formatPrice(preview)}?`
+      ? `Create ${count(spec.instances, machineWord(spec))} for ${preview.hourly === 0 ? 'an unknown price' : formatPrice(preview, spec)}?`
       : isOnServers(spec)
         ? `Create the cluster on ${count(spec.instances, 'server')}?`
-        : `Create ${count(spec.instances, isSimulated(spec) ? 'simulated droplet' : 'privileged container')}? Free`,
+        : `Create ${count(spec.instances, isSimulated(spec) ? `simulated ${machineWord(spec)}` : 'privileged container')}? Free`,
     placeHolder: `See the plan below${obstacles.length === 0 ? '' : ` · ${count(obstacles.length, 'warning')}`}`,
   });
   // Warnings are only shown. Choosing one asks again.

@@ -14,7 +14,8 @@ import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { isPlatformInstalled } from '../../core/model/units';
-import { isBilled, isOnComputer, tokenRulesOf } from '../../core/model/providers';
+import { isBilled, isOnComputer, tokenRulesOf, machineWord } from '../../core/model/providers';
+import { capitalize } from '../../core/model/format';
 
 export interface Setup {
   readonly title: string;
@@ -160,7 +161,10 @@ export function describeCancelled(
 ): string {
   if (hasFinished(cluster))
     return `Resume Setup of ${cluster.name} cancelled. ${cluster.problem ?? 'The cluster stays as it is.'}`;
-  const machines = cluster.nodes.length === 0 ? 'Droplets that were already requested' : 'Its droplets';
+  const machines =
+    cluster.nodes.length === 0
+      ? `${capitalize(machineWord(cluster))}s that were already requested`
+      : `Its ${machineWord(cluster)}s`;
   const billed = isBilled(cluster) ? ` ${machines} are billed until you destroy the cluster.` : '';
   return `Setup of ${cluster.name} cancelled.${billed} Resume the setup or destroy the cluster.`;
 }

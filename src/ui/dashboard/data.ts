@@ -5,19 +5,19 @@ import {
 } from '../../core/faultTolerance/history/closestToLimit';
 import { findPeriods, type Period } from '../../core/faultTolerance/history/availability';
 import type { Sample } from '../../core/faultTolerance/history/sample';
-import {
-  hasControlPanel,
-  isBilled,
-  isOnComputer,
-  isOnServers,
-  isSimulated,
-  machineWord,
-} from '../../core/model/cluster';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { CLUSTER_STATES, NODE_STATES } from '../words';
 import { routerName } from '../../core/model/routers';
+import {
+  isBilled,
+  hasControlPanel,
+  isSimulated,
+  isOnComputer,
+  isOnServers,
+  machineWord,
+} from '../../core/model/providers';
 
 /** Percent or load by time; null where nothing was measured. */
 type Values = readonly (number | null)[];
@@ -106,16 +106,16 @@ export function describeHistory(
 
 /** `$12.40 since the cluster was created. Now $0.037 an hour ($25 a month).` */
 function costSoFar({ provider, cost }: ClusterSnapshot): string {
-  const price = cost.hourly === 0 ? undefined : formatPrice(cost);
+  const price = cost.hourly === 0 ? undefined : formatPrice(cost, { provider });
   if (isSimulated({ provider })) {
-    return `Free, because the droplets are simulated.${price === undefined ? '' : ` Real droplets would cost ${price}.`}`;
+    return `Free, because the ${machineWord({ provider })}s are simulated.${price === undefined ? '' : ` Real ${machineWord({ provider })}s would cost ${price}.`}`;
   }
   if (isOnServers({ provider })) return 'What your servers cost at their vendor.';
   if (!isBilled({ provider })) return 'Free.';
   if (cost.isUnknown === true) {
-    return 'The price is unknown until the account has been read. The droplets are billed.';
+    return `The price is unknown until the account has been read. The ${machineWord({ provider })}s are billed.`;
   }
-  const soFar = capitalize(formatCostSoFar(cost));
+  const soFar = capitalize(formatCostSoFar(cost, { provider }));
   return `${soFar} since the cluster was created. Now ${price ?? 'nothing is billed'}.`;
 }
 

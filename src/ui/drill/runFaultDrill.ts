@@ -2,7 +2,6 @@ import os from 'node:os';
 import * as vscode from 'vscode';
 import type { DrillReport } from '../../core/faultTolerance/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../core/faultTolerance/drill/prepareDrill';
-import { canPowerOn, isBilled, isSimulated } from '../../core/model/cluster';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';
@@ -18,6 +17,7 @@ import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/outage';
+import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
 
 const SCALE = 'Scale First';
 
@@ -161,8 +161,8 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
     `The drill requests ${plan.probed} once a second, as a visitor would and directly from the surviving routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),
-    ...(isBilled(cluster) ? ['Powered-off droplets are still billed.'] : []),
-    ...(isSimulated(cluster) ? ['The droplets are simulated and free.'] : []),
+    ...(isBilled(cluster) ? [`Powered-off ${machineWord(cluster)}s are still billed.`] : []),
+    ...(isSimulated(cluster) ? [`The ${machineWord(cluster)}s are simulated and free.`] : []),
   ].join('\n\n');
 }
 

@@ -1,8 +1,8 @@
-import { isSimulated, PROVIDER_NAMES as PROVIDERS, type ProviderName } from '../../core/model/cluster';
+import { PROVIDER_NAMES as PROVIDERS } from '../../core/model/cluster';
+import { type ProviderName, isSimulated, providerTitle } from '../../core/model/providers';
 import { choose } from '../dialogs';
 import type { LazyOperator } from '../lazyOperator';
 import { resolveTarget, type Call } from '../target';
-import { PROVIDER_NAMES } from '../words';
 
 /** The practice cloud of the clicked cluster. Asks only if clusters run in both. Undefined: the user cancelled. */
 export async function findPracticeCloud(
@@ -14,7 +14,7 @@ export async function findPracticeCloud(
   const clusters = operator.snapshots().filter(isSimulated);
   const providers = [...new Set(clusters.map(({ provider }) => provider))];
   if (providers.length < 2) return providers[0] ?? 'practice';
-  const items = providers.map((provider) => ({ label: PROVIDER_NAMES[provider], provider }));
+  const items = providers.map((provider) => ({ label: providerTitle({ provider }), provider }));
   return (await choose(items, { title: 'Which practice cloud do you want to use?' }))?.provider;
 }
 

@@ -1,13 +1,13 @@
-import { canSplitNetwork, isSimulated } from '../../core/model/cluster';
 import { describeTolerance } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/providers';
 import type { Speed } from '../../core/ports/provider';
 import type { Line } from '../../core/faultTolerance/quorum/lines';
 import type { QuorumRecord } from '../../core/faultTolerance/quorum/quorumFiles';
 import { runningUnits } from '../../core/faultTolerance/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/faultTolerance/quorum/sides';
 import { describeSlowdown } from '../speedWords';
-import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, PROVIDER_NAMES } from '../words';
+import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 
 const MAX_MEMBERS = 9;
@@ -31,7 +31,7 @@ export function describeQuorum(
   const units = placeUnits(cluster, record);
   return {
     clusterId: cluster.id,
-    name: `${cluster.name} · ${PROVIDER_NAMES[cluster.provider]}`,
+    name: `${cluster.name} · ${providerTitle(cluster)}`,
     headline: describeHeadline({ ...rest, nodes: allNodes }),
     ...(quorum === undefined
       ? {}

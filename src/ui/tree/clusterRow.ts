@@ -1,10 +1,10 @@
-import { isBilled, isSimulated } from '../../core/model/cluster';
-import { formatCostSoFar, formatMoney, formatPrice } from '../../core/model/cost';
+import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
 import type { StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { CLUSTER_STATES, describeCost, describeState, lastSeen, PROVIDER_NAMES, shortHourly } from '../words';
+import { CLUSTER_STATES, describeCost, describeState, lastSeen, shortHourly } from '../words';
 import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
@@ -34,7 +34,7 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
       [
         ['State', CLUSTER_STATES[cluster.state]],
         ['Platform', cluster.software.title],
-        ['Provider', PROVIDER_NAMES[cluster.provider]],
+        ['Provider', providerTitle(cluster)],
         ['Domain', cluster.domain],
         ['Cost', describeCost(cluster)],
         ['ID', cluster.id],
@@ -122,7 +122,7 @@ function costRow(cluster: ClusterSnapshot): Row {
     ? 'unknown'
     : cost.hourly === 0
       ? 'nothing billed'
-      : `${shortHourly(cost.hourly)} · ${formatMoney(cost.monthly)}/month`;
+      : `${shortHourly(cost.hourly, cluster)} · ${formatMoney(cost.monthly, cluster)}/month`;
   return new Row({
     id: `${cluster.id}/cost`,
     label: 'Cost',
@@ -136,21 +136,21 @@ function costRow(cluster: ClusterSnapshot): Row {
           isUnknown
             ? [['Price', 'unknown until the account has been read']]
             : [
-                ['Hourly', `$${cost.hourly.toFixed(4)}`],
-                ['Monthly', formatMoney(cost.monthly)],
-                ['Since creation', formatCostSoFar(cost)],
+                ['Hourly', formatHourly(cost.hourly, cluster, 4)],
+                ['Monthly', formatMoney(cost.monthly, cluster)],
+                ['Since creation', formatCostSoFar(cost, cluster)],
                 [
                   'Reserved IP',
                   cluster.reservedIp &&
                     (cluster.reservedIp.state === 'unassigned' ? 'billed while unassigned' : 'free while assigned'),
                 ],
               ],
-          'DigitalOcean bills droplets per second until you destroy the cluster. Powered-off droplets are still billed.',
+          `${vendorWord(cluster)} bills ${machineWord(cluster)}s per ${billingOf(cluster).unit} until you destroy the cluster. Powered-off ${machineWord(cluster)}s are still billed.`,
         )
       : tooltip(
           'Free',
-          cost.hourly === 0 ? [] : [['Price of real droplets', formatPrice(cost)]],
-          'The droplets are simulated on this computer. Nothing is billed.',
+          cost.hourly === 0 ? [] : [[`Price of real ${machineWord(cluster)}s`, formatPrice(cost, cluster)]],
+          `The ${machineWord(cluster)}s are simulated on this computer. Nothing is billed.`,
         ),
   });
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
-import { joinNames } from '../../core/model/format';
+import { joinNames, capitalize } from '../../core/model/format';
 import type { UnknownCluster, StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
@@ -15,9 +15,9 @@ import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
 import { healthOf, healthOfProcess } from '../../core/model/units';
-import { isSimulated } from '../../core/model/cluster';
 import { findLacks } from '../needs';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
+import { isSimulated, machineWord } from '../../core/model/providers';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;
@@ -178,7 +178,7 @@ function failureRow(message: string): Row {
 /** A cluster from another computer, with its cost. It can be imported or destroyed. */
 function unknownClusterRow(cluster: UnknownCluster): Row {
   const { clusterId, machines, foundIn, isWithinReach } = cluster;
-  const price = `${shortHourly(cluster.hourly)} · ${formatMoney(cluster.monthly)}/month`;
+  const price = `${shortHourly(cluster.hourly, cluster)} · ${formatMoney(cluster.monthly, cluster)}/month`;
   const advice = isWithinReach
     ? 'To use it here, run Export Access on the other computer and Import Access here. To stop the cost, run Destroy Cluster.'
     : `The stored token has no access to it. To import or destroy it, set a token of ${foundIn}.`;
@@ -192,8 +192,8 @@ function unknownClusterRow(cluster: UnknownCluster): Row {
     tooltip: tooltip(
       `Cluster ${clusterId}`,
       [
-        ['Droplets', count(machines, 'droplet')],
-        ['Cost', formatPrice(cluster)],
+        [`${capitalize(machineWord(cluster))}s`, count(machines, machineWord(cluster))],
+        ['Cost', formatPrice(cluster, cluster)],
         ['Found in', foundIn],
       ],
       'This cluster was created on another computer and is billed.',

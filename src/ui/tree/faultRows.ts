@@ -1,8 +1,7 @@
-import { isSimulated } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { SimulatedFailure } from '../../core/model/requests';
+import { isSimulated, providerTitle, machineWord } from '../../core/model/providers';
 import { describeFault } from '../faults/faultWords';
-import { PROVIDER_NAMES } from '../words';
 import { FAULT_ICON, FAULTS_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
@@ -36,7 +35,7 @@ function faultRow(active: SimulatedFailure, clusters: readonly ClusterSnapshot[]
       label,
       [
         ['Details', description === '' ? undefined : description],
-        ['Provider', PROVIDER_NAMES[active.provider]],
+        ['Provider', providerTitle(active)],
       ],
       explanation,
     ),
@@ -50,5 +49,5 @@ export const nodeNamer =
   (clusters: readonly ClusterSnapshot[], { provider }: Pick<SimulatedFailure, 'provider'>) =>
   (machineId: number): string => {
     const nodes = clusters.filter((cluster) => cluster.provider === provider).flatMap((cluster) => cluster.nodes);
-    return nodes.find((node) => node.dropletId === machineId)?.name ?? `droplet ${machineId}`;
+    return nodes.find((node) => node.dropletId === machineId)?.name ?? `${machineWord({ provider })} ${machineId}`;
   };

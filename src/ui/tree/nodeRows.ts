@@ -13,6 +13,8 @@ import { instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from './upkeepRows';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
+import { machineWord } from '../../core/model/providers';
+import { capitalize } from '../../core/model/format';
 import { showProcess, type ShownProcess } from './appProcesses';
 
 /** A third would be cut off in a sidebar of the default width. */
@@ -133,7 +135,10 @@ function nodeTooltip(
       ['Machine ID', node.machineId],
       ...vitals(node),
       ['Units', countWithFailed(units.map(healthOf))],
-      ['Droplet', node.dropletId === 0 || !hasDroplets(cluster) ? undefined : String(node.dropletId)],
+      [
+        capitalize(machineWord(cluster)),
+        node.dropletId === 0 || !hasDroplets(cluster) ? undefined : String(node.dropletId),
+      ],
       ['Last seen', stale],
     ],
     node.problem,

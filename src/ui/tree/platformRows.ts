@@ -1,5 +1,6 @@
 import { hasAbility } from '../../core/model/abilities';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapshot';
+import { machineWord } from '../../core/model/providers';
 import { Target } from '../target';
 import { groupIcon } from './icons';
 import { knownHealths, summarizeKnownUnits, whenSeen } from './knownUnits';
@@ -107,7 +108,7 @@ export function otherUnitsRow(cluster: ClusterSnapshot): Row | undefined {
     tooltip: tooltip(
       'Other units',
       [['Units', summarizeKnownUnits(cluster, groups)]],
-      'swapon.service enables swap on every node. The smallest droplets have too little memory for the platform without it.',
+      `swapon.service enables swap on every node. The smallest ${machineWord(cluster)}s have too little memory for the platform without it.`,
     ),
     children: () => groups.map((group) => unitRow(cluster, group)),
   });

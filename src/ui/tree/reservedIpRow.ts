@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { hasAbility } from '../../core/model/abilities';
-import { describeMoving, UNASSIGNED_COST } from '../../core/model/reservedIp';
+import { describeMoving, unassignedCost } from '../../core/model/reservedIp';
 import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from './icons';
@@ -11,11 +11,11 @@ const ICON = new vscode.ThemeIcon('globe');
 
 const TROUBLES: Partial<Record<ReservedIpSnapshot['state'], string>> = {
   unassigned: 'unassigned',
-  elsewhere: 'at a droplet outside the cluster',
+  elsewhere: 'at a machine outside the cluster',
   deleted: 'deleted',
 };
 
-export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapshot): Row | undefined {
+export function reservedIpRow({ id, nodes, reservedIp, software, provider }: ClusterSnapshot): Row | undefined {
   if (reservedIp === undefined) return undefined;
   const { address, state, node, movesByItself, tokenProblem } = reservedIp;
   const holder = nodes.find(({ name }) => name === node);
@@ -38,7 +38,7 @@ export function reservedIpRow({ id, nodes, reservedIp, software }: ClusterSnapsh
         ['Address', address],
         ['Node', place],
         ['After a failure', describeMoving(reservedIp)],
-        ['Price', `free while assigned, otherwise ${UNASSIGNED_COST}`],
+        ['Price', `free while assigned, otherwise ${unassignedCost({ provider })}`],
       ],
       movesByItself
         ? 'When its node dies, the cluster moves it to a living one, also while this computer is off.'

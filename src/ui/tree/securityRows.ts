@@ -3,12 +3,12 @@ import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/dnsChoice';
 import { hasAbility } from '../../core/model/abilities';
 import type { SecuritySeen } from '../../core/platformAdmin/securityWatch';
-import { hasControlPanel, isOnComputer, isOnServers, reachedFrom } from '../../core/model/cluster';
 import { describeServices } from '../../core/model/exposure';
 import { wildcardDomain } from '../../core/model/names';
 import { describeMoving } from '../../core/model/reservedIp';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
+import { descriptorOf, isOnComputer, isOnServers, reachedFrom } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { platformWords } from '../platformWords';
 import { Target } from '../target';
@@ -34,11 +34,7 @@ const LOG_IN = { command: 'deis.admin.logIn', title: 'Log In as Administrator' }
 const REPAIR = { command: 'deis.cluster.repair', title: 'Repair Cluster' };
 const CHANGE_REGISTRATION = { command: 'deis.admin.changeRegistration', title: 'Change Registration' };
 const OPEN_PORTS = { command: 'deis.admin.openPorts', title: 'Open Router Ports' };
-const FIREWALL_PAGE = {
-  command: 'vscode.open',
-  title: 'Open Control Panel',
-  arguments: [vscode.Uri.parse('https://cloud.digitalocean.com/networking/firewalls')],
-};
+
 const REPLACE_NODE = { command: 'deis.node.replace', title: 'Replace Node' };
 
 /** The Security section of a cluster. */
@@ -146,7 +142,7 @@ function cloudFacts(cluster: ClusterSnapshot): Fact[] {
           text: `${services} should be closed`,
           state: 'wrong',
           explanation: `The cloud firewall opens ${services} to the Internet. Delete the rule in the control panel.`,
-          ...(hasControlPanel(cluster) ? { remedy: FIREWALL_PAGE } : {}),
+          ...firewallPage(cluster),
         }
       : bare.length > 0
         ? {
@@ -289,7 +285,7 @@ const STATES: Readonly<Record<DnsReport['state'], { readonly text: string; reado
 };
 const CHOICES: Readonly<Record<DnsChoice['kind'], string>> = {
   automatic: 'An sslip.io name, which points to one node. Apps are unreachable while that node is down.',
-  digitalocean: 'The DNS records at DigitalOcean follow the routers while this view is open.',
+  managed: 'The DNS records in your account follow the routers while this view is open.',
   own: 'Copy DNS Records has the records to create at your DNS provider.',
 };
 
@@ -302,7 +298,7 @@ function dnsFacts({ id, domain, reservedIp }: ClusterSnapshot, { dns }: Pick<Ope
   if (report?.domain !== domain) {
     const isReserved =
       reservedIp !== undefined &&
-      (domain === wildcardDomain(reservedIp.address) || (choice.kind === 'digitalocean' && reservedIp.movesByItself));
+      (domain === wildcardDomain(reservedIp.address) || (choice.kind === 'managed' && reservedIp.movesByItself));
     const explanation = isReserved
       ? `It points to the reserved IP, which ${describeMoving(reservedIp)}.`
       : CHOICES[choice.kind];
@@ -310,4 +306,10 @@ function dnsFacts({ id, domain, reservedIp }: ClusterSnapshot, { dns }: Pick<Ope
   }
   const { text, state } = STATES[report.state];
   return [{ ...row, text: `${text} · ${domain}`, state, explanation: report.message }];
+}
+
+function firewallPage(cluster: ClusterSnapshot): { remedy?: vscode.Command } {
+  const page = descriptorOf(cluster).controlPanel?.firewalls;
+  if (page === undefined) return {};
+  return { remedy: { command: 'vscode.open', title: 'Open Control Panel', arguments: [vscode.Uri.parse(page)] } };
 }

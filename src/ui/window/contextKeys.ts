@@ -1,18 +1,23 @@
 import * as vscode from 'vscode';
-import { tokenSecret } from '../../core/model/secretKeys';
+import { vendorTokenSecrets } from '../../core/model/secretKeys';
+import type { SecretStore } from '../../core/ports/host';
 import type { Services } from '../calls/services';
+
+export async function hasToken(secrets: SecretStore): Promise<boolean> {
+  const tokens = await Promise.all(vendorTokenSecrets().map((key) => secrets.get(key)));
+  return tokens.some((token) => token !== undefined);
+}
 
 /** Keeps `deis.hasToken` up to date for menus, welcome views and the walkthrough. Another window may change the token. */
 export function registerContextKeys({ context, secrets, log, tree, operator }: Services): vscode.Disposable {
   const update = async (): Promise<void> => {
-    const hasToken = (await secrets.get(tokenSecret('digitalocean'))) !== undefined;
-    await vscode.commands.executeCommand('setContext', 'deis.hasToken', hasToken);
+    await vscode.commands.executeCommand('setContext', 'deis.hasToken', await hasToken(secrets));
   };
   const run = (): void =>
     void update().catch((error: unknown) => log.error('Could not check for a stored token', error));
   run();
   return context.secrets.onDidChange(({ key }) => {
-    if (key !== tokenSecret('digitalocean')) return;
+    if (!vendorTokenSecrets().includes(key)) return;
     run();
     // Another account may have other clusters.
     tree.refreshIfVisible();

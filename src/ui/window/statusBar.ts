@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { isBilled } from '../../core/model/cluster';
-import { addPrices, billedPrice, formatPrice } from '../../core/model/cost';
+import { addPrices, formatPrice } from '../../core/model/cost';
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot, ClusterState } from '../../core/model/snapshot';
+import { PROVIDER_NAMES, isBilled } from '../../core/model/providers';
 import type { LazyOperator } from '../lazyOperator';
 import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, lastSeen, shortHourly } from '../words';
 
@@ -87,15 +87,24 @@ export class ClusterStatusBar implements vscode.Disposable {
     if (unknownClusters.length === 0 && !clusters.some(isBilled)) {
       return ' · free';
     }
-    const price = addPrices([billedPrice(clusters), ...unknownClusters]);
+    const billed = [
+      ...clusters.filter(isBilled).map(({ provider, cost }) => ({ provider, ...cost })),
+      ...unknownClusters,
+    ];
+    // Vendors may bill in different currencies, so each has its own total.
+    const totals = PROVIDER_NAMES.flatMap((provider) => {
+      const price = addPrices(billed.filter((each) => each.provider === provider));
+      if (price.hourly === 0) return [];
+      return this.#reminding === undefined ? shortHourly(price.hourly, { provider }) : formatPrice(price, { provider });
+    });
     // The user has just seen the price of a cluster that is being created.
     const isUnknown = clusters.some(
       (cluster) => isBilled(cluster) && cluster.cost.isUnknown === true && cluster.state !== 'creating',
     );
-    if (price.hourly === 0) {
+    if (totals.length === 0) {
       return isUnknown ? ' · price unknown' : '';
     }
-    const known = this.#reminding === undefined ? shortHourly(price.hourly) : `${formatPrice(price)} until destroyed`;
+    const known = `${totals.join(' + ')}${this.#reminding === undefined ? '' : ' until destroyed'}`;
     return ` · ${isUnknown ? 'more than ' : ''}${known}`;
   }
 
@@ -140,7 +149,7 @@ function describeAge(cluster: ClusterSnapshot): string {
 const describe = (cluster: ClusterSnapshot): string => `${cluster.name}: ${cluster.summary}\n${describeCost(cluster)}`;
 
 const describeUnknown = (cluster: UnknownCluster): string =>
-  `${cluster.clusterId}: created on another computer\n${formatPrice(cluster)}`;
+  `${cluster.clusterId}: created on another computer\n${formatPrice(cluster, cluster)}`;
 
 function background(state: ClusterState): vscode.ThemeColor | undefined {
   if (state === 'noQuorum') {

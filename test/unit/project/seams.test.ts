@@ -2,33 +2,85 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
+import { PROVIDER_NAMES } from '../../../src/core/model/providers';
+import ts from 'typescript';
 
 const sources = (folder: string): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => path.join(folder, name).replaceAll(path.sep, '/'));
 
-/** Where the practice cloud may be told from the real one: opening a provider, and asking the user which to use. */
-const MAY_KNOW = [
-  /^src\/providers\/practice\//,
-  /^src\/adapters\/net\//,
-  /^src\/providers\/providers\.ts$/,
-  /^src\/engine\.ts$/,
-  /^src\/core\/model\/cluster\.ts$/, // Says which clouds are billed.
-  /^src\/ui\//,
-  /^src\/pages\//,
-  /^src\/services\.ts$/,
+/** The names, strings and regular expressions of a file. Comments may name a vendor, for example as the source of a limit. */
+function readTokens(file: string): string[] {
+  const tokens: string[] = [];
+  const source = ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest);
+  const visit = (node: ts.Node): void => {
+    if (ts.isIdentifier(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node))
+      tokens.push(node.getText(source));
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  return tokens;
+}
+
+/** Lists each token that matches, with its file. `allowed` are files and folders below `src`. */
+const findTokens = (folder: string, pattern: RegExp, allowed: readonly string[]): string[] =>
+  sources(folder)
+    .filter((file) => !allowed.some((place) => file.startsWith(`src/${place}`)))
+    .filter((file) => pattern.test(readFileSync(file, 'utf8')))
+    .flatMap((file) =>
+      readTokens(file)
+        .filter((token) => pattern.test(token))
+        .map((token) => `${file}: ${token}`),
+    );
+
+/** The practice cloud simulates DigitalOcean. */
+const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/'];
+
+/** Where vendors are listed. "Add a provider" in docs/architecture.md names the same files. */
+const LISTS_OF_VENDORS = [
+  'core/model/providers.ts',
+  'providers/descriptors.ts',
+  'providers/providers.ts',
+  'providers/reservedIpCalls.ts',
+  'ui/create/places.ts',
+  'ui/reportError.ts',
+  'ui/settings.ts',
 ];
-const IS_PRACTICE =
-  /[!=]==?\s*['"]practice['"]|case\s+['"]practice['"]|isPractice|provider\s*[!=]==?\s*['"]digitalocean['"]/;
 
-describe('the seam to the practice cloud', () => {
-  it('The core never asks whether a cloud is the practice cloud', () => {
-    const asking = sources('src')
-      .filter((file) => !file.startsWith('practice/src/') && !MAY_KNOW.some((place) => place.test(file)))
-      .filter((file) => IS_PRACTICE.test(readFileSync(file, 'utf8')));
+describe('the seam to the providers', () => {
+  it('Core never asks which kind of provider it has', () => {
+    const asking = /\b(isSimulated|isOnServers|isOnComputer|isPractice|providerKind)\b/;
 
-    assert.deepEqual(asking, []);
+    assert.deepEqual(findTokens('src/core', asking, ['core/model/providers.ts', 'core/model/descriptor.ts']), []);
+  });
+
+  it('Core never compares with the name of a provider', () => {
+    const name = `(?:'(?:${PROVIDER_NAMES.join('|')})'|DEFAULT_VENDOR)`;
+    const comparison = new RegExp(
+      `(?:[!=]==|case|includes\\(|startsWith\\()\\s*${name}|${name}(?: [!=]==|\\]\\.includes)`,
+    );
+    const comparing = sources('src/core').filter(
+      (file) => file !== 'src/core/model/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
+    );
+
+    assert.deepEqual(comparing, []);
+  });
+
+  it('Only its own folder and the lists of vendors name DigitalOcean', () => {
+    assert.deepEqual(findTokens('src', /digital.?ocean/i, [...OF_DIGITALOCEAN, ...LISTS_OF_VENDORS]), []);
+  });
+
+  it('Elsewhere, only names that are stored or sent to an agent say "droplet"', () => {
+    const stored =
+      /: ('?(dropletId|dropletsRequestedAt)'?|'(droplets|deleteDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
+    const borders = ['core/watch/cache.ts', 'platforms/swarm/members/reservedIpMover.ts', 'agent/'];
+    const found = findTokens('src', /droplet/i, [...OF_DIGITALOCEAN, ...LISTS_OF_VENDORS, ...borders]);
+
+    assert.deepEqual(
+      found.filter((line) => !stored.test(line)),
+      [],
+    );
   });
 });
 

@@ -1,4 +1,4 @@
-import { isBilled, isSimulated, type ClusterSpec } from '../../model/cluster';
+import type { ClusterSpec } from '../../model/cluster';
 import type { Speed } from '../../ports/provider';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
@@ -7,6 +7,7 @@ import { lostUnits } from './moves';
 import { renderReport } from './renderReport';
 import { evaluateSamples, recoveryMs, type Availability } from './samples';
 import { outageWords, type OutageWords } from '../../model/outage';
+import { isBilled } from '../../model/providers';
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 /** A gap is never rounded to nothing. */
@@ -49,7 +50,6 @@ export function createReport(
     measured,
     availability,
     isBilled: isBilled(spec),
-    isSimulated: isSimulated(spec),
     provider: spec.provider,
     words,
     speed,

@@ -1,6 +1,6 @@
-import { isOnServers, type ProviderName } from '../../model/cluster';
 import { formatDuration, joinNames } from '../../model/format';
 import type { OutageWords } from '../../model/outage';
+import { type ProviderName, descriptorOf, vendorWord } from '../../model/providers';
 import type { DrillMeasurement } from './measurement';
 import { losesApp } from './moves';
 import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitedName';
@@ -43,9 +43,9 @@ function adviseOnName({ visited, plan }: DrillMeasurement, provider: ProviderNam
   }
   if (isOneNode(visited) && !isManaged) {
     const effect = 'Then a lost node fails only its share of the requests, until its address is removed.';
-    return isOnServers({ provider })
+    return descriptorOf({ provider }).dns === undefined
       ? `Run Configure Platform and choose a domain with a record for each node. ${effect}`
-      : `Run Configure Platform and choose DNS records at DigitalOcean. ${effect} Or get a reserved IP there, which moves to a surviving node.`;
+      : `Run Configure Platform and choose DNS records at ${vendorWord({ provider })}. ${effect} Or get a reserved IP there, which moves to a surviving node.`;
   }
   if (!namesOf(visited, addresses).some((name) => plan.nodes.includes(name))) return undefined;
   return isManaged

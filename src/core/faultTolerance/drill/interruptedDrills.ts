@@ -9,7 +9,7 @@ import { outageWords } from '../../model/outage';
 /** Another window may be killed while this one is open. */
 const CHECK_INTERVAL_MS = 15_000;
 /**
- * A power-on that DigitalOcean can't complete takes minutes, and so does storage without a quorum. Nothing else can be done with the cluster
+ * A power-on that the vendor can't complete takes minutes, and so does storage without a quorum. Nothing else can be done with the cluster
  * meanwhile.
  */
 const PAUSE_MS = 10 * 60_000;

@@ -201,6 +201,6 @@ async function findVisitedName(run: Run, { nodes, reservedIp }: ClusterSnapshot,
       ),
     ),
     ...(reservedIp && { reservedIp }),
-    isManaged: dnsChoiceOf(run.journal.data, domain).kind === 'digitalocean',
+    isManaged: dnsChoiceOf(run.journal.data, domain).kind === 'managed',
   };
 }

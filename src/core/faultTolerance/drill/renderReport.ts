@@ -12,14 +12,13 @@ import { CONNECT_MS } from './visitor';
 import { unitWords } from '../../model/units';
 import { hostOf } from './visitedName';
 import type { OutageWords } from '../../model/outage';
-import { canPowerOn, type ProviderName } from '../../model/cluster';
+import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../../model/providers';
 
 interface Input {
   readonly facts: Omit<DrillReport, 'markdown'>;
   readonly measured: DrillMeasurement;
   readonly availability: (part: string) => Availability;
   readonly isBilled: boolean;
-  readonly isSimulated: boolean;
   readonly provider: ProviderName;
   readonly words: OutageWords;
   /** Of a practice cloud. */
@@ -27,13 +26,13 @@ interface Input {
 }
 
 export function renderReport(input: Input): string {
-  const { facts, measured, isSimulated, speed, words } = input;
+  const { facts, measured, speed, words } = input;
   const { one } = unitWords(measured.cluster);
   const titles = new Map(partsOf(facts.app, measured.support).map(({ id, title }) => [id, title]));
   const advice = findAdvice(measured, input.provider);
   return [
     `# Fault drill on ${measured.cluster.name}`,
-    isSimulated
+    hasScaledTime(input)
       ? `_Simulated time: this is a practice cluster. All times are measured on its own clock${describeSpeed(speed)}._`
       : undefined,
     `**${facts.summary}**${facts.app === undefined ? ' No app is deployed, so the health check of the routers was requested.' : ''}`,
@@ -163,7 +162,7 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
       : [
           '- The servers stayed on, and their services were killed. Such a server refuses connections at once, whereas a server without power would keep visitors waiting.',
         ]),
-    ...(isBilled ? ['- Powered-off droplets are still billed.'] : []),
+    ...(isBilled ? [`- Powered-off ${machineWord({ provider })}s are still billed.`] : []),
   ].join('\n');
 }
 

@@ -56,7 +56,7 @@ async function powerOn(run: Run, name: string): Promise<void> {
     await runQuietly(steps, run);
   } catch (error) {
     if (!ClusterError.is(error, 'cloudRefused')) throw error;
-    // DigitalOcean refuses an action while another one is pending, which may be the power-on that was cancelled.
+    // The vendor refuses an action while another one is pending, which may be the power-on that was cancelled.
     await run.provider.clock.sleep(PENDING_MS, run.signal);
     await runQuietly(steps, run);
   }

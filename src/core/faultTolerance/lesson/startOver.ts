@@ -3,11 +3,12 @@ import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../../jobs/operatorParts';
-import { isDisposable, type ClusterSpec, type ProviderName } from '../../model/cluster';
+import type { ClusterSpec } from '../../model/cluster';
 import { invalidInput } from '../../model/errors';
 import { journalSchema } from '../../model/journal';
 import type { OperationContext } from '../../model/requests';
 import type { ClusterSnapshot } from '../../model/snapshot';
+import { type ProviderName, isDisposable, machineWord } from '../../model/providers';
 import { writeFileAtomically } from '../../plan/atomicFile';
 
 /** A destroy takes about this part of the time. */
@@ -78,7 +79,7 @@ export class StartOver {
     const spec = typeof from === 'string' ? (await this.parts.clusterStore.open(from)).data.spec : from;
     if (!isDisposable(spec)) {
       throw invalidInput(
-        'Start Over only replaces practice clusters. For real droplets, run Destroy Cluster and then Create Cheap Cluster.',
+        `Start Over only replaces practice clusters. For real ${machineWord(spec)}s, run Destroy Cluster and then Create Cheap Cluster.`,
       );
     }
     this.#running += 1;

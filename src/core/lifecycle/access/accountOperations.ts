@@ -1,14 +1,14 @@
 import type { OperatorParts } from '../../jobs/operatorParts';
 import type { Account } from '../../model/cloud';
-import type { ProviderName } from '../../model/cluster';
 import type { Billed, UnknownCluster } from '../../model/requests';
+import type { ProviderName } from '../../model/providers';
 import { listBilled } from './billed';
 import type { UnknownClusters } from './unknownClusters';
 
 /** The provider's account, and what is billed in it. */
 export interface AccountOperations {
   /** Reads the account of a token that is not stored yet. */
-  checkToken(token: string, signal?: AbortSignal): Promise<Account>;
+  checkToken(provider: ProviderName, token: string, signal?: AbortSignal): Promise<Account>;
   /** The billed machines of all clusters in this account. */
   listBilled(provider: ProviderName, signal?: AbortSignal): Promise<Billed[]>;
   /** Looks for clusters of other computers in the account, for `unknownClusters`. Offline, they stay as they were. */
@@ -21,7 +21,7 @@ export const createAccountOperations = (
   { deps, clusterStore }: OperatorParts,
   unknown: UnknownClusters,
 ): AccountOperations => ({
-  checkToken: (token, signal) => deps.accountOf(token, signal),
+  checkToken: (provider, token, signal) => deps.accountOf(provider, token, signal),
   async listBilled(provider, signal) {
     const { cloud } = await deps.openProvider(provider);
     const journals = clusterStore.all().filter(({ spec }) => spec.provider === provider);

@@ -20,8 +20,8 @@ export async function billedFor(
   return {
     clusterId: cluster.id,
     machines: machines.length,
-    hourly: machines.reduce((sum, { priceHourly }) => sum + priceHourly, 0),
-    monthly: machines.reduce((sum, { priceMonthly }) => sum + priceMonthly, 0),
+    hourly: machines.reduce((sum, { priceHourly = 0 }) => sum + priceHourly, 0),
+    monthly: machines.reduce((sum, { priceMonthly = 0 }) => sum + priceMonthly, 0),
   };
 }
 

@@ -2,6 +2,7 @@ import { hasFinished } from '../../jobs/finishedSetup';
 import { isSameRecord } from '../../model/dnsRecords';
 import { type ClusterError, invalidInput } from '../../model/errors';
 import type { Journal, JournalNode } from '../../model/journal';
+import { machineWord } from '../../model/providers';
 
 /** What the account and the nodes show. */
 export interface Evidence {
@@ -62,7 +63,7 @@ async function mergeNodes(here: Journal, file: Journal, evidence: Evidence): Pro
     file.nodeChange !== undefined ||
     onlyHere.some(({ name }) => onlyInFile.some((node) => node.name === name));
   if (onlyInFile.length === 0 || isUnclear) {
-    throw older(here, `${namesOf(onlyHere)} ${onlyHere.length === 1 ? 'is' : 'are'} missing from the file`);
+    throw older(here, `${namesOf(onlyHere, here)} ${onlyHere.length === 1 ? 'is' : 'are'} missing from the file`);
   }
   // The computers have changed different nodes.
   const kept = new Map(onlyHere.flatMap(({ name }) => here.nodes.filter((node) => node.name === name)).map(byName));
@@ -75,12 +76,12 @@ async function refuseRemoved(here: Journal, file: Journal, evidence: Evidence): 
   const unknown = unknownMachines(file, here);
   if (unknown.length === 0 || !(await evidence.isHereComplete())) return;
   if ((await findMissingMachines(file, here, evidence)).length === 0) {
-    throw older(here, `${namesOf(unknown)} no longer ${unknown.length === 1 ? 'exists' : 'exist'}`);
+    throw older(here, `${namesOf(unknown, here)} no longer ${unknown.length === 1 ? 'exists' : 'exist'}`);
   }
 }
 
-const namesOf = (machines: readonly KnownMachine[]): string =>
-  machines.map(({ name, dropletId }) => `${name} (droplet ${dropletId})`).join(', ');
+const namesOf = (machines: readonly KnownMachine[], { spec }: Journal): string =>
+  machines.map(({ name, dropletId }) => `${name} (${machineWord(spec)} ${dropletId})`).join(', ');
 
 const byName = (node: JournalNode): [string, JournalNode] => [node.name, node];
 

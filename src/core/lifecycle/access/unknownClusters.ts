@@ -1,6 +1,7 @@
 import { ownerName } from '../../provision/owner';
 import { ClusterError } from '../../model/errors';
 import type { Billed, UnknownCluster } from '../../model/requests';
+import { type ProviderName, providersWithToken } from '../../model/providers';
 import { partOf, type Cloud } from '../../ports/cloud';
 import type { Disposable, Log } from '../../ports/host';
 import type { UserTime } from '../../watch/pollInterval';
@@ -15,7 +16,7 @@ const MAX_REFRESH_MS = 5_000;
 
 interface Deps {
   /** Undefined if no token is stored. Then there is nothing to check, and the user is not asked. */
-  openCloud(): Promise<Cloud | undefined>;
+  openCloud(provider: ProviderName): Promise<Cloud | undefined>;
   /** The ids of all journals on this computer. */
   idsHere(): Promise<readonly string[]>;
   readonly time: UserTime;
@@ -24,6 +25,7 @@ interface Deps {
 }
 
 interface Finding {
+  readonly provider: ProviderName;
   readonly foundIn: string;
   readonly clusters: readonly Billed[];
 }
@@ -35,8 +37,8 @@ export class UnknownClusters implements Disposable {
   /** When a cluster was last on this computer. */
   readonly #here = new Map<string, number>();
   readonly #lifetime = new AbortController();
-  /** The owner that the stored token shows, if known. */
-  #owner: string | undefined;
+  /** For each vendor, the owner that its stored token shows, if known. */
+  readonly #owners = new Map<ProviderName, string>();
   /** The list that listeners have seen. */
   #announced = '[]';
   readonly #loop = new WatchedLoop((signal) => this.#run(signal));
@@ -46,8 +48,13 @@ export class UnknownClusters implements Disposable {
   constructor(private readonly deps: Deps) {}
 
   list(): readonly UnknownCluster[] {
-    return [...this.#found].flatMap(([owner, { foundIn, clusters }]) =>
-      clusters.map((cluster) => ({ ...cluster, foundIn, isWithinReach: owner === this.#owner })),
+    return [...this.#found].flatMap(([owner, { provider, foundIn, clusters }]) =>
+      clusters.map((cluster) => ({
+        ...cluster,
+        provider,
+        foundIn,
+        isWithinReach: owner === this.#owners.get(provider),
+      })),
     );
   }
 
@@ -106,25 +113,27 @@ export class UnknownClusters implements Disposable {
 
   #check(): Promise<void> {
     return this.#reads.run('account', async () => {
-      try {
-        await this.#checkOnce();
-      } catch (error) {
-        // The last result stays, unless the token is invalid.
-        if (ClusterError.is(error, 'tokenRejected', 'tokenMissing')) this.#owner = undefined;
-        this.deps.log.debug(`Can't look for clusters of other computers: ${String(error)}`);
+      for (const provider of providersWithToken()) {
+        try {
+          await this.#checkOnce(provider);
+        } catch (error) {
+          // The last result stays, unless the token is invalid.
+          if (ClusterError.is(error, 'tokenRejected', 'tokenMissing')) this.#owners.delete(provider);
+          this.deps.log.debug(`Can't look for clusters of other computers: ${String(error)}`);
+        }
       }
       this.#checkedAt = this.deps.time.now();
       this.#announce();
     });
   }
 
-  async #checkOnce(): Promise<void> {
+  async #checkOnce(provider: ProviderName): Promise<void> {
     const { signal } = this.#lifetime;
     signal.throwIfAborted();
     await this.#noteHere();
-    const cloud = await this.deps.openCloud();
+    const cloud = await this.deps.openCloud(provider);
     if (cloud === undefined) {
-      this.#owner = undefined;
+      this.#owners.delete(provider);
       return;
     }
     const account = await partOf({ cloud }, 'account').getAccount(signal);
@@ -133,12 +142,12 @@ export class UnknownClusters implements Disposable {
     // Checked again: a journal is written before the account has any resource.
     await this.#noteHere();
     // A team owns its machines, whichever member's token shows them.
-    const owner = account.team?.uuid ?? account.uuid;
+    const owner = `${provider}/${account.team?.uuid ?? account.uuid}`;
     const clusters = billed.filter(({ machines }) => machines > 0);
     // Some tokens show no team, so one team may have two entries.
     this.#keep(({ clusterId }) => clusters.every((found) => found.clusterId !== clusterId));
-    this.#found.set(owner, { foundIn: ownerName(account), clusters });
-    this.#owner = owner;
+    this.#found.set(owner, { provider, foundIn: ownerName(account), clusters });
+    this.#owners.set(provider, owner);
     this.#forgetOurs();
   }
 
@@ -159,8 +168,8 @@ export class UnknownClusters implements Disposable {
   }
 
   #keep(isWanted: (cluster: Billed) => boolean): void {
-    for (const [owner, { foundIn, clusters }] of this.#found) {
-      this.#found.set(owner, { foundIn, clusters: clusters.filter(isWanted) });
+    for (const [owner, { provider, foundIn, clusters }] of this.#found) {
+      this.#found.set(owner, { provider, foundIn, clusters: clusters.filter(isWanted) });
     }
   }
 

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '../../model/cluster';
 import { isCancelled } from '../../model/errors';
+import { vendorWord } from '../../model/providers';
 import { waitFor } from '../../plan/poll';
 import { unverified, type Run, type Step } from '../../ports/step';
 import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwnersDomain } from './syncRecords';
@@ -7,7 +8,7 @@ import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwner
 const LISTED_MS = 30_000;
 
 /**
- * Makes the DNS records at DigitalOcean match the routers and the platform's domain. Calls nothing if the user chose no such
+ * Makes the DNS records at the vendor match the routers and the platform's domain. Calls nothing if the user chose no such
  * records.
  */
 export const dnsRecordsStep: Step = {
@@ -27,7 +28,7 @@ export const dnsRecordsStep: Step = {
   verify: (run) =>
     waitFor(run, () => areRecordsListed(run), {
       timeoutMs: LISTED_MS,
-      message: 'DigitalOcean accepted the DNS records but does not list them. Run Resume Setup to try again.',
+      message: `${vendorWord(run.journal.data.spec)} accepted the DNS records but does not list them. Run Resume Setup to try again.`,
       remedy: 'resumeSetup',
     }),
 };

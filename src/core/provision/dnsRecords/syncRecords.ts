@@ -26,7 +26,7 @@ export interface ManagedDomain {
 export const hasOwnersDomain = ({ domain, ownersDomain }: Readonly<Journal>): boolean =>
   ownersDomain !== undefined && ownersDomain === domain;
 
-/** Undefined if the user chose no DigitalOcean records, or has given the platform another domain since. */
+/** Undefined if the user chose no managed records, or has given the platform another domain since. */
 export function managedDomain({
   journal,
 }: {

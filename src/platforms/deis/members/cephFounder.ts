@@ -1,4 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
+import { machineWord } from '../../../core/model/providers';
 import { nodeNamed } from '../../../core/ssh/nodes';
 import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
@@ -67,7 +68,7 @@ export const joinCephStep = (name: string): Step => ({
       maxSilenceMs: SILENCE_MS,
       message:
         `The Ceph monitor on ${name} has not joined the others within ${JOIN_MS / 60_000} minutes. Check the journal of deis-store-monitor there. ` +
-        `If it has "won leader election with quorum 0", it runs a second Ceph: delete the droplet and run Replace Node on ${name}. Otherwise run Resume Setup.`,
+        `If it has "won leader election with quorum 0", it runs a second Ceph: delete the ${machineWord(run.journal.data.spec)} and run Replace Node on ${name}. Otherwise run Resume Setup.`,
       remedy: 'resumeSetup',
     });
   },

@@ -7,6 +7,7 @@ import { parseStuckGroups } from '../clients/ceph';
 import { withQuorum } from '../clients/etcdMembers';
 import { forgetInCeph } from './ceph';
 import { ceph, hasCeph, listMonitors, listOsds, runInMonitor } from './cephClient';
+import { machineWord } from '../../../core/model/providers';
 
 const START_MS = 10 * 60_000;
 /** An OSD that has a copy reports it within seconds. Data that stays stale this long has no copy. */
@@ -107,7 +108,7 @@ async function waitForStores(run: Run): Promise<void> {
     timeoutMs: START_MS,
     maxSilenceMs: SILENCE_MS,
     message: () =>
-      `Ceph OSDs are down: ${missing.join(', ')}. Power on these nodes, or check the journal of deis-store-daemon there. If a node can't be saved, delete its droplet. Then run Resume Setup.`,
+      `Ceph OSDs are down: ${missing.join(', ')}. Power on these nodes, or check the journal of deis-store-daemon there. If a node can't be saved, delete its ${machineWord(run.journal.data.spec)}. Then run Resume Setup.`,
     remedy: 'resumeSetup',
   });
 }

@@ -10,7 +10,7 @@ import { ensureVotes } from '../../../core/maintenance/forecastVotes';
 import { systemctl } from '../../../core/ssh/systemctl';
 
 const ADVICE =
-  'Power on the other nodes, or delete the droplet of a node that is lost for good. Then run Resume Setup.';
+  'Power on the other nodes, or delete the machine of a node that is lost for good. Then run Resume Setup.';
 
 /**
  * The majority was checked when the change of the node began, and another node may have been lost since. If that one was deleted or

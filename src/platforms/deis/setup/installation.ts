@@ -9,6 +9,7 @@ import { deisctlStep } from './deisctlStep';
 import { adminSteps } from '../admin/adminSteps';
 import { ClusterError } from '../../../core/model/errors';
 import type { PlatformVerb } from '../../../core/model/requests';
+import { machineWord } from '../../../core/model/providers';
 import { type Step } from '../../../core/ports/step';
 import { fleetStep } from './fleetStep';
 import { installStep } from './installStep';
@@ -34,7 +35,7 @@ export const installation: Installation = {
   swapSteps(spec) {
     if (hasSwapUnit(spec)) return [fleetStep, swapStep, verifySwapStep];
     throw new ClusterError(
-      'This cluster was created without swap, so its nodes have no swap unit. Create a cluster with swap or with larger droplets.',
+      `This cluster was created without swap, so its nodes have no swap unit. Create a cluster with swap or with larger ${machineWord(spec)}s.`,
       { code: 'invalidInput', remedy: 'openSettings' },
     );
   },

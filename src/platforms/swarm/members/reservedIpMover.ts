@@ -1,5 +1,6 @@
 import { readMemberStatus } from '../../../core/provision/memberStatus';
 import { OUTDATED_RECORDS, quorumSize } from '../../../core/model/quorum';
+import { DEFAULT_VENDOR } from '../../../core/model/providers';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import type { ReservedIpMover, Part } from '../../../core/ports/maintenance';
 import type { Run, Step } from '../../../core/ports/step';
@@ -18,7 +19,12 @@ const machinesOf = ({ journal: { data } }: Run) => ({
 
 export const swarmReservedIpMover: ReservedIpMover = {
   async give(run, access) {
-    await callCluster(run, 'giveAddressToken', { ...machinesOf(run), ...access });
+    const { provider } = run.journal.data.spec;
+    await callCluster(run, 'giveAddressToken', {
+      ...machinesOf(run),
+      ...access,
+      ...(provider !== DEFAULT_VENDOR && { provider }),
+    });
   },
   async withdraw(run) {
     await callCluster(run, 'withdrawAddressToken', {});

@@ -1,6 +1,7 @@
 import type { Image, Size } from '../../../core/model/cloud';
-import { hasDroplets, isSimulated, type ClusterSpec } from '../../../core/model/cluster';
+import { hasDroplets, type ClusterSpec } from '../../../core/model/cluster';
 import { obstacle, type Obstacle } from '../../../core/model/obstacles';
+import { isSimulated } from '../../../core/model/providers';
 import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { swapSizeMbFor } from '../setup/userData';
 import { SERVER_SOFTWARE } from '../setup/serverSoftware';
@@ -26,7 +27,7 @@ export const swarmPlanning: Planning = {
   }),
   checkValues: (spec) =>
     isSimulated(spec)
-      ? [obstacle('The practice cloud does not simulate Docker Swarm. Choose the provider local or digitalocean.')]
+      ? [obstacle('The practice cloud does not simulate Docker Swarm. Choose another provider, such as local.')]
       : [],
   checkSize,
   checkImage,

@@ -40,7 +40,7 @@ describe('Check DNS', () => {
       [nothing, 'failed', /does not exist in DNS\. Run Copy DNS Records/],
       [{ ...nothing, choice: { kind: 'automatic' } }, 'failed', /sslip\.io is down.*Configure Platform/],
       [
-        { ...nothing, choice: { kind: 'digitalocean', zone: 'example.com' } },
+        { ...nothing, choice: { kind: 'managed', zone: 'example.com' } },
         'failed',
         /name servers of example\.com at your registrar/,
       ],
@@ -73,7 +73,7 @@ describe('Check DNS', () => {
         /192\.0\.2\.9, outside of this cluster\. Change/,
       ],
       [
-        { servers: [{ address: ELSEWHERE, answers: false }], choice: { kind: 'digitalocean', zone: 'example.com' } },
+        { servers: [{ address: ELSEWHERE, answers: false }], choice: { kind: 'managed', zone: 'example.com' } },
         'failed',
         /outside of this cluster\. .*name servers of example\.com at your registrar/,
       ],

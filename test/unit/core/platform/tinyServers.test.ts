@@ -6,6 +6,7 @@ import { it } from 'node:test';
 import { createOperator } from '../../../../src/core/createOperator';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { ServerLogin } from '../../../../src/core/model/serverLogin';
+import { partOf } from '../../../../src/core/ports/cloud';
 import type { Platform } from '../../../../src/core/ports/platform';
 import type { Provider } from '../../../../src/core/ports/provider';
 import type { Servers } from '../../../../src/core/ports/servers';
@@ -65,7 +66,7 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
   const [world, servers] = [new TinyWorld(), new TinyServers()];
   const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-tiny-'));
   const names = Array.from({ length: 9 }, () => '');
-  await world.provider.cloud.createMachines({ ...SPEC, names, tags: [], sshKeyIds: [], userData: '' });
+  await partOf(world.provider, 'creation').createMachines({ ...SPEC, names, tags: [], sshKeyIds: [], userData: '' });
   const power = (number: number, type: 'power_on' | 'power_off') => world.provider.cloud.actOnMachine(number, type);
   const { clock, dialer, discovery, outside, nodes, names: nameApi } = world.provider;
   const cloud = createMachines(knownServers(folder), unused('logins'), folder);

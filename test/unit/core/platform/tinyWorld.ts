@@ -5,7 +5,7 @@ import { ClusterError } from '../../../../src/core/model/errors';
 import { quorumSize } from '../../../../src/core/model/quorum';
 import { leavingOf } from '../../../../src/core/maintenance/oldMachine';
 import { nodesInScope } from '../../../../src/core/ssh/nodes';
-import type { Machines } from '../../../../src/core/ports/cloud';
+import type { MachineCreation, Machines } from '../../../../src/core/ports/cloud';
 import type { NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import type { Platform } from '../../../../src/core/ports/platform';
 import type { Provider } from '../../../../src/core/ports/provider';
@@ -71,7 +71,7 @@ export class TinyWorld {
     return this.#up.map((address) => running('door.service', address));
   }
 
-  readonly #cloud: Machines = {
+  readonly #cloud: Machines & MachineCreation = {
     listMachinesByTag: () => Promise.resolve([...this.machines.values()]),
     getMachine: (id) => Promise.resolve(this.machines.get(id)),
     deleteMachine: (id) => Promise.resolve(void this.machines.delete(id)),

@@ -8,6 +8,8 @@ import { readCloud } from '../../../../src/core/watch/readCloud';
 import { Bench } from './bench';
 import { silentLog } from './fakeWorld';
 
+const AT = { provider: 'digitalocean' } as const;
+
 const HOUR = 3_600_000;
 const SMALL = { sizeSlug: '512mb', priceHourly: 0.00744, priceMonthly: 5 };
 const LARGE = { sizeSlug: '16gb', priceHourly: 0.25, priceMonthly: 168 };
@@ -30,7 +32,7 @@ async function costInNewWindow(): Promise<string> {
   const before = (await cache.load('c', world.cluster().platform.watch))?.machines ?? [];
   const droplets = await readCloud(world.provider(), world.cluster(), before, new AbortController().signal);
   await cache.save('c', { ...NOTHING_SEEN, machines: droplets }, {});
-  return formatCostSoFar(describeCost(droplets, world.time.now()));
+  return formatCostSoFar(describeCost(droplets, world.time.now(), AT), AT);
 }
 
 describe('The cost so far', () => {

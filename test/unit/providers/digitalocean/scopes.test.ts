@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createCloudApi } from '../../../../src/providers/digitalocean/cloudApi';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { describeScopes, NEEDED_SCOPES } from '../../../../src/providers/digitalocean/scopes';
+import { digitalOcean } from '../../../../src/providers/digitalocean/descriptor';
 import type { CloudApi } from '../../../../src/core/ports/cloud';
 import { fakeClock } from '../../adapters/fakeClock';
 import { json, startLab } from '../../adapters/labServer';
@@ -52,6 +52,17 @@ const CALLS: readonly (readonly [scope: string, call: (cloud: CloudApi) => Promi
   ['actions:read', (cloud) => cloud.getAction(1)],
 ];
 
+/** The scopes that the user is told to choose for every cluster: `firewall, droplet (read, create); …`. */
+const LIST = /these scopes: (.*); for a reserved IP/.exec(digitalOcean.token.scopes)?.[1] ?? '';
+const listedScopes = (): string[] =>
+  LIST.split('; ').flatMap((group) => {
+    const [resources = [], rights = []] = group
+      .slice(0, -1)
+      .split(' (')
+      .map((names) => names.split(', '));
+    return resources.flatMap((resource) => rights.map((right) => `${resource}:${right}`));
+  });
+
 describe('The scopes of a token', () => {
   it('the error of a refused call names the missing scope', async () => {
     const lab = await startLab((_, response) => json(response, 403, { id: 'forbidden', message: 'No access.' }));
@@ -70,16 +81,13 @@ describe('The scopes of a token', () => {
     }
     assert.deepEqual(
       new Set([...CALLS.flatMap(([scopes]) => scopes.split(' and ')), 'vpc:read']),
-      new Set(NEEDED_SCOPES),
+      new Set(listedScopes()),
       'all are on the list, and no more',
     );
   });
 
   it('scopes are listed as in the control panel', () => {
-    assert.match(
-      describeScopes(),
-      /^account, regions, sizes, image, actions, vpc \(read\); ssh_key, tag \(read, create, delete\)/,
-    );
-    assert.match(describeScopes(), /; firewall, droplet \(read, create, update, delete\)$/);
+    assert.match(LIST, /^account, regions, sizes, image, actions, vpc \(read\); ssh_key, tag \(read, create, delete\)/);
+    assert.match(LIST, /; firewall, droplet \(read, create, update, delete\)$/);
   });
 });

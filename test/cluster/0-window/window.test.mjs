@@ -15,6 +15,7 @@ import { saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
+import { deployGuestbook, findEntryAgain } from './guestbook.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
@@ -120,7 +121,7 @@ async function picture(name) {
 
 const pictureInAllThemes = (name) => saveWindow(window, `swarm-${name}`);
 
-describe('A cluster on this computer, through the window', { timeout: 20 * MINUTE }, () => {
+describe('A cluster on this computer, through the window', { timeout: 25 * MINUTE }, () => {
   /** While this file exists, the window's docker command looks for an engine where there is none. */
   const stopped = path.join(home, 'stopped');
   const folder = writeFolder('shop', APP);
@@ -336,6 +337,10 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await row.waitFor({ state: 'hidden' });
   });
 
+  storyStep('a Django app is offered a database, migrates it, and stores what its form sends', () =>
+    deployGuestbook(page, { folder, explorerRow, picture }),
+  );
+
   storyStep('the dashboard shows the five nodes', async () => {
     await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await ui.runCommand(page, 'View: Hide Panel');
@@ -351,6 +356,8 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
 
   storyStep('the app keeps answering in a drill with two nodes', async () => {
     await ui.runWithoutNotifications(page, 'Deis: Run Fault Drill…');
+    await ui.question(page, 'Which app do you want to test?');
+    await ui.pick(page, 'shop');
     await ui.question(page, 'Which nodes should fail?');
     await ui.pick(page, 'The two most important nodes');
     await ui.dialog(page).waitFor();
@@ -360,9 +367,16 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
     await picture('drilling');
     const report = ui.webview(page);
     await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
-    assert.match(await report.locator('body').innerText(), /shop kept answering while deis-\d and deis-\d/);
+    const text = await report.locator('body').innerText();
+    assert.match(text, /shop kept answering while deis-\d and deis-\d/);
+    assert.match(text, /took no writes for \d+ seconds and lost 0 of \d+ rows[^]*database primary/);
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     await pictureInAllThemes('drill');
+  });
+
+  storyStep('the row is still there after the drill, on the page and in psql', async () => {
+    await findEntryAgain(page);
+    await pictureInAllThemes('database');
   });
 
   storyStep('an app of a monorepo is offered the folder above and sticky sessions, then its build values', async () => {
@@ -441,7 +455,10 @@ describe('A cluster on this computer, through the window', { timeout: 20 * MINUT
 
   storyStep('Destroy Cluster removes all of the cluster and nothing else, and offers to remove the image', async () => {
     await ui.runWithoutNotifications(page, 'Deis: Destroy Cluster');
-    await page.locator('.quick-input-widget').getByText('5 containers and all their data').waitFor();
+    await page
+      .locator('.quick-input-widget')
+      .getByText(/database of guestbook .*5 containers and all their data/)
+      .waitFor();
     const title = await page.locator('.quick-input-widget .quick-input-title').innerText();
     await ui.answer(page, title.replace('Destroy Cluster ', '').trim());
     const done = await ui.notification(page, 'Its containers, volumes and network are removed');

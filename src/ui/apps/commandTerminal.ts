@@ -1,19 +1,13 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { CommandTerminal } from '../../core/ports/apps';
 import { isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';
+import { BaseTerminal, CTRL_C, isCloseKey } from '../terminals/baseTerminal';
 import { TypedAhead } from '../terminals/typedAhead';
 
-const CTRL_C = '\x03';
-const CTRL_D = '\x04';
-
 /** The terminal of one command in an app. Closing it ends the command. It never runs the command again. */
-export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTerminal {
-  readonly #output = new vscode.EventEmitter<string>();
-  readonly #closed = new vscode.EventEmitter<void>();
-  readonly onDidWrite = this.#output.event;
-  readonly onDidClose = this.#closed.event;
+export class AppCommandTerminal extends BaseTerminal implements vscode.Pseudoterminal, CommandTerminal {
   readonly #cancel = new AbortController();
 
   size = { columns: 80, rows: 24 };
@@ -29,7 +23,7 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
     await this.#opened;
     try {
       this.#cancel.signal.throwIfAborted();
-      const exitCode = await work({ signal: this.#cancel.signal, report: (text) => this.#note(text) });
+      const exitCode = await work({ signal: this.#cancel.signal, report: (text) => this.note(text) });
       this.#end(`The command exited with code ${exitCode}.`);
     } catch (error) {
       this.#end(isCancelled(error) || !(error instanceof Error) ? 'Cancelled.' : error.message);
@@ -40,7 +34,7 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
   attach(shell: ShellChannel): void {
     this.#shell = shell;
     shell.resize(this.size.columns, this.size.rows); // The size may have changed while connecting.
-    shell.onData((text) => this.#output.fire(text));
+    shell.onData((text) => this.write(text));
     const typed = this.#typed.take();
     if (typed !== '') shell.write(typed);
   }
@@ -50,11 +44,10 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
     this.#onOpen();
   }
 
-  close(): void {
+  override close(): void {
     this.#cancel.abort();
     this.#onOpen();
-    this.#output.dispose();
-    this.#closed.dispose();
+    super.close();
   }
 
   setDimensions({ columns, rows }: vscode.TerminalDimensions): void {
@@ -64,18 +57,14 @@ export class AppCommandTerminal implements vscode.Pseudoterminal, CommandTermina
 
   handleInput(text: string): void {
     if (this.#shell !== undefined) this.#shell.write(text);
-    else if (this.#hasEnded && ['\r', CTRL_C, CTRL_D].includes(text)) this.#closed.fire();
+    else if (this.#hasEnded && (text === '\r' || isCloseKey(text))) this.exit();
     else if (text === CTRL_C) this.#cancel.abort();
     else this.#typed.add(text);
-  }
-
-  #note(text: string): void {
-    this.#output.fire(`\x1b[2m${text}\x1b[22m\r\n`);
   }
 
   #end(message: string): void {
     this.#shell = undefined;
     this.#hasEnded = true;
-    this.#note(`\r\n${message} Press Enter to close the terminal.`);
+    this.noteOnNewLine(`${message} Press Enter to close the terminal.`);
   }
 }

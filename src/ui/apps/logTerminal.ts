@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
+import { BaseTerminal, isCloseKey } from '../terminals/baseTerminal';
 
 /** Between two reads, or two attempts. */
 const INTERVAL_MS = 2_000;
@@ -15,34 +16,29 @@ interface Options {
   readonly log: Log;
 }
 
-const dim = (text: string): string => `\x1b[2m${text}\x1b[22m\r\n`;
-
 /** Shows the log of an app and what is added to it, until the terminal is closed. */
-export class LogTerminal implements vscode.Pseudoterminal {
-  readonly #output = new vscode.EventEmitter<string>();
-  readonly #closed = new vscode.EventEmitter<number>();
+export class LogTerminal extends BaseTerminal implements vscode.Pseudoterminal {
   readonly #end = new AbortController();
   #hasRead = false;
   /** Shown once, not at each attempt. */
   #problem: string | undefined;
-  readonly onDidWrite = this.#output.event;
-  readonly onDidClose = this.#closed.event;
 
-  constructor(private readonly options: Options) {}
+  constructor(private readonly options: Options) {
+    super();
+  }
 
   open(): void {
-    this.#output.fire(dim(`Following the log of ${this.options.app}. Press Ctrl+C to stop.`));
+    this.note(`Following the log of ${this.options.app}. Press Ctrl+C to stop.`);
     void this.#follow();
   }
 
-  close(): void {
+  override close(): void {
     this.#end.abort();
-    this.#output.dispose();
-    this.#closed.dispose();
+    super.close();
   }
 
   handleInput(text: string): void {
-    if (text === '\x03' || text === '\x04') this.#closed.fire(0); // Ctrl+C or Ctrl+D
+    if (isCloseKey(text)) this.exit();
   }
 
   async #follow(): Promise<void> {
@@ -56,8 +52,8 @@ export class LogTerminal implements vscode.Pseudoterminal {
   }
 
   #show(lines: readonly string[]): void {
-    if (lines.length === 0 && !this.#hasRead) this.#output.fire(dim('No lines yet.'));
-    if (lines.length > 0) this.#output.fire(lines.map((line) => `${printable(line)}\x1b[0m\r\n`).join(''));
+    if (lines.length === 0 && !this.#hasRead) this.note('No lines yet.');
+    if (lines.length > 0) this.write(lines.map((line) => `${printable(line)}\x1b[0m\r\n`).join(''));
     this.#hasRead = true;
     this.#problem = undefined;
   }
@@ -66,13 +62,13 @@ export class LogTerminal implements vscode.Pseudoterminal {
     const { app, log } = this.options;
     if (this.#end.signal.aborted) return;
     if (ClusterError.is(error, 'notFound')) {
-      this.#output.fire(dim(`The app ${app} no longer exists.`));
+      this.note(`The app ${app} no longer exists.`);
       this.#end.abort();
       return;
     }
     log.debug(`Can't read the log of ${app}: ${String(error)}`);
     const message = ClusterError.is(error) ? error.message : `Can't read the log of ${app}.`;
-    if (message !== this.#problem) this.#output.fire(dim(`${message} Trying again …`));
+    if (message !== this.#problem) this.note(`${message} Trying again …`);
     this.#problem = message;
   }
 }

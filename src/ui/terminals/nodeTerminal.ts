@@ -1,8 +1,9 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Disposable, Log } from '../../core/ports/host';
 import type { NodeConnection, ShellChannel } from '../../core/ports/nodeConnection';
+import { BaseTerminal, isCloseKey } from './baseTerminal';
 import { TypedAhead } from './typedAhead';
 
 export interface NodeTerminalOptions {
@@ -20,18 +21,10 @@ const SILENCE_MS = 4_000;
 /** In provider time. The adapter waits at least two real seconds. */
 const PROBE_TIMEOUT_MS = 5_000;
 
-const dim = (text: string): string => `\x1b[2m${text}\x1b[22m`;
-const line = (text: string): string => `\r\n${dim(text)}\r\n`;
-
 type Phase = 'connecting' | 'open' | 'ended';
 
 /** A shell on a node. Reports when the node stops responding, and reconnects on Enter. */
-export class NodeTerminal implements vscode.Pseudoterminal {
-  readonly #output = new vscode.EventEmitter<string>();
-  readonly #closed = new vscode.EventEmitter<number>();
-  readonly onDidWrite = this.#output.event;
-  readonly onDidClose = this.#closed.event;
-
+export class NodeTerminal extends BaseTerminal implements vscode.Pseudoterminal {
   #size = { columns: 80, rows: 24 };
   #phase: Phase = 'connecting';
   readonly #typed = new TypedAhead();
@@ -42,18 +35,19 @@ export class NodeTerminal implements vscode.Pseudoterminal {
   #silenceTimer: NodeJS.Timeout | undefined;
   #isUnresponsive = false;
 
-  constructor(private readonly options: NodeTerminalOptions) {}
+  constructor(private readonly options: NodeTerminalOptions) {
+    super();
+  }
 
   open(size: vscode.TerminalDimensions | undefined): void {
     if (size !== undefined) this.#size = { columns: size.columns, rows: size.rows };
     void this.#connect();
   }
 
-  close(): void {
+  override close(): void {
     this.#attempt.abort();
     this.#release();
-    this.#output.dispose();
-    this.#closed.dispose();
+    super.close();
   }
 
   setDimensions({ columns, rows }: vscode.TerminalDimensions): void {
@@ -69,8 +63,8 @@ export class NodeTerminal implements vscode.Pseudoterminal {
       this.#typed.add(text);
     } else if (text.includes('\r')) {
       void this.#connect();
-    } else if (text === '\x03' || text === '\x04') {
-      this.#closed.fire(0); // Ctrl+C or Ctrl+D
+    } else if (isCloseKey(text)) {
+      this.exit();
     }
   }
 
@@ -79,7 +73,7 @@ export class NodeTerminal implements vscode.Pseudoterminal {
     const attempt = new AbortController();
     this.#attempt = attempt;
     this.#phase = 'connecting';
-    this.#output.fire(`${dim(`Connecting to ${nodeName} …`)}\r\n`);
+    this.note(`Connecting to ${nodeName} …`);
     try {
       const connection = await operator.connect(clusterId, nodeName, attempt.signal);
       this.#connection = connection;
@@ -117,9 +111,9 @@ export class NodeTerminal implements vscode.Pseudoterminal {
     this.#silenceTimer = undefined;
     if (this.#isUnresponsive) {
       this.#isUnresponsive = false;
-      this.#output.fire(line(`${this.options.nodeName} is responding again.`));
+      this.noteOnNewLine(`${this.options.nodeName} is responding again.`);
     }
-    this.#output.fire(text);
+    this.write(text);
   }
 
   #onExit(shell: ShellChannel, exitCode: number | undefined, reason?: string): void {
@@ -138,7 +132,7 @@ export class NodeTerminal implements vscode.Pseudoterminal {
     this.#release();
     this.#phase = 'ended';
     this.#typed.take(); // It must not run by surprise when the user reconnects much later.
-    this.#output.fire(line(`${message} Press Enter to reconnect or Ctrl+D to close the terminal.`));
+    this.noteOnNewLine(`${message} Press Enter to reconnect or Ctrl+D to close the terminal.`);
   }
 
   /** When a node loses power, its SSH session does not end. Only the missing output shows it. */
@@ -161,7 +155,7 @@ export class NodeTerminal implements vscode.Pseudoterminal {
         return;
       }
       this.#isUnresponsive = true;
-      this.#output.fire(line(`${nodeName} is not responding. Your input is sent when it responds again.`));
+      this.noteOnNewLine(`${nodeName} is not responding. Your input is sent when it responds again.`);
     }
   }
 

@@ -1,5 +1,13 @@
 /** Limits, and the rules for names and values. The extension checks them before a call, the agent again. Each returns the problem. */
 import { isIP } from 'node:net';
+import {
+  checkAppName,
+  checkCommand,
+  checkConfigKey,
+  checkDomain,
+  lengthProblem,
+  quoted,
+} from '../core/model/nameRules';
 
 export const LIMITS = {
   /** App and type together name a Swarm service, which has 63 characters at most. */
@@ -45,41 +53,20 @@ export const FIRST_WEB_PROCESSES = 3;
 /** For an image without EXPOSE and PORT. */
 export const DEFAULT_PORT = 80;
 
-const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
-
-const lengthProblem = (what: string, text: string, most: number): string | undefined =>
-  text.length > most ? `${what} has ${text.length} characters, but the limit is ${most}.` : undefined;
-
-export function appNameProblem(name: string): string | undefined {
-  if (name === '') return 'The app needs a name, such as my-app.';
-  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${shorten(name.toLowerCase())}.`;
-  const wrong = /[^a-z0-9-]/u.exec(name)?.[0];
-  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
-  if (/^-|-$/.test(name)) return 'The name must begin and end with a letter or a digit.';
-  return lengthProblem('The name', name, LIMITS.appName);
-}
+export const appNameProblem = (name: string): string | undefined => checkAppName(name, LIMITS.appName);
 
 export function processTypeProblem(type: string): string | undefined {
   if (!/^[a-z0-9_-]+$/.test(type) || /^[_-]|[_-]$/.test(type))
-    return `${shorten(type)} is not a process type. Use lowercase letters and digits, with dashes or underscores between them, such as web or send-mail.`;
+    return `${quoted(type)} is not a process type. Use lowercase letters and digits, with dashes or underscores between them, such as web or send-mail.`;
   return lengthProblem('The type', type, LIMITS.typeName);
 }
 
 /** Expects lowercase. A name without a dot, such as localhost, is valid. */
 export function domainProblem(domain: string): string | undefined {
-  if (domain === '') return 'Enter a domain, such as www.example.com.';
   if (domain.startsWith('*')) return 'Wildcards are not supported. Add each domain by its full name.';
-  const wrong = /[^a-z0-9.-]/u.exec(domain)?.[0];
-  if (wrong !== undefined)
-    return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits, dashes and dots.`;
   if (/^[\d.]+$/.test(domain))
     return 'Enter a domain, not an IP address. To use an IP address, write it as 1-2-3-4.sslip.io.';
-  for (const label of domain.split('.')) {
-    if (label === '') return 'The domain has an empty label. Remove the extra dot.';
-    if (/^-|-$/.test(label)) return `${shorten(label)} begins or ends with a dash, which is not allowed.`;
-    if (label.length > 63) return lengthProblem(shorten(label), label, 63);
-  }
-  return lengthProblem('The domain', domain, LIMITS.domain);
+  return checkDomain(domain, LIMITS.domain);
 }
 
 /** An address, or a network in CIDR notation. */
@@ -87,19 +74,14 @@ export function networkProblem(network: string): string | undefined {
   const [, address = '', bits = '1'] = /^([\da-f.:]{2,45})(?:\/(0|[1-9]\d{0,2})|)$/i.exec(network) ?? [];
   const family = isIP(address);
   if (family === 0 || Number(bits) > (family === 4 ? 32 : 128))
-    return `${shorten(network)} is not an address or a network. Enter one such as 203.0.113.0/24.`;
+    return `${quoted(network)} is not an address or a network. Enter one such as 203.0.113.0/24.`;
   return bits === '0' ? `${network} would let every visitor forge an address. Enter the proxy's networks.` : undefined;
 }
 
 export function configKeyProblem(key: string): string | undefined {
-  if (key === '') return 'Enter a name, such as DATABASE_URL.';
-  if (/^\d/.test(key)) return `${shorten(key)} begins with a digit. Begin with a letter or an underscore.`;
-  const wrong = /\W/u.exec(key)?.[0];
-  if (wrong !== undefined)
-    return `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
   // These names are not safe as keys of a JavaScript object.
   if (['__proto__', 'constructor', 'prototype'].includes(key)) return `${key} is reserved. Choose another name.`;
-  return lengthProblem('The name', key, LIMITS.configKey);
+  return checkConfigKey(key, LIMITS.configKey);
 }
 
 /** Never shows the value, which may be a secret. */
@@ -113,14 +95,13 @@ export function configValueProblem(value: string, key = 'The value'): string | u
 }
 
 export function commandProblem(command: string): string | undefined {
-  if (command.trim() === '') return 'Enter a command, such as env.';
   if (command.includes('\0')) return 'The command contains a NUL byte. Remove it.';
-  return lengthProblem('The command', command, LIMITS.command);
+  return checkCommand(command, LIMITS.command);
 }
 
 export function imageNameProblem(image: string): string | undefined {
   if (!/^[a-z0-9][\w.:/@-]*$/i.test(image) || image.includes('..'))
-    return `${shorten(image)} is not a valid image name. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
+    return `${quoted(image)} is not a valid image name. Enter one such as nginx:1.27 or ghcr.io/ann/shop:2.`;
   return lengthProblem('The name', image, LIMITS.imageName);
 }
 

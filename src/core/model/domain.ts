@@ -1,4 +1,5 @@
 import { domainToASCII } from 'node:url';
+import { checkLabels } from './nameRules';
 import { cleanText } from './typedText';
 
 /** Apps get names below the domain, and a full name has at most 253 characters (RFC 1035). */
@@ -31,7 +32,8 @@ function findProblem(domain: string): string | undefined {
   return (
     findExtraPart(domain, shown) ??
     findWrongCharacter(domain, shown) ??
-    findWrongLabel(domain.split('.'), shown) ??
+    checkLabels(domain) ??
+    findNumericEnd(domain, shown) ??
     (domain.length > MAX_LENGTH
       ? `The domain is too long: ${domain.length} characters, at most ${MAX_LENGTH} allowed, because apps get names below it.`
       : undefined)
@@ -69,14 +71,8 @@ function findWrongCharacter(domain: string, shown: string): string | undefined {
     : `${shown} contains ${JSON.stringify(wrong)}. Use only letters, digits, dashes and dots.`;
 }
 
-function findWrongLabel(labels: readonly string[], shown: string): string | undefined {
-  if (labels.includes('')) return `${shown} has two dots in a row. Remove one.`;
-  const long = labels.find((label) => label.length > 63);
-  if (long !== undefined)
-    return `"${long.slice(0, 20)}…" has ${long.length} characters. Each part of a domain has at most 63.`;
-  const dashed = labels.find((label) => label.startsWith('-') || label.endsWith('-'));
-  if (dashed !== undefined) return `"${dashed}" begins or ends with a dash, which is not allowed in a domain.`;
-  return /^\d+$/.test(labels.at(-1) ?? '')
+function findNumericEnd(domain: string, shown: string): string | undefined {
+  return /(?:^|\.)\d+$/.test(domain)
     ? `${shown} ends in a number, so browsers treat it as an IP address. The last part needs a letter.`
     : undefined;
 }

@@ -1,3 +1,11 @@
+import {
+  checkAppName,
+  checkCommand,
+  checkConfigKey,
+  checkDomain,
+  lengthProblem,
+  quoted,
+} from '../../../core/model/nameRules';
 import { looksLikeTime } from '../clients/controller';
 
 /** The controller's rules for what users type, checked before a call. Each function returns the problem, or undefined. */
@@ -5,7 +13,6 @@ import { looksLikeTime } from '../clients/controller';
 /** The name is a part of the app's address. Such a part has 63 characters at most; the controller would accept one more. */
 export const MAX_NAME_LENGTH = 63;
 const MAX_DOMAIN_LENGTH = 255;
-const MAX_LABEL_LENGTH = 63;
 const MAX_KEY_LENGTH = 200;
 const MAX_VALUE_LENGTH = 32_768;
 const MAX_TYPE_LENGTH = 128;
@@ -16,34 +23,16 @@ export const PLATFORM_ADDRESSES: readonly string[] = ['deis', 'deis-store'];
 /** nginx knows an app by its name, and the platform by these. With a name twice, it refuses every new configuration. */
 const ROUTER_NAMES = ['deis-controller', 'deis-store-gateway'];
 
-const shorten = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
-
 export function appNameProblem(name: string): string | undefined {
-  if (name === '') return 'The app needs a name, such as my-app.';
   if (PLATFORM_ADDRESSES.includes(name)) return `${name} is the address of the platform. Choose another name.`;
   if (ROUTER_NAMES.includes(name)) return `The routers use the name ${name} for the platform. Choose another name.`;
-  if (name.length > MAX_NAME_LENGTH)
-    return `The name has ${name.length} characters, at most ${MAX_NAME_LENGTH} allowed.`;
-  if (/[A-Z]/.test(name)) return `Use lowercase letters: ${shorten(name.toLowerCase())}.`;
-  const wrong = /[^a-z0-9-]/.exec(name)?.[0];
-  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use lowercase letters, digits and dashes.`;
-  return /^-|-$/.test(name) ? 'The name must begin and end with a letter or a digit.' : undefined;
+  return checkAppName(name, MAX_NAME_LENGTH);
 }
 
-export function configKeyProblem(key: string): string | undefined {
-  if (key === '') return 'Enter a name, such as DATABASE_URL.';
-  if (key.length > MAX_KEY_LENGTH) return `The name has ${key.length} characters, at most ${MAX_KEY_LENGTH} allowed.`;
-  if (/^\d/.test(key)) return `${shorten(key)} begins with a digit. Begin with a letter or an underscore.`;
-  const wrong = /\W/.exec(key)?.[0];
-  return wrong === undefined
-    ? undefined
-    : `${JSON.stringify(wrong)} is not allowed in the name ${shorten(key)}. Use letters, digits and underscores.`;
-}
+export const configKeyProblem = (key: string): string | undefined => checkConfigKey(key, MAX_KEY_LENGTH);
 
 export const configValueProblem = (value: string, name = 'The value'): string | undefined =>
-  value.length > MAX_VALUE_LENGTH
-    ? `${name} has ${value.length} characters, at most ${MAX_VALUE_LENGTH} allowed.`
-    : configTextProblem(value, name);
+  lengthProblem(name, value, MAX_VALUE_LENGTH) ?? configTextProblem(value, name);
 
 /**
  * The controller writes each value into a Dockerfile, in double quotes and with Python's escapes, which Docker does not undo: `é`
@@ -70,39 +59,25 @@ function describeCharacter(character: string): string {
 }
 
 export function domainProblem(domain: string): string | undefined {
-  if (domain === '') return 'Enter a domain, such as www.example.com.';
-  if (domain.length > MAX_DOMAIN_LENGTH)
-    return `The domain has ${domain.length} characters, at most ${MAX_DOMAIN_LENGTH} allowed.`;
   if (/[/:?#@]/.test(domain)) return 'Enter only the domain, without port, path or user.';
   const labels = domain.split('.');
   if (labels[0] === '*') return 'The controller does not support wildcards. Add each domain by its full name.';
-  if (labels.length === 1) return `${shorten(domain)} has no dot. Enter the full domain, such as www.example.com.`;
+  const problem = checkDomain(domain, MAX_DOMAIN_LENGTH);
+  if (problem !== undefined) return problem;
+  if (labels.length === 1) return `${quoted(domain)} has no dot. Enter the full domain, such as www.example.com.`;
   for (const label of labels) {
-    if (label === '') return 'The domain has two dots in a row. Remove one.';
-    if (label.length > MAX_LABEL_LENGTH)
-      return `${shorten(label)} has ${label.length} characters, at most ${MAX_LABEL_LENGTH} allowed between two dots.`;
-    const wrong = /[^a-z0-9-]/.exec(label)?.[0];
-    if (wrong !== undefined) return `${JSON.stringify(wrong)} is not allowed. Use letters, digits, dashes and dots.`;
-    if (/^-|-$/.test(label)) return `${shorten(label)} begins or ends with a dash, which is not allowed.`;
-    if (label.includes('--')) return `${shorten(label)} has two dashes in a row, which the controller refuses.`;
+    if (label.includes('--')) return `${quoted(label)} has two dashes in a row, which the controller refuses.`;
     if (/^\d+$/.test(label))
-      return `${shorten(label)} has digits only, which the controller refuses. For an address, write 1-2-3-4.sslip.io.`;
+      return `${quoted(label)} has digits only, which the controller refuses. For an address, write 1-2-3-4.sslip.io.`;
   }
   return undefined;
 }
 
 export function processTypeProblem(type: string): string | undefined {
   if (type === '') return 'Enter a process type, such as web.';
-  if (type.length > MAX_TYPE_LENGTH)
-    return `The type has ${type.length} characters, at most ${MAX_TYPE_LENGTH} allowed.`;
   return /^[\w-]+$/.test(type)
-    ? undefined
-    : `${shorten(type)} is not a process type. Use letters, digits, dashes and underscores, such as web or send-mail.`;
+    ? lengthProblem('The type', type, MAX_TYPE_LENGTH)
+    : `${quoted(type)} is not a process type. Use letters, digits, dashes and underscores, such as web or send-mail.`;
 }
 
-export function commandProblem(command: string): string | undefined {
-  if (command.trim() === '') return 'Enter a command, such as env.';
-  return command.length > MAX_COMMAND_LENGTH
-    ? `The command has ${command.length} characters, at most ${MAX_COMMAND_LENGTH} allowed.`
-    : undefined;
-}
+export const commandProblem = (command: string): string | undefined => checkCommand(command, MAX_COMMAND_LENGTH);

@@ -17,11 +17,12 @@ export function forecastPowerOff(
   const { consensus, members, answering, inQuorum, mayBeElecting = false } = status;
   const hasQuorum = inQuorum.length > 0 || mayBeElecting;
   const up = hasQuorum && !mayBeElecting ? inQuorum : answering;
-  const membersUpAfter = up.filter((name) => name !== nodeName && !leaving.includes(name)).length;
+  const staying = up.filter((name) => name !== nodeName && !leaving.includes(name));
+  const membersUpAfter = staying.length;
   const tolerance = remainingTolerance(members, membersUpAfter);
   const after = `After this ${membersUpAfter} of ${members} ${consensus} members are up`;
   if (hasQuorum && tolerance >= 0 && database?.isSetUp === true) {
-    const stays = (name: string): boolean => name !== nodeName && !leaving.includes(name);
+    const stays = (name: string): boolean => staying.includes(name);
     return { membersUpAfter, members, ...forecastCopies(database, stays, tolerance, after) };
   }
   return {

@@ -48,13 +48,15 @@ export async function findEntryAgain(page) {
   await tab.close();
   await page.bringToFront();
 
-  const terminalSays = (text) => page.locator('.xterm-rows').getByText(text).first().waitFor();
+  const terminalSays = (text, nth = 0) =>
+    page.locator('.xterm-rows > div').filter({ hasText: text }).nth(nth).waitFor();
   await ui.chooseFromContextMenu(page, databaseRow(page), 'Open psql');
   await terminalSays('app_guestbook=>');
   // Ctrl+C must not end the session.
-  await ui.typeInTerminal(page, 'nonsense');
+  await ui.typeInTerminal(page, 'nonsense\n');
+  await terminalSays('app_guestbook->');
   await page.keyboard.press('Control+C');
-  await terminalSays('^C');
+  await terminalSays('app_guestbook=>', 1);
   await ui.typeInTerminal(page, 'TABLE guestbook_entry;\n');
   await terminalSays(ENTRY);
   await ui.typeInTerminal(page, '\\connect postgres\n');

@@ -16,44 +16,13 @@ import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { deployGuestbook, findEntryAgain } from './guestbook.mjs';
+import { APP, CHAT, serverOf } from './folders.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 const MAX_ACTIONS = 7;
-
-const serverOf = (words) => `declare const require: (name: string) => any, process: any;
-const answer: number = 6 * 7;
-const secret = require('fs').existsSync('.env') ? 'leaked' : process.env.MOTTO || 'unset';
-require('http').createServer((_: unknown, reply: any) => reply.end('${words} ' + answer + ', ' + secret)).listen(4321);
-`;
-
-/** It has no Dockerfile. Only the compiler of the first stage makes a program of it. */
-const APP = {
-  'package.json': JSON.stringify({
-    name: 'shop',
-    engines: { node: '20.x' },
-    scripts: { build: 'tsc --lib es5 server.ts', start: 'node server.js' },
-  }),
-  'package-lock.json': JSON.stringify({ name: 'shop', lockfileVersion: 3, packages: { '': { name: 'shop' } } }),
-  'server.ts': serverOf('My own answer is'),
-  '.env': 'MOTTO="cheap and cheerful"\nLEVEL=debug\n',
-};
-
-/** It answers with the status that its build finds in a secret. */
-const CHAT = {
-  Dockerfile: `FROM node:20-slim
-COPY chat/chat.js /
-ARG CHANNEL
-RUN --mount=type=secret,id=status cp /run/secrets/status /status.json || echo 200 > /status.json
-EXPOSE 80
-CMD ["node", "/chat.js"]
-`,
-  'chat.js': "require('http').createServer((_, reply) => reply.writeHead(require('/status.json')).end()).listen(80);",
-  'package.json': JSON.stringify({ dependencies: { 'socket.io': '4' } }),
-  '.env.chat': 'STATUS=500\nCHANNEL=beta\nVITE_API=/api\n',
-};
 
 if (process.env.DEIS_TEST_CLUSTER === undefined) throw new Error('Start this test with npm run test:cluster.');
 const home = fs.mkdtempSync(path.join(JSON.parse(process.env.DEIS_TEST_CLUSTER).folder, 'window-'));

@@ -26,10 +26,10 @@ async function logIn(url: string): Promise<Client> {
 }
 
 it('The databases of apps', { timeout: 900_000 }, async (t) => {
-  const [operator, npm] = await Promise.all([openOperator('data'), serveNpmPackages()]);
+  const [operator, npm] = await Promise.all([openOperator('rows'), serveNpmPackages()]);
   t.after(() => operator.dispose());
   t.after(() => npm.close());
-  const { id, nodes } = await operator.clusters.create(swarmSpec('data', { instances: 3 }), context);
+  const { id, nodes } = await operator.clusters.create(swarmSpec('rows', { instances: 3 }), context);
   t.after(() => containers.destroy(clusterTag(id)));
   const cluster = openCluster(operator, id);
   const { apps, databases } = operator;

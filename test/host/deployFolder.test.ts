@@ -182,7 +182,7 @@ describe('From the Explorer', () => {
     assert.match((await click(deployApp, '.')).join(), /Use Dockerfile\.prod.*Use Dockerfile\.test/);
   });
 
-  it('a script with Windows line ends is converted only if the user agrees', async () => {
+  it('a script with Windows line endings is converted only if the user agrees', async () => {
     write('Dockerfile', DOCKERFILE);
     write('start.sh', 'echo ä\r\n');
     failure = Object.assign(new ClusterError('CRLF', { code: 'unitFailed' }), {

@@ -61,7 +61,7 @@ describe('HTTPS in the window', () => {
     await run('deis.https.enable');
 
     assert.deepEqual(enabled, [{ directory: LETS_ENCRYPT, email: 'ann@example.com' }]);
-    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*tried once/);
+    assert.match(boxes.shown[1]?.text ?? '', /Let's Encrypt[^]*ca\.test\/terms\.pdf[^]*requested only once/);
     assert.deepEqual(boxes.shown[1]?.buttons, ['Accept and Enable', 'Read Terms']);
   });
 
@@ -110,7 +110,7 @@ describe('HTTPS in the window', () => {
     );
 
     assert.deepEqual(rowsOf(on), [
-      'appAddress.httpsFailed no certificate: tried once, refused',
+      'appAddress.httpsFailed no certificate: requested only once, refused',
       'appDomain.httpsOn HTTPS · expires 2099-03-04',
       'appDomain.httpsOn not renewed: does not point here · expires 2099-03-04',
       'appDomain.httpsFailed no certificate: order failed, next try in 45 min',

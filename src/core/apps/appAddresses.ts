@@ -49,7 +49,7 @@ export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
     const { dialer } = (await parts.jobs.open(clusterId, signal)).provider;
     const cluster = parts.snapshotOf(clusterId);
     const known = nodesWithRouter(cluster);
-    // Without quorum, it is unknown where routers run, but they go on.
+    // Without quorum, the routers keep running, but we can't tell on which nodes.
     const others = cluster.nodes.filter((node) => node.state === 'ready' && !known.includes(node));
     let lastError: ClusterError | undefined;
     // A node may have died since the last check.

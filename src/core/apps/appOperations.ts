@@ -101,7 +101,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       const names = (await list(id, signal)).map((one) => one.id);
       if (names.includes(app)) throw cause;
       const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${joinNames(names)}.`;
-      throw new ClusterError(`Cluster ${id} has no app "${app}". ${hint}`, {
+      throw new ClusterError(`The cluster has no app "${app}". ${hint}`, {
         code: 'notFound',
         remedy: 'refresh',
         cause,
@@ -238,7 +238,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 export interface ConfigComparison {
   readonly added: readonly string[];
   readonly changed: readonly string[];
-  /** They have the same value already, or get no new one. */
+  /** The variables that already have the same value, or that get no new value. */
   readonly kept: readonly string[];
 }
 

@@ -14,7 +14,7 @@ const OPEN_MS = 45_000;
 /** Domains and configuration may change without a new process. */
 const DETAILS_MS = 30_000;
 
-/** Of one cluster. */
+/** What is known about one cluster. */
 interface Known {
   apps?: ClusterApps;
   /** `mark`: what a change of the app changes too. */

@@ -41,7 +41,7 @@ function sourcesOf(instruction: Instruction): string[] {
   return [...mounted, ...copied].filter((source) => !/^<<|^git@|:\/\/|\$/.test(source));
 }
 
-/** Of a name with wildcards, only the start and the end are compared. As in Docker, `..` does not leave the folder. */
+/** If a name has wildcards, only its start and its end are compared. As in Docker, `..` does not leave the folder. */
 async function exists(folders: FolderReader, folder: string, source: string): Promise<boolean> {
   let parent = '.';
   for (const part of path.posix.join('/', source).split('/').filter(Boolean)) {

@@ -3,7 +3,7 @@ import { parseJson } from '../parse/reply';
 export interface HereDocument {
   /** The word that ends it. */
   readonly name: string;
-  /** With the line that ends it. Empty: there is no such line. */
+  /** Includes the closing line. Empty if the closing line is missing. */
   readonly lines: readonly string[];
 }
 
@@ -98,7 +98,7 @@ function split(joined: string): Pick<Instruction, 'name' | 'flags' | 'rest'> {
 
 /** A `<<` in a command. */
 export interface Opening {
-  /** Of the character after `<<` or `<<-`. */
+  /** The position of the character after `<<` or `<<-`. */
   readonly index: number;
   readonly word: string;
   /** `<<-`: tabs before each line don't count. */

@@ -26,7 +26,7 @@ export async function readPublicValues(
       (error: unknown) => ({ problem: ClusterError.is(error) ? error.message : "It can't be read." }),
     );
     if (parsed === undefined) continue;
-    if ('problem' in parsed) warn(`No value of ${file} reaches the build. ${parsed.problem}`);
+    if ('problem' in parsed) warn(`The values in ${file} are not passed to the build. ${parsed.problem}`);
     else
       for (const [name, value] of parsed.values)
         if (isPublicName(name)) values[name] = value.replace(/^`(.*)`$/, '$1').replaceAll('\0', () => '\\$');

@@ -62,4 +62,4 @@ const isShellScript = (name: string, text: string): boolean =>
   !/[\0\uFFFD]{2}/.test(text) && (name.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|a|z|)sh\b/.test(text));
 
 export const describeWindowsScripts = (names: readonly string[]): string =>
-  `${joinNames(names, 3)} ${names.length === 1 ? 'has' : 'have'} Windows line ends (CRLF), with which a script can't run on Linux. Convert them to LF.`;
+  `${joinNames(names, 3)} ${names.length === 1 ? 'has' : 'have'} Windows line endings (CRLF), which keep a script from running on Linux. Convert the line endings to LF.`;

@@ -63,12 +63,12 @@ export class ClusterStore {
         if (id === undefined || isRenewal || this.#deps.activityOf(id) !== undefined) {
           return;
         }
-        this.load().catch((error: unknown) => this.#deps.log.error("Can't read the journals", error));
+        this.load().catch((error: unknown) => this.#deps.log.error("Can't read the cluster files", error));
       });
       this.#watcher.on('error', () => this.#watcher?.close());
     } catch (error) {
       // Some file systems can't be watched. A refresh still finds the changes.
-      this.#deps.log.debug(`Can't watch the folder of journals: ${String(error)}`);
+      this.#deps.log.debug(`Can't watch the folder of cluster files: ${String(error)}`);
     }
   }
 
@@ -119,7 +119,7 @@ export class ClusterStore {
       if (ClusterError.is(error, 'notFound')) {
         return; // Destroyed since the folder was read. The next read forgets it.
       }
-      this.#deps.log.error(`Can't use the journal of ${id}`, error);
+      this.#deps.log.error(`Can't use the cluster file of ${id}`, error);
       this.#known.delete(id);
       this.#damaged.add(id);
       this.#deps.observer.track(damagedCluster(id, error, this.#deps.platformOf({})));

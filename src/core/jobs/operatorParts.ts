@@ -46,7 +46,7 @@ export interface OperatorParts {
   readonly clusterStore: ClusterStore;
   readonly operations: RunningOperations;
   readonly jobs: Jobs;
-  /** For an unknown cluster the default one: opening that cluster then says what is wrong. */
+  /** Returns the default platform for an unknown cluster. Opening that cluster then reports the error. */
   platformOf(clusterId: string): Platform;
   /** Makes the tree read everything again. */
   changed(): void;

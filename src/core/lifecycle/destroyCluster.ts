@@ -66,7 +66,7 @@ export async function destroyCluster(
   await noteDangling(clusterId, [...addresses], { cloud, log: deps.log, signal: context.signal });
 }
 
-/** A destroy that can't begin must not cancel the running operation. That operation owns the journal, so this only reads. */
+/** If Destroy Cluster can't begin, it must not cancel the running operation. That operation owns the journal, so this only reads. */
 async function openOwnAccount(
   { deps, clusterStore }: OperatorParts,
   journal: Journal,

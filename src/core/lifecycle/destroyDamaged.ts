@@ -45,7 +45,7 @@ export async function destroyDamaged(
   const named = PROVIDER_NAMES.find((name) => name === /"provider"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
   if (named !== undefined && !createsMachines({ provider: named })) {
     throw new ClusterError(
-      `The journal of cluster ${id} is damaged, so its servers are unknown. Run "${UNDO_COMMAND}" on each of them, then delete the file ${file}.`,
+      `The cluster file of ${id} is damaged, so its servers are unknown. Run "${UNDO_COMMAND}" on each of them, then delete the file ${file}.`,
       { code: 'journalDamaged', cause: damage },
     );
   }
@@ -90,7 +90,7 @@ export async function destroyDamaged(
   throw new ClusterError(
     `${damage.message} No machine with the tag ${clusterTag(id)} was found in ` +
       `${describeAccounts(searched)}. Set the token of the team that owns the cluster, then run Destroy Cluster again. ` +
-      `If the token is already the right one, delete the cluster's machines${ip} in the control panel, if any are left, and the file.`,
+      `If the token is already the right one, delete the cluster's machines${ip} in the control panel, if any are left. Then delete the cluster file.`,
     { code: 'journalDamaged', remedy: 'setToken', cause: damage },
   );
 }

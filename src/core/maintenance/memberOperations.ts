@@ -187,10 +187,10 @@ function withoutEmptyAdd(journal: Readonly<Journal>, nodeName?: string): Journal
 /** Determines the node of the change. @throws ClusterError if the cluster does not allow the change */
 function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeName?: string): WantedChange {
   const journal = withoutEmptyAdd(saved, nodeName);
-  const { id, nodes, nodeChange, isFormed } = journal;
+  const { nodes, nodeChange, isFormed } = journal;
   if (isFormed !== true) {
     throw new ClusterError(
-      `The setup of cluster ${id} is not finished. Run Resume Setup, which creates missing ${machineWord(journal.spec)}s.`,
+      `The setup of the cluster is not finished. Run Resume Setup, which creates missing ${machineWord(journal.spec)}s.`,
       { code: 'invalidInput', remedy: 'resumeSetup' },
     );
   }
@@ -200,17 +200,17 @@ function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeNam
     throw new ClusterError(describeUnfinished(nodeChange), { code: 'invalidInput', remedy: 'resumeSetup' });
   }
   if (verb !== 'add' && !nodes.some(({ name }) => name === node)) {
-    throw new ClusterError(`Cluster ${id} has no node ${node}.`, { code: 'notFound', remedy: 'refresh' });
+    throw new ClusterError(`The cluster has no node ${node}.`, { code: 'notFound', remedy: 'refresh' });
   }
   const isUnderWay = nodeChange?.verb === verb;
   if (!isUnderWay && verb === 'add' && nodes.length >= MAX_NODES) {
     throw invalidInput(
-      `Cluster ${id} already has ${nodes.length} nodes. More than ${MAX_NODES} would slow down ${platform.consensus}.`,
+      `The cluster already has ${nodes.length} nodes. More than ${MAX_NODES} would slow down ${platform.consensus}.`,
     );
   }
   if (!isUnderWay && verb === 'remove' && nodes.length <= MIN_NODES) {
     throw new ClusterError(
-      `${platform.members.minimumRule}, and cluster ${id} has ${nodes.length}. Replace the node, or add another one first.`,
+      `${platform.members.minimumRule}, and this cluster has ${nodes.length}. Replace the node, or add another one first.`,
       { code: 'invalidInput', remedy: 'replaceNode' },
     );
   }

@@ -74,8 +74,8 @@ function refuseWithoutPower({ journal }: Run, nodeName: string, verb: PowerVerb)
   if (verb === 'reboot' || canPowerOn(journal.data.spec)) return Promise.resolve();
   const advice =
     verb === 'power_on'
-      ? 'Start it at its vendor.'
-      : 'So it is not powered off either. Run Fault Drill to test its loss.';
+      ? 'Start it in the control panel of its hosting provider.'
+      : 'For that reason, the extension does not power it off. Run Fault Drill to test what happens when it fails.';
   return Promise.reject(
     invalidInput(`${nodeName} is a server of your own, and can't be powered on from here. ${advice}`),
   );

@@ -30,7 +30,7 @@ const forgetRecovery = (run: Run): Promise<void> =>
 export function recoveryOf({ journal }: Run): RecoveryRecord {
   const { recovery } = journal.data;
   if (recovery === undefined) {
-    throw new Error('Recover Quorum has not begun.');
+    throw new Error('Recover Quorum has not been started.');
   }
   return recovery;
 }

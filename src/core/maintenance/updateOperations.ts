@@ -27,7 +27,7 @@ const RETURN_MS = 3 * 60_000;
 
 export interface UpdateResult {
   readonly cluster: ClusterSnapshot;
-  /** With those that an interrupted run has updated. */
+  /** Includes the nodes that an interrupted run has updated. */
   readonly updated: readonly string[];
   /** Nodes that were down. */
   readonly skipped: readonly string[];
@@ -93,11 +93,11 @@ export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
   };
 }
 
-export function checkUpdate({ id, isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
+export function checkUpdate({ isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
   const updates = required(platform, 'updates');
   const unfinished = { code: 'invalidInput', remedy: 'resumeSetup' } as const;
   if (isFormed !== true)
-    throw new ClusterError(`The setup of cluster ${id} is not finished. Run Resume Setup.`, unfinished);
+    throw new ClusterError(`The setup of the cluster is not finished. Run Resume Setup.`, unfinished);
   if (nodeChange !== undefined) throw new ClusterError(describeUnfinished(nodeChange), unfinished);
   return updates;
 }

@@ -14,18 +14,19 @@ interface Declaration {
 const DECLARATIONS = {
   settings: { refusal: "can't be configured." },
   installation: {
-    refusal: 'has no swap unit, and is not installed, started or stopped by itself. Run Repair Cluster instead.',
+    refusal:
+      "has no swap unit, and can't be installed, started or stopped separately from its nodes. Run Repair Cluster instead.",
   },
-  units: { refusal: 'has no commands for single units. Run Show App Logs, or open a terminal on the node.' },
+  units: { refusal: 'has no commands for individual units. Run Show App Logs, or open a terminal on the node.' },
   users: { refusal: 'has no administrator and no users. Run Add Git Key to let a colleague deploy.' },
   git: { refusal: 'has no git keys. Deploy App pushes with a key of its own.' },
-  updates: { flag: 'hasUpdates', refusal: "gets no updates. Its nodes can't be updated." },
+  updates: { flag: 'hasUpdates', refusal: "no longer receives updates, so its nodes can't be updated." },
   appSettings: {
     flag: 'hasAppSettings',
     refusal: 'has no settings for apps and their routers. Run Set App Configuration to set environment variables.',
   },
   reservedIpMover: { flag: 'hasAddressMover', refusal: "can't move its reserved IP. The extension does that." },
-  https: { flag: 'hasHttps', refusal: "can't order certificates. Add your own to its routers." },
+  https: { flag: 'hasHttps', refusal: "can't order certificates. Add your own certificates to its routers." },
   databases: { flag: 'hasDatabases', refusal: 'has no databases for apps. Use a database outside the cluster.' },
 } as const satisfies Record<string, Declaration>;
 

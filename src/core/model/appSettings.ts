@@ -41,9 +41,9 @@ export function memoryProblem(megabytes: number): string | undefined {
 
 export function healthCheckProblem(check: string): string | undefined {
   if (check === 'image' || check === 'off') return undefined;
-  if (!check.startsWith('/')) return 'A health path begins with a slash, such as /up.';
+  if (!check.startsWith('/')) return 'A health path must begin with a slash, such as /up.';
   if (check.length > SETTING_LIMITS.healthPath)
-    return `The health path has ${check.length} characters, at most ${SETTING_LIMITS.healthPath} allowed.`;
+    return `The health path has ${check.length} characters, but the limit is ${SETTING_LIMITS.healthPath}.`;
   const wrong = /[^\w./~%?=&:@+,-]/u.exec(check)?.[0];
   return wrong === undefined
     ? undefined
@@ -51,7 +51,7 @@ export function healthCheckProblem(check: string): string | undefined {
 }
 
 const countProblem = ({ length }: readonly string[], what: string, most: number): string | undefined =>
-  length > most ? `The list has ${length} ${what}, at most ${most} allowed.` : undefined;
+  length > most ? `The list has ${length} ${what}, but the limit is ${most}.` : undefined;
 
 /** The platform checks names and domains by its own rules. */
 export const settingsProblem = ({

@@ -20,7 +20,7 @@ export const LETS_ENCRYPT_HOST = 'acme-v02.api.letsencrypt.org';
 export const isStaging = (directory: string): boolean => /^https:\/\/acme-staging\b/i.test(directory);
 
 export const SHARED_QUOTA =
-  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is often used up. So such a name is tried once.";
+  "All users of sslip.io and nip.io share a quota at Let's Encrypt, which is often used up. A certificate for such a name is therefore requested only once.";
 
 /** `https://shop.example.com` if the name has a certificate. */
 export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>

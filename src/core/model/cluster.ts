@@ -36,7 +36,7 @@ export interface ClusterSpec {
   readonly servers?: readonly ServerLogin[];
   /** Absent: the dashed sslip.io name of the reserved IP, or else of the first node's public address. */
   readonly domain?: string;
-  /** One address that moves to a living node, if the provider has such addresses. Absent: false. */
+  /** One address that moves to a healthy node, if the provider has such addresses. Absent: false. */
   readonly reservedIp?: boolean;
   /** The domain in the provider's account in which the DNS records for `domain` are managed. Absent: none are. */
   readonly dnsZone?: string;

@@ -12,7 +12,7 @@ type Parsed = { readonly value: string } | { readonly problem: string };
 export function parseUsername(text: string): Parsed {
   const value = text.trim();
   if (value === '') return { problem: 'Enter a username.' };
-  if (value.length > MAX_USERNAME) return { problem: `A username has at most ${MAX_USERNAME} characters.` };
+  if (value.length > MAX_USERNAME) return { problem: `A username can have at most ${MAX_USERNAME} characters.` };
   return /^[\w.@+-]+$/.test(value) ? { value } : { problem: 'Use letters, digits and @ . + - _ only.' };
 }
 
@@ -25,12 +25,14 @@ export function parseNewPassword(value: string): Parsed {
 /** For an existing user. */
 export function parsePassword(value: string): Parsed {
   if (value.trim() === '') return { problem: 'Enter the password.' };
-  return value.length > MAX_PASSWORD ? { problem: `A password has at most ${MAX_PASSWORD} characters.` } : { value };
+  return value.length > MAX_PASSWORD
+    ? { problem: `A password can have at most ${MAX_PASSWORD} characters.` }
+    : { value };
 }
 
 export function parseEmail(text: string): Parsed {
   const value = text.trim();
-  if (value.length > MAX_EMAIL) return { problem: `An email address has at most ${MAX_EMAIL} characters.` };
+  if (value.length > MAX_EMAIL) return { problem: `An email address can have at most ${MAX_EMAIL} characters.` };
   const [user = '', domain = '', ...rest] = value.split('@');
   const labels = domain.split('.');
   const isAddress = /^[\w.+-]+$/.test(user) && labels.length > 1 && labels.every((label) => /^[a-z\d-]+$/i.test(label));

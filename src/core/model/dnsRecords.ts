@@ -56,7 +56,7 @@ export function freeDomain(records: readonly DomainRecord[], zone: string): stri
 /** What to tell the user about a taken name. */
 export const describeTaken = (taken: DomainRecord, domain: string, free: string): string =>
   `${domain} is taken: the account has the record "${taken.name} ${taken.type} ${taken.data.slice(0, 80)}", which ` +
-  `is never changed. Use another name, such as ${free}, or delete the record in the control panel.`;
+  `the extension will not change. Use another name, such as ${free}, or delete the record in the control panel.`;
 
 /** The error for a domain that was removed from the account, or never was in it. */
 export const describeMissingZone = (zone: string): string =>

@@ -35,7 +35,7 @@ function findProblem(domain: string): string | undefined {
     checkLabels(domain) ??
     findNumericEnd(domain, shown) ??
     (domain.length > MAX_LENGTH
-      ? `The domain is too long: ${domain.length} characters, at most ${MAX_LENGTH} allowed, because apps get names below it.`
+      ? `The domain is too long: ${domain.length} characters. The limit is ${MAX_LENGTH}, which leaves room for the subdomains of apps.`
       : undefined)
   );
 }

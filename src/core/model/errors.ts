@@ -145,5 +145,5 @@ export const ignoring =
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Whether a `Dialer` failed because the machine refused the connection. It is on, then: one without power is silent. */
+/** Whether a `Dialer` failed because the machine refused the connection. The machine is then on, because one without power does not answer at all. */
 export const isRefused = (error: unknown): boolean => error instanceof Error && hasCode(error.cause, 'ECONNREFUSED');

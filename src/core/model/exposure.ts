@@ -31,7 +31,7 @@ export interface Exposure {
   readonly opened: readonly { readonly firewall: string; readonly services: readonly Service[] }[];
   /** The only addresses that may use SSH. Absent if SSH is open to all. */
   readonly sshFrom?: readonly string[];
-  /** Of SSH and the routers' ports, those that are open to the Internet. Absent in files of earlier versions. */
+  /** Which of the SSH and router ports are open to the Internet. Absent in files of earlier versions. */
   readonly publicPorts?: readonly number[];
 }
 

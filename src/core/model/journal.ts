@@ -100,7 +100,7 @@ export const journalSchema = v.object({
   teamUuid: v.optional(v.string()),
   /** SHA-256 of fleet's archive, computed before the first machine is created, since none is published. */
   fleetSha256: v.optional(v.string()),
-  /** By component, images at another registry, for those that are not on Docker Hub. */
+  /** For each component whose image is not on Docker Hub, the image at another registry. */
   images: v.optional(v.record(v.string(), v.string())),
   domain: v.optional(v.string()),
   /** The DNS records that were created for this cluster. Records of the user are never in the list. */

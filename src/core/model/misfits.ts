@@ -13,5 +13,5 @@ export const describeMisfits = (misfits: readonly Misfit[]): string =>
     ...misfits.map(
       ({ app, node, usedMb, limitMb }) => `${app} uses ${usedMb} MB on ${node}, whose apps will share ${limitMb} MB.`,
     ),
-    'A process that does not fit is killed and restarted, again and again. Scale these apps down or add nodes first.',
+    'A process that does not fit is repeatedly killed and restarted. Scale these apps down or add nodes first.',
   ].join(' ');

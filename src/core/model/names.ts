@@ -45,7 +45,7 @@ export function isNodeName(clusterId: string, name: string): boolean {
  */
 export const wildcardDomain = (publicAddress: string): string => `${publicAddress.replaceAll('.', '-')}.sslip.io`;
 
-/** Of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
+/** The domain of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
 export const LOCAL_DOMAIN = 'localhost';
 
 /** The first of `deis`, `deis2`, `deis3` … that is not the prefix of an existing machine. */

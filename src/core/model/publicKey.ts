@@ -36,15 +36,19 @@ export function parsePublicKey(given: string): PublicKey {
   if (/PRIVATE KEY|PuTTY-User-Key-File/.test(given))
     throw invalidInput('This is a private key, which must stay secret. Use the public key: the file with .pub.');
   if (given.length > MAX_KEY_TEXT)
-    throw invalidInput(`The text has ${given.length} characters, at most ${MAX_KEY_TEXT} allowed. Give one key.`);
+    throw invalidInput(
+      `The text has ${given.length} characters, but the limit is ${MAX_KEY_TEXT}. Enter a single key.`,
+    );
   const lines = given.split(/[\r\n]+/).map((line) => line.trim());
   const text = fromRfc4716(lines.filter((line) => line !== '' && !line.startsWith('#')).join('\n'));
   const starts = [...text.matchAll(KEY_START)];
   if (starts.length === 0)
-    throw invalidInput('This is not a public SSH key. One begins with ssh-ed25519, ecdsa-sha2 or ssh-rsa.');
+    throw invalidInput('This is not a public SSH key. A public key begins with ssh-ed25519, ecdsa-sha2 or ssh-rsa.');
   if (starts.length > 1) throw invalidInput(`The text has ${starts.length} keys. Add them one at a time.`);
   if (starts[0]?.index !== 0)
-    throw invalidInput('Options or other words stand before the key. Remove them: the line must begin with its type.');
+    throw invalidInput(
+      'Options or other words come before the key. Remove them: the line must begin with the key type.',
+    );
 
   const [type = '', ...words] = text.split(/\s+/);
   if (type.includes('-cert-')) throw invalidInput('This is a certificate. Use the key itself: the file without -cert.');
@@ -85,7 +89,9 @@ function isWhole(type: string, blob: Buffer): boolean {
   if (type === 'ssh-rsa') {
     const bits = BigInt(`0x0${fields[1]?.toString('hex') ?? ''}`).toString(2).length;
     if (bits < RSA_BITS.least || bits > RSA_BITS.most)
-      throw invalidInput(`The RSA key has ${bits} bits, ${RSA_BITS.least} to ${RSA_BITS.most} needed. ${MAKE_ONE}`);
+      throw invalidInput(
+        `The RSA key has ${bits} bits, but it must have ${RSA_BITS.least} to ${RSA_BITS.most}. ${MAKE_ONE}`,
+      );
   }
   return lengths.every((length, index) => length === 0 || fields[index]?.length === length);
 }

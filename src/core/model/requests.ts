@@ -19,11 +19,11 @@ export interface OperationContext {
   readonly signal: AbortSignal;
   /** `step` says in a few words what is being done. `fraction` is the part that is done, 0 to 1, if known. */
   report(step: string, fraction?: number, progress?: StepProgress): void;
-  /** A create calls it with the id of the new cluster, before there are machines. */
+  /** Called with the id of the new cluster, before there are machines. */
   readonly onCreated?: (clusterId: string) => void;
-  /** A destroy or a resumed node change calls it for each thing that is left, on a server of the user or in the account, with what to do. */
+  /** Destroy Cluster and a resumed node change call it with advice for each thing that they leave behind on a server or in the account. */
   readonly onLeft?: (note: string) => void;
-  /** A destroy asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
+  /** Destroy Cluster asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
   readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
   /** Without it, a destroy refuses a cluster that has databases. */
   readonly deleteDatabases?: boolean;
@@ -47,9 +47,9 @@ export interface Choices {
 export type Preferences = Partial<Pick<ClusterSpec, 'image' | 'regionSlug' | 'sizeSlug' | 'bootstrap'>>;
 
 export interface Suggestion {
-  /** With the values that the platform or the provider sets itself. */
+  /** Includes the values that the platform or the provider sets itself. */
   readonly chosen: Required<Preferences> & Partial<Pick<ClusterSpec, 'swapSizeMb'>>;
-  /** Of the system on the nodes: "Debian 13". */
+  /** The name of the nodes' operating system: "Debian 13". */
   readonly baseTitle: string;
 }
 
@@ -76,7 +76,7 @@ export interface OwnKey {
   readonly passphrase?: string;
 }
 
-/** A preview of a create. Making it changes nothing. `markdown` is the document shown to the user. */
+/** A preview of a new cluster. Making it changes nothing. `markdown` is the document shown to the user. */
 export interface PlanPreview {
   readonly obstacles: readonly Obstacle[];
   readonly markdown: string;

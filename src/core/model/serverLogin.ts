@@ -16,7 +16,7 @@ const hop = v.object({
   keyFiles: v.array(v.string()),
   /** The path of the agent's socket, or `$NAME` for a variable that has it. Absent: no agent is asked. */
   agent: v.exactOptional(v.string()),
-  /** Of the agent's keys, only those of `keyFiles` are tried. */
+  /** A key of the SSH agent is tried only if it is also in `keyFiles`. */
   identitiesOnly: v.boolean(),
   /** The public key of the last login. It is tried first, because sshd allows only a few attempts. */
   acceptedKey: v.exactOptional(v.string()),

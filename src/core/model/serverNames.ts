@@ -23,7 +23,7 @@ export const readPort = (text: string): number | undefined =>
 
 /** Reads `[ssh://][user@]host[:port]`. An IPv6 address needs brackets before a port. @throws ClusterError invalidInput */
 export function parseServerName(typed: string): ServerName {
-  if (typed.length > MAX_LENGTH) throw invalidInput(`The name of a server has at most ${MAX_LENGTH} characters.`);
+  if (typed.length > MAX_LENGTH) throw invalidInput(`The name of a server can have at most ${MAX_LENGTH} characters.`);
   const text = typed.trim().replace(/^ssh:\/\/(.*?)\/?$/, '$1');
   const at = text.lastIndexOf('@');
   const [user, place] = [text.slice(0, Math.max(at, 0)), text.slice(at + 1)];
@@ -47,7 +47,7 @@ export function parseServerName(typed: string): ServerName {
  * unless it is part of a pasted ssh command. @throws ClusterError invalidInput
  */
 export function parseServerList(text: string): NamedServer[] {
-  if (text.length > MAX_LIST_LENGTH) throw invalidInput(`The list has at most ${MAX_LIST_LENGTH} characters.`);
+  if (text.length > MAX_LIST_LENGTH) throw invalidInput(`The list can have at most ${MAX_LIST_LENGTH} characters.`);
   const words = [...text.matchAll(/"[^"]*"|'[^']*'|[^\s;]+|;/g)].map(([word]) => word);
   const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
   let group: { hosts: string[]; options: Options; isCommand?: boolean } = { hosts: [], options: {} };

@@ -3,11 +3,11 @@ export const SERVER_TOOL = '/usr/local/sbin/deis-server';
 export const UNDO_COMMAND = 'sudo deis-server undo';
 /** The copy on a server is renewed only when the extension reaches that server. */
 export const OLD_UNDO_WARNING =
-  'First run "sudo deis-server kept" there. If that prints "Usage", the server has an older undo, which also deletes your own Docker data and may remove sudo, git and nodejs.';
+  'First run "sudo deis-server kept" there. If that prints "Usage", the server has an older undo script, which also deletes your own Docker data and may remove sudo, git and nodejs.';
 
 /** After this time a timer on the node starts the services that a drill has stopped. */
 export const DRILL_TIMER_MINUTES = 5;
 
 /** A cluster on servers has no address that could move to another node. */
 export const WHEN_A_NODE_DIES =
-  "No address moves when a node dies. With one record, such as the sslip.io name, visitors get no answer until that node is back. With a record for each node, a visitor who is sent to the dead one waits until the browser tries another, for up to three minutes. Delete the dead node's record to end that.";
+  "No address moves when a node dies. With one record, such as the sslip.io name, visitors get no answer until that node is back. With a record for each node, a visitor who is sent to the dead one waits until the browser tries another, for up to three minutes. Delete the dead node's record to avoid that wait.";

@@ -30,7 +30,7 @@ export interface NodeVitals {
   readonly load?: number;
 }
 
-/** `member`: it answers, but reports no quorum. `proxy`: it answers, but is no member. */
+/** `member`: it answers, but reports no quorum. `proxy`: it answers, but is not a member. */
 export type Vote = 'leader' | 'follower' | 'member' | 'proxy' | 'down' | 'unknown';
 
 /** How stored timelines say that a node answers, but its member does not. */
@@ -114,7 +114,7 @@ export interface CostSnapshot {
   readonly isUnknown?: boolean;
 }
 
-/** The one address of a cluster, which moves to a living node. */
+/** The one address of a cluster, which moves to a healthy node. */
 export interface ReservedIpSnapshot {
   readonly address: string;
   /** `elsewhere`: at a machine outside the cluster. `unknown`: the provider has not answered. */

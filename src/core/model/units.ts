@@ -7,7 +7,7 @@ export const withoutSuffix = (unit: string): string => unit.replace(/\.service$/
 /** Whether the unit runs one of this product's own programs. An app may be called deis-shop, but its units have an underscore. */
 export const isDeisUnit = (name: string): boolean => name.startsWith('deis-') && !name.includes('_');
 
-/** Also true if it is stopped. During a setup, the units tell. */
+/** A stopped platform counts as installed. During a setup, the answer is derived from the units. */
 export const isPlatformInstalled = ({ platform, units }: Pick<ClusterSnapshot, 'platform' | 'units'>): boolean =>
   platform === undefined ? units.some(({ name }) => isDeisUnit(name)) : platform.state !== 'notInstalled';
 

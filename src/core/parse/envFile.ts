@@ -15,7 +15,7 @@ const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f',
 /** A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. */
 export function parseEnvFile(given: string): EnvFile {
   if (given.length > MAX_LENGTH) {
-    return { problem: `The text has ${given.length} characters, at most ${MAX_LENGTH} allowed.` };
+    return { problem: `The text has ${given.length} characters, but the limit is ${MAX_LENGTH}.` };
   }
   const text = given.replaceAll(/\r\n?/g, '\n');
   const values = new Map<string, string>();

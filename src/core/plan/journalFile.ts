@@ -81,7 +81,7 @@ export class JournalFolder {
     } catch (error) {
       if (hasCode(error, 'ENOENT')) {
         throw new ClusterError(
-          `Cluster ${clusterId} is not known on this computer: its journal ${file} does not exist.`,
+          `Cluster ${clusterId} is not known on this computer: its cluster file ${file} does not exist.`,
           { code: 'notFound', remedy: 'refresh' },
         );
       }
@@ -104,7 +104,7 @@ function parseJournal(clusterId: string, file: string, text: string): Journal {
     throw damaged(clusterId, file, `${v.getDotPath(issue) ?? 'it'}: ${issue.message}`);
   }
   if (result.output.id !== clusterId) {
-    throw damaged(clusterId, file, `it is the journal of ${result.output.id}`);
+    throw damaged(clusterId, file, `it belongs to ${result.output.id}`);
   }
   return result.output;
 }
@@ -112,7 +112,7 @@ function parseJournal(clusterId: string, file: string, text: string): Journal {
 /** A damaged journal is never deleted silently, because its machines may still be billed. */
 const damaged = (clusterId: string, file: string, detail: string, cause?: unknown): ClusterError =>
   new ClusterError(
-    `The journal of cluster ${clusterId} is damaged (${detail}): ${file}. Restore the file from a backup, or run ` +
+    `The cluster file of ${clusterId} is damaged (${detail}): ${file}. Restore the file from a backup, or run ` +
       `Destroy Cluster, which finds the machines by their tag deis-cluster:${clusterId}.`,
     { code: 'journalDamaged', remedy: 'destroyCluster', cause },
   );

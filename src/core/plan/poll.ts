@@ -11,7 +11,7 @@ export interface PollOptions {
   readonly timeoutMs: number;
   readonly firstWaitMs?: number;
   readonly maxWaitMs?: number;
-  /** For this long the pauses are at most `maxWaitMs`, one minute by default. */
+  /** How long the pauses stay at or below `maxWaitMs`. The default is one minute. */
   readonly frequentForMs?: number;
   /** Rejects with the last transient error when there was no answer for this long. Absent: waits until the time is up. */
   readonly maxSilenceMs?: number;

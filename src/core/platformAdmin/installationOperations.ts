@@ -9,7 +9,7 @@ import type { Run } from '../ports/step';
 export interface InstallationOperations {
   registerSwap(clusterId: string, context: OperationContext): Promise<void>;
   run(clusterId: string, verb: PlatformVerb, context: OperationContext): Promise<void>;
-  /** Of the default platform: what the practice cloud can make fail. */
+  /** The parts of the default platform that the practice cloud can make fail. */
   parts(release: string): InstalledParts;
 }
 

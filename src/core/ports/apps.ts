@@ -57,7 +57,7 @@ export type LogFollower = (run: Run, write: (lines: readonly string[]) => void) 
 export interface AppCommand {
   readonly app: string;
   readonly command: string;
-  /** With it, the output goes only there, and the command can ask questions. */
+  /** If there is a terminal, the output goes only there, and the command can ask questions. */
   readonly terminal: CommandTerminal | undefined;
   /** What ran where when the cluster was last seen. */
   readonly processes: readonly Process[];
@@ -177,7 +177,7 @@ export interface GitServer {
 export interface Authority {
   /** The URL of its ACME directory. */
   readonly directory: string;
-  /** For its notices. */
+  /** Where the certificate authority sends its notices. */
   readonly email?: string | undefined;
   /** The user agrees that its certificates replace valid ones of another authority. */
   readonly replaceCertificates?: boolean;

@@ -17,7 +17,7 @@ export interface Clock {
    * Resolves early when aborted. Absent: all real time counts.
    */
   waitForAnswer?(ms: number, signal: AbortSignal): Promise<void>;
-  /** True while a simulated provider as a whole is silent. A call that fails then says nothing about a node. */
+  /** True while a simulated provider as a whole is unresponsive. A call that fails then says nothing about a node. */
   isHung?(): boolean;
 }
 

@@ -11,7 +11,7 @@ export interface SettingValues {
 
 /** What Configure Platform reads and changes. */
 export interface Settings {
-  /** Without a domain on the cluster, the one that it would get. */
+  /** If the cluster has no domain yet, this is the domain that it would get. */
   read(run: Run): Promise<SettingValues & { readonly domain: string }>;
   /** Values that are not given stay; missing ones are filled in. */
   steps(changes: SettingValues): Step[];
@@ -21,7 +21,7 @@ export interface Settings {
 
 /** A platform that the user can install, start, stop and uninstall on running nodes. */
 export interface Installation {
-  /** With the steps that they depend on. */
+  /** The steps of the command, including the steps that they depend on. */
   steps(verb: PlatformVerb): Step[];
   /** @throws ClusterError invalidInput if the cluster has no swap */
   swapSteps(spec: ClusterSpec): Step[];

@@ -89,7 +89,7 @@ export interface Planning {
 }
 
 export interface Suggested {
-  /** Of the system on the nodes: "Debian 13". */
+  /** The name of the nodes' operating system: "Debian 13". */
   readonly baseTitle: string;
   readonly bootstrap: Bootstrap;
   /** Absent: that of the settings. */

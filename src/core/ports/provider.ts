@@ -49,7 +49,7 @@ export interface Computer {
   describe(nodes: number): readonly string[];
   /** The port on 127.0.0.1 at which the apps of the node's cluster answer. It never changes. */
   appPort(nodeAddress: string): number | undefined;
-  /** Gives the cluster an address on this computer that leads to `port` of any living node, for git push. It never changes. */
+  /** Gives the cluster an address on this computer that leads to `port` of any healthy node, for git push. It never changes. */
   openGitPort(
     cluster: { readonly tag: string; readonly nodeAddress: string; readonly port: number },
     signal?: AbortSignal,

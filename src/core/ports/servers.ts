@@ -9,7 +9,7 @@ import type { NamedServer } from '../model/serverNames';
 export interface ServerSoftware {
   /** Debian packages. Those that a server has already are left as they are. */
   readonly packages: readonly string[];
-  /** Those of them that always stay. The others stay if the user has come to use them. */
+  /** The packages that are never removed. The others stay only if the user has started to use them. */
   readonly generalPackages: readonly string[];
   /** What is the platform's in Docker: containers with one of the labels, images of the repositories, and a wrapper of runc. */
   readonly docker: {

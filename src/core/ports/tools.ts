@@ -38,7 +38,7 @@ export interface FolderReader {
   /** Changes a file's line ends from CRLF to LF. */
   convertLineEnds(folder: string, name: string): Promise<void>;
   translateGitignore(folder: string): Promise<GitIgnored>;
-  /** Those of the paths that `.dockerignore` lets into the archive. They need not exist. */
+  /** Returns the paths that `.dockerignore` lets into the archive. They need not exist. */
   selectSent(folder: string, names: readonly string[]): Promise<string[]>;
   /** A reader that takes this file, such as `Dockerfile.prod` or `apps/web/Dockerfile`, for the Dockerfile. */
   withDockerfile(name: string | undefined): FolderReader;
@@ -87,7 +87,7 @@ export interface OwnKey extends PublicKey {
 
 /** The user's own ~/.ssh and ssh-agent. No private key is read. */
 export interface UserSsh {
-  /** Those that ssh tries by itself come first. */
+  /** The keys that ssh tries by default come first. */
   listKeys(signal: AbortSignal): Promise<OwnKey[]>;
   /** @throws ClusterError invalidInput */
   readKeyFile(file: string): Promise<PublicKey>;

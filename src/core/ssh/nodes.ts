@@ -41,7 +41,7 @@ export const nodesInScope = ({ journal, scope }: Pick<Run, 'journal' | 'scope'>)
 export function nodeNamed(run: Pick<NodeContext, 'clusterId' | 'journal'>, name: string): JournalNode {
   const node = run.journal.data.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) {
-    throw new ClusterError(`Cluster ${run.clusterId} has no node ${name}.`, { code: 'notFound', remedy: 'refresh' });
+    throw new ClusterError(`The cluster has no node ${name}.`, { code: 'notFound', remedy: 'refresh' });
   }
   return node;
 }
@@ -157,7 +157,7 @@ export const isNodeFailure = (error: unknown): boolean =>
  * tried. If all fail, a transient error is thrown rather than another: a rebuilt node will never answer, but another one may.
  */
 export async function onAnyNode<T>(run: Run, work: (node: NodeConnection, name: string) => Promise<T>): Promise<T> {
-  let lastError: unknown = new ClusterError(`Cluster ${run.clusterId} has no node with an address.`, {
+  let lastError: unknown = new ClusterError(`The cluster has no node with an address.`, {
     code: 'sshUnreachable',
   });
   let mayAnswerLater = false;

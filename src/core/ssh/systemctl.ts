@@ -36,7 +36,7 @@ export async function activeState(node: NodeConnection, unit: string, signal: Ab
   return parseProperties(stdout)['ActiveState'] ?? '';
 }
 
-/** Also while the unit starts or stops: its name and its files are in use then. */
+/** Also true while the unit starts or stops, because its name and its files are in use then. */
 export const isRunning = async (node: NodeConnection, unit: string, signal: AbortSignal): Promise<boolean> =>
   ['active', 'activating', 'deactivating', 'reloading'].includes(await activeState(node, unit, signal));
 

@@ -391,7 +391,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.pick(page, /Request a path/);
     await ui.inputMessage(page, 'from 200 to 399');
     await page.locator('.quick-input-box input').fill('up');
-    await ui.inputMessage(page, 'begins with a slash');
+    await ui.inputMessage(page, 'must begin with a slash');
     await page.keyboard.press('Escape');
 
     await ui.expand(page, VIEW, 'chat');

@@ -87,11 +87,11 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
     }
   });
 
-  await t.test('a start script with Windows line ends is named, and runs once it is converted', async () => {
+  await t.test('a start script with Windows line endings is named, and runs once it is converted', async () => {
     rmSync(path.join(folder, 'Procfile'));
     writeFileSync(path.join(folder, 'start.sh'), '#!/bin/sh\r\nexec httpd -f -p 8080 -h /www\r\n', { mode: 0o755 });
     await commit('four', 'COPY start.sh .\nCMD ["./start.sh"]');
-    assert.match(await git('push', 'deis', 'main'), /start\.sh has Windows line ends[^]*exit 1$/);
+    assert.match(await git('push', 'deis', 'main'), /start\.sh has Windows line endings[^]*exit 1$/);
     const windowsScripts = { folder, names: ['start.sh'] };
     await assert.rejects(deploy(cluster, 'shop', { kind: 'docker', folder }), {
       windowsScripts,

@@ -81,7 +81,7 @@ describe('An app on a practice cluster', SUITE_LIMIT, () => {
     await deploy('checked', 'deis/example-go');
 
     const refused = apps.setConfig(id, 'checked', { HEALTHCHECK_URL: 'health' }, context());
-    await assert.rejects(refused, /health check\. .* checked has its earlier configuration again\.$/);
+    await assert.rejects(refused, /health check\. .* checked is back on its previous configuration\.$/);
 
     await apps.scale(id, 'checked', { cmd: 2 }, context());
     await apps.setConfig(id, 'checked', { LEVEL: 'info' }, context());

@@ -50,7 +50,10 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
     for (const speed of [0, -5, 'fast', 1e6, undefined]) {
       await assert.rejects(ready.operator.speeds.change('practice', speed), /from 0\.1 to 10000, or "max"/);
     }
-    await assert.rejects(ready.operator.speeds.change('digitalocean', 5), /Only the practice cloud has a speed/);
+    await assert.rejects(
+      ready.operator.speeds.change('digitalocean', 5),
+      /The speed can be changed only in the practice cloud/,
+    );
   });
 
   it(

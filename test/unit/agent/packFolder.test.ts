@@ -39,7 +39,7 @@ describe('A folder that is deployed', () => {
     };
   }
 
-  it('has the scripts named that fail because of Windows line ends', async () => {
+  it('has the scripts named that fail because of Windows line endings', async () => {
     const scripts = {
       'start.sh': '#!/bin/sh\r\nhttpd\r\n',
       'outer.sh': '#!/bin/sh\nexec bin/entry\n',
@@ -64,7 +64,7 @@ describe('A folder that is deployed', () => {
       assert.deepEqual(await find(line), [], line);
   });
 
-  it('fails with the Windows line ends as the cause, unless another cause is known', async () => {
+  it('fails with the Windows line endings as the cause, unless another cause is known', async () => {
     const folder = write({ Dockerfile: 'CMD ./start.sh', 'start.sh': 'httpd\r\n' });
     const context = { signal: new AbortController().signal, report: () => undefined, write: () => undefined };
     function deploy(failure: AgentFailure) {
@@ -81,7 +81,7 @@ describe('A folder that is deployed', () => {
       return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
     }
     await assert.rejects(deploy(new AgentFailure('unhealthy', 'It ended.')), {
-      message: /^start\.sh has Windows line ends.* It ended\.$/,
+      message: /^start\.sh has Windows line endings.* It ended\.$/,
       windowsScripts: { folder, names: ['start.sh'] },
     });
     await assert.rejects(deploy(new AgentFailure('oldAgents', 'Too old.')), { message: 'Too old.' });
@@ -97,7 +97,7 @@ describe('A folder that is deployed', () => {
     });
     assert.deepEqual(publicValues, { VITE_A: '2', VITE_B: '\\$b' });
     assert.deepEqual(packed.names, ['Dockerfile', '.dockerignore']);
-    assert.match(warnings.join(), /^No value of \.env\.local reaches the build\. Line 1 /);
+    assert.match(warnings.join(), /^The values in \.env\.local are not passed to the build\. Line 1 /);
   });
 
   it('is not built silently without its values by an old agent', async () => {

@@ -51,7 +51,7 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: 
   const [first] = addresses;
   if (first === undefined && taken.length > 0)
     throw invalidInput(
-      `Port ${port} is in use on the servers of ${cluster.name}, so they take no git push. Run Deploy App.`,
+      `Port ${port} is in use on the servers of ${cluster.name}, so they can't accept git push. Run Deploy App instead.`,
     );
   if (first === undefined)
     throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });

@@ -23,7 +23,7 @@ export const go: Template = async (project) => {
   // Before the rest is copied, so that the next build keeps the modules, unless some are in the folder.
   const downloads = names.has('go.sum') && !names.has('vendor') && !/=>\s*\./.test(module);
   const dockerfile = textOf(
-    '# The newest Go builds every older module.',
+    '# The newest Go can also build modules that were written for older versions.',
     'FROM golang:1-alpine AS build',
     'WORKDIR /app',
     ...(downloads ? ['COPY go.mod go.sum ./', 'RUN go mod download'] : []),
@@ -32,7 +32,7 @@ export const go: Template = async (project) => {
     `RUN CGO_ENABLED=0 go build -tags timetzdata -o ${web !== undefined ? 'bin/ ./...' : `bin/server ${main.folder}`}`,
     '',
     'FROM alpine:3',
-    '# With the other files, because the app may read templates or pages.',
+    '# The source files are copied too, because the app may read templates or pages.',
     'COPY --from=build --chown=65534:65534 /app /app',
     'WORKDIR /app',
     'USER 65534',
@@ -43,7 +43,7 @@ export const go: Template = async (project) => {
   return { kind: 'Go', dockerfile, ignored: [], notes: [listenNote(port)] };
 };
 
-/** Of several programs, the first that serves requests, or is named like one that does. */
+/** If there are several programs, finds the first that serves requests, or is named like one that does. */
 async function findMain(project: Project): Promise<{ folder: string; texts: string[] } | undefined> {
   const below = (await project.list('cmd')).filter(isPlain).slice(0, MAX_FILES);
   const programs = [];

@@ -26,7 +26,7 @@ export function ignoreList({ ignored, entry }: Draft, git: GitIgnored): string {
   ];
   // Ours come last, so that no exception brings a secret back.
   return textOf(
-    ...(fromGit.length === 0 ? [] : ['# From .gitignore', ...fromGit, '', '# Secrets, and what the build makes']),
+    ...(fromGit.length === 0 ? [] : ['# From .gitignore', ...fromGit, '', '# Secrets and build output']),
     ...IGNORED,
     git.lines.some((line) => line.startsWith('!**')) && '**/node_modules/**',
     ...ignored,

@@ -57,7 +57,7 @@ export const node: Template = async (project) => {
     const notes = [
       start.outputs.includes('.')
         ? 'Unless the build puts an `index.html` into a folder such as `dist`, every file that is sent becomes public.'
-        : 'The build makes static files.',
+        : 'The build produces static files.',
       routesNote(start),
     ];
     return { kind: 'static files built with Node', dockerfile, ignored, notes, isStatic: true };

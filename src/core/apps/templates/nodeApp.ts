@@ -46,7 +46,7 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
     !isWorkspace &&
     Object.values(packagesOf(manifest)).some((from) => /^(?:workspace:|(?:file:|link:|)\.\.\/)/.test(from))
   )
-    return misfit('a package that needs others outside its folder', 'Add a Dockerfile that copies them too.');
+    return misfit('a package that depends on packages outside its folder', 'Add a Dockerfile that copies them too.');
 
   const framework = await findFramework(project, manifest);
   const isSite = framework !== undefined && 'outputs' in framework;
@@ -120,6 +120,6 @@ async function describeWorkspace(project: Project): Promise<Misfit> {
     if ((await readManifest(project, folder))?.scripts['start'] !== undefined) servers.push(folder);
   return misfit(
     `the root of a workspace${servers.length === 0 ? '' : ` with an app in ${servers.join(', ')}`}`,
-    "Add a start script that runs one server to the root's package.json, or deploy the folder of one app.",
+    "In the root's package.json, add a start script that runs one server, or deploy the folder of one app.",
   );
 }

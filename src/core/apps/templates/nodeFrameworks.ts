@@ -93,7 +93,7 @@ const FRAMEWORKS: Readonly<Record<string, Framework>> = {
 };
 
 export const lacksStart = (kind: string): Misfit =>
-  misfit(`${kind} without a command for production`, 'Add a start script that runs its server to package.json.');
+  misfit(`${kind} without a command for production`, 'In package.json, add a start script that runs its server.');
 
 const routerApp = (name: string, config: string): NodeApp =>
   /\bssr\s*:\s*false/.test(config)

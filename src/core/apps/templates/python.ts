@@ -36,7 +36,7 @@ const SERVER_SETTINGS = [
   `ENV GUNICORN_CMD_ARGS="--limit-request-field_size ${HEADER_BYTES}" UVICORN_H11_MAX_INCOMPLETE_EVENT_SIZE=${HEADER_BYTES}`,
 ];
 const PROXY_NOTE =
-  'The app must trust the header `X-Forwarded-Proto`, or its forms and redirects fail behind HTTPS. With gunicorn or uvicorn it does.';
+  'The app must trust the header `X-Forwarded-Proto`, or its forms and redirects fail behind HTTPS. gunicorn and uvicorn are already configured to trust it.';
 
 interface Start {
   readonly framework?: string;
@@ -86,7 +86,9 @@ export const python: Template = async (project) => {
       ...(start.notes ?? []),
       ...((await readManifest(project))?.scripts['build'] === undefined
         ? []
-        : ['The build script of `package.json` is not run. Run it first, and let its output through `.dockerignore`.']),
+        : [
+            'The build script of `package.json` is not run. Run it first, and make sure that `.dockerignore` does not exclude its output.',
+          ]),
       ...(isListed ? [] : ['The folder has no `requirements.txt`. If the app imports packages, add one first.']),
     ],
   };

@@ -51,7 +51,7 @@ export function evaluatePeriods(periods: readonly Period[], from: number, lastAt
     const isStartKnown = shown[i - 1]?.to === period.from;
     const isEndKnown = shown[i + 1]?.from === period.to;
     const end = isEndKnown ? 'known' : period.to >= lastAt ? 'lasting' : 'unknown';
-    // It had no measured time: the next answer came when measuring had just begun.
+    // The outage has no measurable duration, because an answer came right after measuring began.
     if (period.to === period.from && end !== 'lasting') return [];
     return [{ from: period.from, to: period.to, isStartKnown, end }];
   });

@@ -5,7 +5,7 @@ import { requestStatus, type Page } from '../../ssh/readStatus';
 import type { Provider } from '../../ports/provider';
 
 const ANSWER_MS = 8_000;
-/** One lost request is no outage. */
+/** A single lost request is not an outage. */
 const SECOND_TRY_MS = 2_000;
 /** More apps than this are not measured. */
 export const MAX_APPS = 20;

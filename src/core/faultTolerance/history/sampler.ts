@@ -118,7 +118,7 @@ export class Sampler implements Disposable {
       if (isExpected && this.#isDue(id) && !this.#running.has(id)) {
         this.#running.add(id);
         const work = (): Promise<void> => this.#deps.exclusively(id, () => this.#sample(id, isPolled, signal));
-        void this.#guard(`No sample of ${id}`, work).finally(() => this.#running.delete(id));
+        void this.#guard(`Could not take a sample of ${id}`, work).finally(() => this.#running.delete(id));
       }
     }
   }

@@ -28,7 +28,7 @@ type Condition = 'healthy' | 'unsettled' | 'quorumLost';
 
 export interface Progress {
   readonly reached: ReadonlySet<LessonStep>;
-  /** By cluster, what has happened since it was last healthy. */
+  /** What has happened to each cluster since it was last healthy. */
   readonly conditions: ReadonlyMap<string, Condition>;
 }
 

@@ -11,7 +11,7 @@ import type { ClusterSnapshot } from '../../model/snapshot';
 import { type ProviderName, isDisposable, machineWord } from '../../model/providers';
 import { writeFileAtomically } from '../../plan/atomicFile';
 
-/** A destroy takes about this part of the time. */
+/** Destroying the old cluster takes about this fraction of the time. */
 const DESTROY_SHARE = 0.1;
 
 const schema = v.object({

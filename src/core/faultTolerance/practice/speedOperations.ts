@@ -11,7 +11,7 @@ export interface SpeedOperations {
   /** The speed that is reached while the computer is too busy for the current one. 0: time stands still. */
   slowedTo?(provider: ProviderName): number | undefined;
   /**
-   * Lasts until the practice cloud ends. Rejects with invalidInput for a speed that is not possible and for a provider without one.
+   * Lasts only until the practice cloud shuts down. Rejects with invalidInput for a speed that is not possible and for a provider without one.
    */
   change(provider: ProviderName, speed: unknown, signal?: AbortSignal): Promise<void>;
 }
@@ -27,7 +27,7 @@ export function createSpeedOperations({ deps, changed }: Pick<OperatorParts, 'de
       const wanted = parseSpeed(speed);
       const api = hasScaledTime({ provider }) ? (await deps.openProvider(provider)).speed : undefined;
       if (api === undefined) {
-        throw invalidInput('Only the practice cloud has a speed.');
+        throw invalidInput('The speed can be changed only in the practice cloud.');
       }
       await api.change(wanted, signal);
     },

@@ -55,7 +55,7 @@ export function toScene(cluster: ClusterSnapshot, before?: Scene): Scene | undef
   const leader = seenLeader ?? (isHeld ? before?.leader : undefined);
   const heldAt = isHeld && before?.isHeld === false ? latestAnswer(cluster) : before?.heldAt;
   const nodes = cluster.nodes
-    // Of two machines with one name, the first is the node.
+    // If two machines have the same name, the first is the node.
     .filter((node) => cluster.nodes.find(({ name }) => name === node.name) === node)
     .filter((node) => node.state !== 'missing' && node.vote !== 'proxy')
     .map((node): [string, NodeInScene] => [node.name, toNode(node, { before, isHeld, heldAt })]);
@@ -127,7 +127,7 @@ function conditionOf(node: NodeSnapshot, { isHeld, heldAt = -1 }: SceneQuorum): 
       break;
   }
   if (node.vote === 'down') return MEMBER_DOWN;
-  // Without quorum anywhere, members that reach each other lack it too.
+  // A member counts as cut off only if other members still have quorum.
   if (node.lacksQuorum === true) return isHeld && (node.seenAt ?? Infinity) > heldAt ? 'cutOff' : undefined;
   return node.vote === 'leader' || node.vote === 'follower' ? 'up' : undefined;
 }

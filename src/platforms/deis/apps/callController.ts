@@ -51,7 +51,7 @@ const tooLate = (title: string): ClusterError =>
 /** The controller does not notice that its answer is no longer awaited. */
 const maybeTooLate = (title: string): ClusterError =>
   new ClusterError(
-    `It may be too late to cancel "${title}": the Deis controller completes what it has begun. Look at the app in a minute.`,
+    `It may be too late to cancel "${title}": the Deis controller completes what it has begun. Check the app in a minute.`,
     { code: 'locked', remedy: 'refresh' },
   );
 

@@ -71,13 +71,13 @@ async function takeBack(
     run.log.warn(`Could not return ${app} to its earlier configuration: ${String(reason)}`);
     return await restoreAfter(error, run, app, before.running);
   }
-  const message = `${error.message} ${app} has its earlier configuration again.`;
+  const message = `${error.message} ${app} is back on its previous configuration.`;
   return new ClusterError(message, { ...error.facts, cause: error });
 }
 
 /** What runs is this change, whose answer was lost, or another one, which the controller has merged with the new values. */
 const notTakenBack = ({ message, facts }: ClusterError, app: string): ClusterError =>
   new ClusterError(
-    `${message} A change of ${app} is still running and may contain the new values. Check them when it has ended.`,
+    `${message} A change to ${app} is still running and may contain the new values. Check the values when it has finished.`,
     facts,
   );

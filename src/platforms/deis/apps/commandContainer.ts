@@ -6,7 +6,7 @@ import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { CommandOutput, CommandTerminal } from '../../../core/ports/apps';
 
 export interface Container {
-  /** With the address of the registry. */
+  /** Includes the address of the registry. */
   readonly image: string;
   /** The program, which replaces the image's entrypoint, and its arguments. */
   readonly words: readonly string[];

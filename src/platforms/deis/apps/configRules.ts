@@ -32,7 +32,7 @@ function sizeProblem(app: string, config: Config, advice = 'Remove or shorten on
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, 3)
     .map(([name, value]) => `${name} (${value.length} characters)`);
-  return `The variables of ${app} take ${bytes} bytes together, at most ${MAX_LINE_BYTES} allowed: with more, the app starts without any variable. The longest: ${longest.join(', ')}. ${advice}`;
+  return `The variables of ${app} take ${bytes} bytes in total, but the limit is ${MAX_LINE_BYTES}. Above that limit, the app would start without any variables. The longest: ${longest.join(', ')}. ${advice}`;
 }
 
 /**

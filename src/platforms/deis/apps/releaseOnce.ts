@@ -18,10 +18,13 @@ export const readControllerAddress = (run: Run): Promise<string | undefined> => 
 
 /** The error for a release that will never be completed. */
 export const movedController = (): ClusterError =>
-  new ClusterError('The Deis controller stopped during the release, because its node failed or it moved. Try again.', {
-    code: 'controllerUnavailable',
-    remedy: 'refresh',
-  });
+  new ClusterError(
+    'The Deis controller stopped during the release, because its node failed or it was moved to another node. Try again.',
+    {
+      code: 'controllerUnavailable',
+      remedy: 'refresh',
+    },
+  );
 
 /** 0: the controller lists none. */
 export const readNewestVersion = async (controller: Controller, app: string): Promise<number> =>
@@ -30,7 +33,7 @@ export const readNewestVersion = async (controller: Controller, app: string): Pr
 /** What there was before a release. */
 export interface Before {
   readonly version: number;
-  /** Of the controller. Absent: it is not noticed when another one takes its place. */
+  /** The controller's address. Without it, we can't notice that another controller has taken over. */
   readonly address?: string | undefined;
 }
 

@@ -87,7 +87,7 @@ export async function restore(run: Run, app: string, before: Running): Promise<R
       firstWaitMs: PAUSE_MS,
       maxWaitMs: PAUSE_MS,
       frequentForMs: TIMEOUT_MS,
-      message: 'The Deis controller refused it for 5 minutes.',
+      message: 'The Deis controller refused the request for 5 minutes.',
     });
     const text = state.isRolledBack || state.isScaled ? ` ${app} runs v${version} again.` : '';
     return { text, hasFailed: false };

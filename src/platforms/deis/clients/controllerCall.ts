@@ -119,7 +119,7 @@ async function locate(
 /** What the request has changed until then is unknown. */
 const stopped = (): ClusterError =>
   new ClusterError(
-    'The Deis controller stopped during the request, because its node failed or it moved. Look at the app in a minute, before you try again.',
+    'The Deis controller stopped during the request, because its node failed or it was moved to another node. Wait a minute and check the app before you try again.',
     { code: 'controllerUnavailable', remedy: 'refresh' },
   );
 

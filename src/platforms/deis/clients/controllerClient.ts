@@ -125,7 +125,7 @@ function openController(
       const reply = await send(etcd, node, { ...login, method: 'POST', path, body: { values }, timeoutMs: START_MS });
       // "Config changes already in progress."
       if (reply.status === 409) {
-        throw new ClusterError(`Another change of ${app} is running. Try again when it has ended.`, {
+        throw new ClusterError(`Another change to ${app} is running. Try again when it has finished.`, {
           code: 'locked',
           remedy: 'refresh',
         });

@@ -34,7 +34,7 @@ interface Build {
 interface LocalImage {
   /** Without the address of the registry. */
   readonly name: string;
-  /** With the address, which changes when the registry moves. */
+  /** Includes the registry's address, which changes when the registry moves. */
   tag: string;
 }
 

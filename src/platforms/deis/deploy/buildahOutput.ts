@@ -81,7 +81,7 @@ export function explainPull({ name, line }: NeededImage, text: string): ClusterE
       ? new ClusterError(`Can't ${message}.`, { code })
       : lineFailure({ line, message: `can't ${message}` });
   if (isPullLimit(text)) {
-    const advice = 'Try again in an hour, or use an image of another registry';
+    const advice = 'Try again in an hour, or use an image from another registry';
     return failure('downloadFailed', `pull ${name}: the pull limit of its registry is reached. ${advice}`);
   }
   if (/manifest unknown|name unknown|not found/i.test(reason)) {

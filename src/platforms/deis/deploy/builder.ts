@@ -6,7 +6,7 @@ export const CLEANING_MS = 60_000;
 
 export interface BuildJob {
   readonly node: NodeConnection;
-  /** Of this build alone, and part of `tag`. */
+  /** Unique to this build, and part of `tag`. */
   readonly id: string;
   readonly tag: string;
 }

@@ -16,7 +16,7 @@ export interface Recipe {
   readonly builder: Builder;
   /** As the user has written it. The controller keeps it. */
   readonly dockerfile: string;
-  /** Of the upload. */
+  /** The size of the upload. */
   readonly bytes: number;
   readonly warning?: string | undefined;
 }

@@ -30,7 +30,7 @@ export async function guardDisk<T>(
   const watch = async (): Promise<void> => {
     while (full === undefined) {
       await run.provider.clock.sleep(LOOK_MS, signal);
-      // A busy node may miss a look.
+      // A busy node may miss one poll.
       const disk = await readDisk(node, signal).catch(() => undefined);
       if (disk === undefined || disk.freeMb >= reserveMb(disk)) continue;
       full = new ClusterError(

@@ -16,7 +16,7 @@ export async function installBuildah(node: NodeConnection, signal: AbortSignal, 
   const { exitCode, stderr } = await node.exec(['sudo', 'nice', 'bash', '-c', script], {
     signal,
     timeoutMs: INSTALL_MS,
-    onStdout: () => context.report(`Installing buildah on ${name}, which is done once`, 0.06),
+    onStdout: () => context.report(`Installing buildah on ${name} (first build only)`, 0.06),
   });
   if (exitCode === 0) return;
   context.write(stderr);
@@ -25,7 +25,7 @@ export async function installBuildah(node: NodeConnection, signal: AbortSignal, 
   // apt's last error is often advice only.
   const reason = errors.findLast((line) => !/^E: Unable to (?:fetch some|acquire|lock)/.test(line)) ?? lines.at(-1);
   throw new NoBuildah(
-    `apt could not install buildah on ${name}: ${excerpt(reason ?? '', 200)}. The node must reach Debian's mirror, and no other apt may run there. Deploy again in a few minutes.`,
+    `apt could not install buildah on ${name}: ${excerpt(reason ?? '', 200)}. The node must reach Debian's mirror, and apt must not already be running there. Deploy again in a few minutes.`,
     { code: 'downloadFailed' },
   );
 }

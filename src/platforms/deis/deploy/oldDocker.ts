@@ -93,5 +93,5 @@ export function lowPortWarning(dockerfile: string): string | undefined {
   const { port } = readPorts(dockerfile);
   const user = readStages(parseDockerfile(dockerfile)).at(-1)?.user ?? 'root';
   if (port === undefined || port >= 1024 || /^(?:root|0)(?::|$)/.test(user)) return undefined;
-  return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, let it listen on a port from 1024, and expose that.`;
+  return `Warning: on these nodes only root may listen on port ${port}, and the app runs as ${user}. If it does not answer, make it listen on port 1024 or higher, and expose that port.`;
 }

@@ -108,7 +108,7 @@ function explainPush(text: string, step: number, dockerfile: string | undefined)
   }
   if (local.some((line) => /host key verification failed/i.test(line))) {
     return new ClusterError(
-      `Another server than deis-builder answered on port ${BUILDER_PORT}: its host key is not the one in etcd. Nothing was sent.`,
+      `A server other than deis-builder answered on port ${BUILDER_PORT}: its host key is not the one in etcd. Nothing was sent.`,
       { code: 'hostKeyChanged' },
     );
   }

@@ -55,7 +55,7 @@ export async function refuseToLeaveCeph(run: Run, node: LeavingNode): Promise<vo
   const up = (await listOsds(run, node.name)).filter(({ isUp }) => isUp);
   if (up.length < COPIES && up.some(({ address }) => address === node.privateAddress)) {
     throw new ClusterError(
-      `${node.name} may have the only copy of some of the platform's data: ${up.length} Ceph OSDs are up, ${COPIES} needed. Power on the other nodes, or run Replace Node on the deleted ones first.`,
+      `${node.name} may have the only copy of some of the platform's data: ${up.length} Ceph OSDs are up, but ${COPIES} are needed. Power on the other nodes, or run Replace Node on the deleted ones first.`,
       { code: 'quorumLost', remedy: 'powerOnNode' },
     );
   }

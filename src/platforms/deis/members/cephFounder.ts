@@ -68,7 +68,7 @@ export const joinCephStep = (name: string): Step => ({
       maxSilenceMs: SILENCE_MS,
       message:
         `The Ceph monitor on ${name} has not joined the others within ${JOIN_MS / 60_000} minutes. Check the journal of deis-store-monitor there. ` +
-        `If it has "won leader election with quorum 0", it runs a second Ceph: delete the ${machineWord(run.journal.data.spec)} and run Replace Node on ${name}. Otherwise run Resume Setup.`,
+        `If the journal says "won leader election with quorum 0", the node has started a separate Ceph cluster: delete the ${machineWord(run.journal.data.spec)} and run Replace Node on ${name}. Otherwise run Resume Setup.`,
       remedy: 'resumeSetup',
     });
   },

@@ -137,7 +137,7 @@ async function saveMonmap(run: Run, node: NodeConnection, folder: string): Promi
       await runOnStopped(run, node, folder, ['--extract-monmap', '/recovery/monmap.part']);
     } catch (error) {
       if (!ClusterError.is(error, 'commandFailed') || !NO_DATA.test(error.facts.output ?? '')) throw error;
-      run.log.warn(`${run.clusterId}: ${node.endpoint.name} has no data of a monitor: ${error.message}`);
+      run.log.warn(`${run.clusterId}: ${node.endpoint.name} has no monitor data: ${error.message}`);
       return undefined;
     }
     await runCommand(node, ['sudo', 'mv', `${folder}/monmap.part`, `${folder}/monmap`], { signal });

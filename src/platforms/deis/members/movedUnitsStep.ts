@@ -36,7 +36,8 @@ export const movedUnitsStep = (name: string): Step => ({
       if (moving.length > 0) run.report(`waiting for ${joinNames(moving)}`);
       return moving.length === 0;
     };
-    const message = (): string => `Not running 5 minutes after ${name} was removed: ${joinNames(moving)}.`;
+    const message = (): string =>
+      `These units are still not running 5 minutes after ${name} was removed: ${joinNames(moving)}.`;
     try {
       await waitFor(run, haveMoved, { timeoutMs: TIMEOUT_MS, message });
     } catch (error) {

@@ -34,7 +34,7 @@ export async function refuseToLeave(run: Run, name: string): Promise<void> {
     const cause = `Deleted or rebuilt: ${lost}. Without ${name} too, the cluster would lose its majority or data.`;
     if (!(await returnToWork(run, name, privateAddress))) {
       throw new ClusterError(
-        `${cause} ${name} does not answer. Reboot it, then run Resume Setup. If it stays silent, power it off and run Recover Quorum.`,
+        `${cause} ${name} does not answer. Reboot it, then run Resume Setup. If it stays unreachable, power it off and run Recover Quorum.`,
         { code: 'quorumLost', remedy: 'refresh', cause: error },
       );
     }

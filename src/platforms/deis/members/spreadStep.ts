@@ -34,7 +34,7 @@ export const spreadStep: Step = {
     } catch (error) {
       // The recovery must be able to end. The tree reports a component that does not run.
       if (!ClusterError.is(error, 'timedOut', 'unitFailed')) throw error;
-      run.log.warn(`${run.clusterId}: no further component is moved. ${error.message}`);
+      run.log.warn(`${run.clusterId}: no more components will be moved. ${error.message}`);
     }
     await launchMoving(run);
     const members = await listMembers(run);

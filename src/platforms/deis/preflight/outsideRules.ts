@@ -34,7 +34,7 @@ function evaluateImages({ images }: Findings, spec: ClusterSpec): Verdict[] {
   const wanted = neededImages(spec).map(({ name }) => ({ name, finding: images.get(name) ?? NOT_CHECKED }));
   const missing = wanted.filter(({ finding, name }) => finding.state === 'missing' && name !== BUILDER_BASE_IMAGE);
   const stop = obstacle(
-    `Not found on Docker Hub or quay.io: ${joinNames(missing.map(({ name }) => name))}. The platform can't run without these images.${isBilled(spec) ? ' The platform Docker Swarm needs none of them.' : ''}`,
+    `Not found on Docker Hub or quay.io: ${joinNames(missing.map(({ name }) => name))}. The platform can't run without these images.${isBilled(spec) ? ' Docker Swarm needs none of them.' : ''}`,
     isBilled(spec) ? 'tryPractice' : undefined,
   );
   return wanted.map(({ name, finding }) => ({

@@ -11,10 +11,14 @@ const FIRST_WITHOUT_FLEET = 1675;
 
 export const checkValues = (spec: ClusterSpec): Obstacle[] =>
   isOnServers(spec)
-    ? [obstacle('Deis V1 does not run on servers of your own. Choose the platform swarm.')]
+    ? [obstacle('Deis V1 does not run on servers of your own. Choose Docker Swarm (swarm).')]
     : isSimulated(spec) || isPublic(spec)
       ? [...checkRouters(spec), ...checkRelease(spec)]
-      : [obstacle("Deis V1 does not run on this computer's Docker. Choose the platform swarm, or the practice cloud.")];
+      : [
+          obstacle(
+            "Deis V1 does not run on this computer's Docker. Choose Docker Swarm (swarm), or the practice cloud.",
+          ),
+        ];
 
 function checkRouters({ routerMeshSize, instances, installPlatform }: ClusterSpec): Obstacle[] {
   if (!installPlatform) {

@@ -205,7 +205,7 @@ class PlatformStart {
           this.#watchdog.addUpTimes(id, await withNode(this.#run, name, (node) => readUpTimes(node, units, signal)));
         } catch (error) {
           signal.throwIfAborted();
-          log.debug(`${name}: how long units have been up could not be read: ${String(error)}`);
+          log.debug(`${name}: could not read the uptime of the units: ${String(error)}`);
         }
       }),
     );

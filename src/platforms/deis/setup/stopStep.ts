@@ -52,7 +52,7 @@ function endingStep({ verb, title, unitsLeft, words }: Ending): Step {
     async verify(run) {
       const [name] = namesLeft(await readPlatform(run));
       if (name !== undefined) {
-        throw new ClusterError(`On cluster ${run.clusterId}, ${name} ${words.failed}. Check the log.`, {
+        throw new ClusterError(`${name} ${words.failed}. Check the log.`, {
           code: 'unitFailed',
         });
       }

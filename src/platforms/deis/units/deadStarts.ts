@@ -59,7 +59,7 @@ export class DeadStarts {
         const problem = `${unit} can't start on ${name}.${describeLog(await lastJournalLines(node, unit))}`;
         const isFinal = this.#deaths.has(key);
         if (!isFinal) {
-          log.warn(`${clusterId}: ${problem} It is restarted once.`);
+          log.warn(`${clusterId}: ${problem} Restarting it once.`);
           await runCommand(node, systemctl.restart(unit), { signal });
         }
         this.#deaths.set(key, { unit, problem, isFinal });

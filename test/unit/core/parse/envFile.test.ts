@@ -53,7 +53,7 @@ describe('an .env file', () => {
       ['A="1\n2"\nhunter2', /^Line 3 has no "="/],
       ['A=1\r\nB="hunter2\r\nC=3', /^Line 2 has a quote that is not closed/],
       ['A="say "hunter2""', /^Line 1 has text after the closing quote/],
-      [`A=${'hunter2'.repeat(200_000)}`, /at most 1000000 allowed/],
+      [`A=${'hunter2'.repeat(200_000)}`, /the limit is 1000000/],
     ] as const) {
       const answer = JSON.stringify(read(text));
       assert.match(JSON.parse(answer) as string, problem);

@@ -78,6 +78,6 @@ describe('Journal of a cluster', () => {
   it('A journal in the file of another cluster is refused', async () => {
     await writeFile(folder.fileOf('deis-other'), JSON.stringify(journal));
 
-    await assert.rejects(folder.read('deis-other'), /it is the journal of deis-abcde/);
+    await assert.rejects(folder.read('deis-other'), /it belongs to deis-abcde/);
   });
 });

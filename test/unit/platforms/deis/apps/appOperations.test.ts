@@ -76,7 +76,7 @@ describe('Commands for apps', () => {
     [
       'setConfig',
       () => apps.setConfig(id, 'shop', { A: '1' }, context()),
-      /shop has its earlier configuration again\.$/,
+      /shop is back on its previous configuration\.$/,
     ],
     ['rollBack', () => apps.rollBack(id, 'shop', 2, context()), /shop runs v3 again\.$/],
   ] as const) {
@@ -217,7 +217,7 @@ describe('Commands for apps', () => {
     shop.config = { API_VERSION: '2024-06-20' };
     await assert.rejects(deploy(), /a date or a time: API_VERSION\. Run Set App Configuration/);
     shop.config = { A: 'a'.repeat(32_768), B: 'b'.repeat(32_768) };
-    await assert.rejects(deploy(), /without any variable\. The longest: A \(32768 characters\), B/);
+    await assert.rejects(deploy(), /without any variables\. The longest: A \(32768 characters\), B/);
     assert.equal(shop.releases.length, 3);
   });
 
@@ -287,7 +287,7 @@ describe('Commands for apps', () => {
     controller.isHealthyWith = ({ HEALTHCHECK_URL: url }) => url !== 'health';
 
     const refused = apps.setConfig(id, 'shop', { HEALTHCHECK_URL: 'health', LEVEL: 'debug' }, context());
-    await assert.rejects(refused, /health check.* shop has its earlier configuration again\.$/);
+    await assert.rejects(refused, /health check.* shop is back on its previous configuration\.$/);
     assert.deepEqual(shop.sentConfig, { LEVEL: 'info' });
 
     await apps.setConfig(id, 'shop', { A: '1' }, context());
@@ -306,7 +306,7 @@ describe('Commands for apps', () => {
 
   for (const [what, isConfiguring, problem] of [
     ['is refused', true, /^ClusterError: Another change is running\.$/],
-    ['has failed its health check', false, /health check A change of shop is still running and may contain/],
+    ['has failed its health check', false, /health check A change to shop is still running and may contain/],
   ] as const) {
     it(`A change that ${what} during another one leaves the processes of both`, async () => {
       const shop = controller.add('shop', 1);

@@ -17,7 +17,7 @@ describe("An app's configuration as a whole", () => {
   it('counts the values that the app has already, and names the longest without showing them', () => {
     const problem = changeProblem('shop', { OLD: text(32_768) }, { NEW: text(32_768) }) ?? '';
 
-    assert.match(problem, /starts without any variable\. The longest: OLD \(32768 characters\), NEW \(32768/);
+    assert.match(problem, /would start without any variables\. The longest: OLD \(32768 characters\), NEW \(32768/);
     assert.doesNotMatch(problem, /xxx/);
     assert.equal(changeProblem('shop', { OLD: text(32_768) }, { OLD: null, NEW: text(32_768) }), undefined);
   });

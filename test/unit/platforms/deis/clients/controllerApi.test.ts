@@ -90,7 +90,7 @@ describe('Calls to the Deis controller', () => {
 
     await assert.rejects(open([A], () => reply(409, body)).setConfig('shop', { A: '1' }), (error) => {
       assert.ok(ClusterError.is(error, 'locked'));
-      assert.match(error.message, /^Another change of shop is running\. Try again/);
+      assert.match(error.message, /^Another change to shop is running\. Try again/);
       return true;
     });
   });

@@ -1,6 +1,6 @@
 import { SHARED_QUOTA, type Certificate } from '../core/model/certificates';
-import { isPublic } from '../core/model/cluster';
 import type { ClusterSnapshot } from '../core/model/snapshot';
+import { isPublic } from '../core/model/providers';
 import { age } from './words';
 
 interface Words {

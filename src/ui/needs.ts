@@ -1,7 +1,7 @@
 import { ABILITIES, hasAbility, type Ability } from '../core/model/abilities';
 import type { ClusterApps } from '../core/model/apps';
-import { canPowerOn, hasControlPanel, hasDroplets, isOnComputer, isPublic, isSimulated } from '../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
+import { isPublic, hasAccount, canPowerOn, hasControlPanel, isSimulated, isOnComputer } from '../core/model/providers';
 
 /**
  * What commands need of a cluster. In package.json, `!deis.lacks.NAME` hides a command from the palette if no cluster meets the need,
@@ -30,7 +30,7 @@ export const canUse = (cluster: ClusterSnapshot, ability: Ability): boolean =>
 const FIXED_NEEDS = Object.entries<Condition>({
   ...Object.fromEntries(ABILITIES.map((name): [string, Condition] => [name, (cluster) => canUse(cluster, name)])),
   controlPanel: hasControlPanel,
-  droplets: hasDroplets,
+  account: hasAccount,
   network: (cluster) => !isOnComputer(cluster),
   power: canPowerOn,
   public: isPublic,
@@ -65,7 +65,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
-  resize: ({ cluster }) => hasDroplets(cluster) && hasAbility(cluster, 'updates'),
+  resize: ({ cluster }) => hasAccount(cluster) && hasAbility(cluster, 'updates'),
   apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),
 };
 

@@ -1,6 +1,7 @@
-import { isSimulated, type PlatformName } from '../core/model/cluster';
+import type { PlatformName } from '../core/model/cluster';
 import type { ClusterSnapshot } from '../core/model/snapshot';
 import { isPlatformInstalled } from '../core/model/units';
+import { isSimulated } from '../core/model/providers';
 
 /** The texts that differ between the platforms. */
 interface PlatformWords {

@@ -1,9 +1,9 @@
 import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../jobs/operatorParts';
-import { isBilled, PROVIDER_NAMES } from '../model/cluster';
 import type { DataAtRisk, DatabaseSnapshot } from '../model/databases';
 import { ignoring, messageOf } from '../model/errors';
+import { PROVIDER_NAMES, isBilled } from '../model/providers';
 import { ClusterFiles } from '../plan/clusterFiles';
 import type { Run } from '../ports/step';
 

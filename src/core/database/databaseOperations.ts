@@ -1,7 +1,6 @@
 import type { OperatorParts } from '../jobs/operatorParts';
 import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
-import { isBilled } from '../model/cluster';
 import {
   addDatabaseProblem,
   DATABASE_VARIABLE,
@@ -13,6 +12,7 @@ import {
 } from '../model/databases';
 import { ClusterError, ignoring, messageOf } from '../model/errors';
 import type { OperationContext } from '../model/requests';
+import { isBilled } from '../model/providers';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 import type { Databases } from '../ports/databases';
 import type { Disposable } from '../ports/host';

@@ -1,5 +1,5 @@
 import { checkPrivateKey } from '../ssh/keys/privateKey';
-import { MIN_NODES, type ClusterSpec, type PlatformName, type ProviderName } from '../model/cluster';
+import { MIN_NODES, type ClusterSpec, type PlatformName } from '../model/cluster';
 import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences, Suggestion } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { previewPlan } from '../preflight/preview';
@@ -10,6 +10,7 @@ import { prepareCluster } from './prepareCluster';
 import { type Interrupted, resumeCluster } from './resumeCluster';
 import { readChoices, suggest } from './suggest';
 import type { Obstacle } from '../model/obstacles';
+import type { ProviderName } from '../model/providers';
 import type { Planning } from '../ports/platformTraits';
 import { stepsFor } from '../ports/step';
 import type { Known } from '../preflight/preflight';

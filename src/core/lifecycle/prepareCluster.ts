@@ -7,12 +7,13 @@ import { runPreflight, type Known, type Preflight } from '../preflight/preflight
 import { withCleanDomain } from '../preflight/specRules';
 import { lacksToken } from '../preflight/verdict';
 import { convertPrivateKey, generatePrivateKey, type OpenSshReader } from '../ssh/keys/privateKey';
-import { isBilled, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext, OwnKey } from '../model/requests';
 import type { Provider } from '../ports/provider';
 import type { SecretStore } from '../ports/host';
 import { newJournal } from '../model/journal';
 import { bootstrapHostKeySecret, privateKeySecret } from '../model/secretKeys';
+import { isBilled } from '../model/providers';
 import { withServers } from '../provision/ownServers/checkServers';
 
 interface ClusterStart {

@@ -8,9 +8,9 @@ import type { Jobs } from '../jobs/jobs';
 import type { MachineAction } from '../model/cloud';
 import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
 import type { Run } from '../ports/step';
-import { canPowerOn } from '../model/cluster';
 import { invalidInput } from '../model/errors';
 import { quorumSize } from '../model/quorum';
+import { canPowerOn } from '../model/providers';
 import type { Platform } from '../ports/platform';
 
 const LEAVING: readonly string[] = ['power_off', 'shutdown', 'reboot', 'power_cycle'];

@@ -2,9 +2,6 @@ import type { ImageRef } from './cloud';
 import type { ServerLogin } from './serverLogin';
 import type { ProviderName } from './providers';
 
-export * from './providers';
-export { hasAccount as hasDroplets } from './providers';
-
 export const PLATFORM_NAMES = ['deis', 'swarm'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];
 

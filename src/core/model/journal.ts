@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 import { nodeNames } from './names';
-import { PLATFORM_NAMES, PROVIDER_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
+import { PLATFORM_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
 import type { StepSnapshot } from './snapshot';
 import { serverLoginSchema } from './serverLogin';
+import { PROVIDER_NAMES } from './providers';
 
 /**
  * The journal records what is about to be done, with which ids and in which account. It is written before each effect,

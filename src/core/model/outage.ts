@@ -1,5 +1,5 @@
-import { canPowerOn, type ProviderName } from './cluster';
 import { DRILL_TIMER_MINUTES } from './servers';
+import { type ProviderName, canPowerOn } from './providers';
 
 export const DRILL_TIMER = `A timer on the node starts its services after ${DRILL_TIMER_MINUTES} minutes at the latest.`;
 

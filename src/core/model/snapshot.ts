@@ -1,9 +1,10 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { AbilityFields } from './abilities';
-import type { PlatformName, ProviderName } from './cluster';
+import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
 import type { DatabaseSnapshot } from './databases';
 import type { Process } from './processes';
+import type { ProviderName } from './providers';
 
 /** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */
 export type ClusterState =

@@ -1,7 +1,7 @@
 import type { Machine } from '../model/cloud';
-import { billedNote, type ClusterSpec } from '../model/cluster';
+import type { ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
-import { machineWord } from '../model/providers';
+import { machineWord, billedNote } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../plan/poll';
 import type { Run, Step } from '../ports/step';

@@ -1,5 +1,5 @@
-import { billedNote } from '../model/cluster';
 import { ClusterError } from '../model/errors';
+import { billedNote } from '../model/providers';
 import { runCommand, succeeds } from '../ssh/command';
 import { nodesInScope, withNode } from '../ssh/nodes';
 import { systemctl } from '../ssh/systemctl';

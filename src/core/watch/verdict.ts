@@ -4,8 +4,8 @@ import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { isLongWithoutQuorum } from './seenVotes';
-import { machineWord } from '../model/cluster';
 import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/databases';
+import { machineWord } from '../model/providers';
 
 export interface Quorum {
   readonly members: number;

@@ -1,5 +1,5 @@
-import { hasControlPanel, hasDroplets, reachedFrom } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/providers';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
 import { platformWords } from '../platformWords';
@@ -10,7 +10,7 @@ import { hasPlatform } from './withPlatform';
 
 const BUTTON = 'Open Ports';
 
-const hasPorts = (cluster: ClusterSnapshot): boolean => hasPlatform(cluster) && hasDroplets(cluster);
+const hasPorts = (cluster: ClusterSnapshot): boolean => hasPlatform(cluster) && hasAccount(cluster);
 const portsOf = ({ software }: ClusterSnapshot): string => list(software.publicPorts.map(String));
 
 /** Makes apps, controller and `git push` reachable on a cluster that was created with closed ports. */

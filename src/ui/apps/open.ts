@@ -1,10 +1,10 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import * as vscode from 'vscode';
-import { isPublic } from '../../core/model/cluster';
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPublic } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
 import type { Command, Services } from '../calls/services';

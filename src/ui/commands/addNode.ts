@@ -1,4 +1,3 @@
-import { isOnServers } from '../../core/model/cluster';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
@@ -6,6 +5,7 @@ import { withProgress } from '../progress';
 import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseServer';
 import { resolveTarget } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, reportChange } from './changeNodes';
+import { isOnServers } from '../../core/model/providers';
 
 export const addNode: Command = async ({ operator, documents }, call) => {
   if (call.by === 'program') {

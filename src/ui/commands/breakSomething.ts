@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Fault, OutsideFault } from '../../../practice/src/protocol';
-import { isSimulated, type ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
+import { type ProviderName, isSimulated } from '../../core/model/providers';
 import { hasMachine } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';
 import { showInfo } from '../dialogs';

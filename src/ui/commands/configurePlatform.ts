@@ -1,5 +1,4 @@
 import type { PlatformChanges } from '../../core/platformAdmin/platformConfig';
-import type { ProviderName } from '../../core/model/cluster';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { canBeChanged } from '../calls/nodes';
@@ -11,6 +10,7 @@ import { tell } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
+import type { ProviderName } from '../../core/model/providers';
 
 /** Changes domain and SSH key of the platform. The current values are preselected. */
 export const configurePlatform: Command = async ({ operator }, call) => {

@@ -1,7 +1,6 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { isOnComputer, isOnServers, isPublic } from '../../core/model/cluster';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
@@ -9,6 +8,7 @@ import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
 import { FILTERS, passphraseOf } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
+import { isPublic, isOnComputer, isOnServers } from '../../core/model/providers';
 
 /** Saves a file that gives another computer full access to the cluster. */
 export const exportAccess: Command = async ({ operator, log }, call) => {

@@ -1,4 +1,3 @@
-import { isOnServers, machineWord } from '../../core/model/cluster';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
@@ -7,6 +6,7 @@ import { describeKept } from '../servers/describeKept';
 import { resolveTarget } from '../target';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
+import { isOnServers, machineWord } from '../../core/model/providers';
 
 export const removeNode: Command = async ({ operator }, call) => {
   if (call.by === 'program') {

@@ -1,5 +1,5 @@
-import type { ProviderName } from '../../core/model/cluster';
 import type { SimulatedFailure } from '../../core/model/requests';
+import type { ProviderName } from '../../core/model/providers';
 import type { Command } from '../calls/services';
 import { choose, showInfo } from '../dialogs';
 import { describeFault } from '../faults/faultWords';

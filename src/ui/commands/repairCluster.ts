@@ -1,6 +1,5 @@
-import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { machineWord } from '../../core/model/providers';
+import { machineWord, hasAccount } from '../../core/model/providers';
 import type { Findings } from '../../core/ports/maintenance';
 import type { RepairOperations } from '../../core/maintenance/repairOperations';
 import { canBeChanged } from '../calls/nodes';
@@ -74,7 +73,7 @@ async function ask(
     ...(left.length === 0 ? [] : ['', ...left]),
     ...keep.flatMap((button) => ['', `If you removed routers on purpose, choose ${button}.`]),
     '',
-    hasDroplets(cluster)
+    hasAccount(cluster)
       ? `Existing firewall rules are not changed, and no ${machineWord(cluster)}s are deleted.`
       : `No ${machineWord(cluster)}s are deleted.`,
   ].join('\n');

@@ -1,4 +1,3 @@
-import { isOnServers, machineWord } from '../../core/model/cluster';
 import { isLost } from '../needs';
 import type { Command } from '../calls/services';
 import { describeLeftRecords } from '../dns/leftRecords';
@@ -7,6 +6,7 @@ import { chooseServer, readServer, SERVER_ARGUMENTS } from '../servers/chooseSer
 import { describeKept } from '../servers/describeKept';
 import { ensureRecorded, findNamed, resolveTarget } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
+import { isOnServers, machineWord } from '../../core/model/providers';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode: Command = async ({ operator, documents }, call) => {

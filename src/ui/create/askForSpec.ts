@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
-import { isBilled, type ClusterSpec } from '../../core/model/cluster';
+import type { ClusterSpec } from '../../core/model/cluster';
 import { freePrefix } from '../../core/model/names';
 import type { OwnKey } from '../../core/model/requests';
+import { isBilled } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { askForPlace, TITLE, type Site } from './askForPlace';
 import { defaultSpec, preferencesFromSettings, takenNames } from './defaults';

@@ -1,10 +1,10 @@
-import { hasDroplets, MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
+import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
 import { failureTolerance } from '../../core/model/quorum';
 import { WITHOUT_RESERVED_IP, unassignedCost } from '../../core/model/reservedIp';
 import type { Choices, OwnKey } from '../../core/model/requests';
-import { isBilled, isOnComputer, isOnServers, machineWord, vendorWord } from '../../core/model/providers';
+import { isBilled, isOnComputer, isOnServers, machineWord, vendorWord, hasAccount } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { checkPrefix } from '../../core/preflight/specRules';
 import { askForServers } from '../servers/askForServers';
@@ -73,7 +73,7 @@ const NAME: Entry = {
 const NODES: Entry = {
   label: 'Nodes',
   icon: 'server',
-  isFor: (place) => hasDroplets(place) || isOnComputer(place),
+  isFor: (place) => hasAccount(place) || isOnComputer(place),
   describe: ({ spec: { instances } }) => `${instances} · ${failureTolerance(instances)} may fail`,
   async ask({ choices, spec }, info) {
     const outcome = await pick<number>({
@@ -102,7 +102,7 @@ const SERVERS: Entry = {
 const REGION: Entry = {
   label: 'Region',
   icon: 'location',
-  isFor: hasDroplets,
+  isFor: hasAccount,
   describe: ({ choices, spec }) =>
     choices.regions.find(({ slug }) => slug === spec.regionSlug)?.name ?? spec.regionSlug,
   async ask(draft, info) {
@@ -122,7 +122,7 @@ const REGION: Entry = {
 const SIZE: Entry = {
   label: 'Size',
   icon: 'chip',
-  isFor: hasDroplets,
+  isFor: hasAccount,
   describe(draft) {
     const size = sizeOf(draft);
     if (size === undefined) return draft.spec.sizeSlug;
@@ -158,7 +158,7 @@ const DOMAIN: Entry = {
 const RESERVED_IP: Entry = {
   label: 'Reserved IP',
   icon: 'pin',
-  isFor: hasDroplets,
+  isFor: hasAccount,
   defaults: { reservedIp: true },
   describe: ({ spec }) => (spec.reservedIp === true ? 'yes · free while assigned' : 'no'),
   async ask({ spec }, info) {
@@ -182,7 +182,7 @@ const RESERVED_IP: Entry = {
 const KEY: Entry = {
   label: 'SSH key',
   icon: 'key',
-  isFor: hasDroplets,
+  isFor: hasAccount,
   describe: ({ ownKey }) => (ownKey === undefined ? 'a new key' : 'your key file'),
   ask: async ({ operator, ownKey: before }, info) =>
     toChanges(await askForKey(operator, info, before !== undefined), (ownKey) => ({ ownKey })),

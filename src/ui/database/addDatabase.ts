@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { hasAbility } from '../../core/model/abilities';
-import { isBilled } from '../../core/model/cluster';
 import { DATABASE_VARIABLE } from '../../core/model/databases';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isBilled } from '../../core/model/providers';
 import type { DeploySource } from '../../core/ports/apps';
 import { findApp, type FoundApp } from '../apps/findApp';
 import type { Command, Services } from '../calls/services';

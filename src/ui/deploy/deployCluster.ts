@@ -1,6 +1,7 @@
 import { isCancelled, messageOf } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
+import { DEFAULT_VENDOR } from '../../core/model/providers';
 import type { Services } from '../calls/services';
 import { createForUser } from '../commands/createCluster';
 import type { Place } from '../create/places';
@@ -11,7 +12,7 @@ import type { LastDeploy } from '../apps/lastDeploys';
 
 const QUESTION = 'Where do you want to deploy the app?';
 const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Place;
-const IN_CLOUD = { provider: 'digitalocean', platform: 'swarm' } as const satisfies Place;
+const IN_CLOUD = { provider: DEFAULT_VENDOR, platform: 'swarm' } as const satisfies Place;
 
 /** The cluster of the row or the arguments, or one that the user chooses. Undefined: cancelled. */
 export async function findCluster({ operator }: Services, call: Call): Promise<ClusterSnapshot | undefined> {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
-import { isOnComputer } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnComputer } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { findBrowserAddress } from '../apps/browserAddress';
 import type { Command, Services } from '../calls/services';

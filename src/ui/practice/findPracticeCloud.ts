@@ -1,5 +1,4 @@
-import { PROVIDER_NAMES as PROVIDERS } from '../../core/model/cluster';
-import { type ProviderName, isSimulated, providerTitle } from '../../core/model/providers';
+import { type ProviderName, isSimulated, providerTitle, PROVIDER_NAMES } from '../../core/model/providers';
 import { choose } from '../dialogs';
 import type { LazyOperator } from '../lazyOperator';
 import { resolveTarget, type Call } from '../target';
@@ -21,5 +20,5 @@ export async function findPracticeCloud(
 /** The argument `provider` of a program, or the provider of its `cluster`. */
 export async function readProvider(operator: LazyOperator, call: Call & { by: 'program' }): Promise<ProviderName> {
   const found = call.args.has('cluster') ? await resolveTarget(operator, call, { question: '' }) : undefined;
-  return found?.cluster.provider ?? call.args.oneOf('provider', PROVIDERS, 'practice');
+  return found?.cluster.provider ?? call.args.oneOf('provider', PROVIDER_NAMES, 'practice');
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { canPowerOn, canSplitNetwork } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { canPowerOn, canSplitNetwork } from '../../core/model/providers';
 import { isAlone } from '../../core/faultTolerance/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';
 import type { Services } from '../calls/services';

@@ -8,7 +8,7 @@ import { describeQuorum } from './describeQuorum';
 import { showNodeMenu } from './nodeMenu';
 import type { QuorumData } from './pageData';
 import { chooseMinority, cutOff } from './cutOff';
-import { canSplitNetwork, isSimulated } from '../../core/model/cluster';
+import { canSplitNetwork, isSimulated } from '../../core/model/providers';
 
 class QuorumPanel extends ClusterPanel {
   protected readonly debounceMs = 150;

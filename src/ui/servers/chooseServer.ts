@@ -1,7 +1,7 @@
-import { isOnServers } from '../../core/model/cluster';
 import { invalidInput } from '../../core/model/errors';
 import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isOnServers } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { choose, showWarning } from '../dialogs';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import type { AppDetails } from '../../core/model/apps';
 import type { Certificate } from '../../core/model/certificates';
-import { isPublic } from '../../core/model/cluster';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPublic } from '../../core/model/providers';
 import { describeCertificate } from '../describeCertificate';
 import { appTarget } from '../target';
 import { READING } from '../words';

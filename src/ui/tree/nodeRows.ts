@@ -1,5 +1,4 @@
 import type * as vscode from 'vscode';
-import { hasDroplets } from '../../core/model/cluster';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { menuSuffix } from '../needs';
@@ -13,7 +12,7 @@ import { instanceRow } from './unitRows';
 import type { Instance } from './unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from './upkeepRows';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
-import { machineWord } from '../../core/model/providers';
+import { machineWord, hasAccount } from '../../core/model/providers';
 import { capitalize } from '../../core/model/format';
 import { showProcess, type ShownProcess } from './appProcesses';
 
@@ -137,7 +136,7 @@ function nodeTooltip(
       ['Units', countWithFailed(units.map(healthOf))],
       [
         capitalize(machineWord(cluster)),
-        node.dropletId === 0 || !hasDroplets(cluster) ? undefined : String(node.dropletId),
+        node.dropletId === 0 || !hasAccount(cluster) ? undefined : String(node.dropletId),
       ],
       ['Last seen', stale],
     ],

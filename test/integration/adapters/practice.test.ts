@@ -6,9 +6,9 @@ import { createProviders, type Provider, type Providers } from './cloudProviders
 import type { EngineSettings } from '../../../src/core/ports/engine';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { MachineActionType } from '../../../src/core/model/cloud';
-import type { ProviderName } from '../../../src/core/model/cluster';
 import type { NodeConnection, NodeEndpoint } from '../../../src/core/ports/nodeConnection';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
+import type { ProviderName } from '../../../src/core/model/providers';
 import { SETTINGS } from '../../samples';
 import { startPractice, TOKEN } from '../../../practice/test/integration/support';
 import { removeFolder } from '../removeFolder';

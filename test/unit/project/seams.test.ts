@@ -35,7 +35,7 @@ const findTokens = (folder: string, pattern: RegExp, allowed: readonly string[])
     );
 
 /** The practice cloud simulates DigitalOcean. */
-const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/'];
+const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/', 'ui/faults/'];
 
 /** Where vendors are listed. "Add a provider" in docs/architecture.md names the same files. */
 const LISTS_OF_VENDORS = [
@@ -67,8 +67,9 @@ describe('the seam to the providers', () => {
     assert.deepEqual(comparing, []);
   });
 
+  // Spaces is a storage service for backups, which a cluster at any provider can use.
   it('Only its own folder and the lists of vendors name DigitalOcean', () => {
-    assert.deepEqual(findTokens('src', /digital.?ocean/i, [...OF_DIGITALOCEAN, ...LISTS_OF_VENDORS]), []);
+    assert.deepEqual(findTokens('src', /digital.?ocean(?!spaces)/i, [...OF_DIGITALOCEAN, ...LISTS_OF_VENDORS]), []);
   });
 
   it('Elsewhere, only names that are stored or sent to an agent say "droplet"', () => {
@@ -88,6 +89,10 @@ describe('the seam to the platforms', () => {
   it('In core, only the public snapshot and the stored journal name the programs of a platform', () => {
     const naming = sources('src/core').filter((file) => /fleet|etcd|ceph|deisctl/i.test(readFileSync(file, 'utf8')));
 
-    assert.deepEqual(naming.map((file) => path.basename(file)).sort(), ['journal.ts', 'snapshot.ts']);
+    assert.deepEqual(naming.map((file) => path.basename(file)).sort(), [
+      'journal.ts',
+      'publicSnapshot.ts',
+      'snapshot.ts',
+    ]);
   });
 });

@@ -18,9 +18,9 @@ import { recordDrillEnd, recordDrillStart, type DrillRecords } from './recordDri
 import { describeRestoredPower, findStillOff, restorePower, runQuietly, type LeftOff } from './restorePower';
 import { waitForData } from './waitForData';
 import { outageWords } from '../../model/outage';
-import { canPowerOn } from '../../model/cluster';
 import { DRILL_TIMER_MINUTES } from '../../model/servers';
 import { isKnownToRouter } from '../../model/routers';
+import { canPowerOn } from '../../model/providers';
 import { requestPage, type WebProbe, type WebTarget } from './webProbe';
 import { noticeLostQuorum } from '../../provision/noticeLostQuorum';
 import type { Run } from '../../ports/step';

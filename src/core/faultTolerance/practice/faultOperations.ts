@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { FaultSchema, type Fault } from '../../../../practice/src/protocol';
-import type { ProviderName } from '../../model/cluster';
 import { invalidInput } from '../../model/errors';
 import type { SimulatedFailure } from '../../model/requests';
 import type { ClusterSnapshot } from '../../model/snapshot';
+import type { ProviderName } from '../../model/providers';
 import type { FaultWatch } from './faultWatch';
 
 /** Simulated failures. */

@@ -4,10 +4,10 @@ import { findTrueCondition, readMoment, type Moment } from './moments';
 import type { QuorumFiles, QuorumRecord } from './quorumFiles';
 import { toScene, type Scene } from './scene';
 import type { PlatformRun } from '../../ports/platform';
-import { machineWord } from '../../model/cluster';
 import type { OperatorParts } from '../../jobs/operatorParts';
 import type { Disposable } from '../../ports/host';
 import { SharedReads } from '../../watch/sharedReads';
+import { machineWord } from '../../model/providers';
 
 /** Writes the timeline of one cluster until it is disposed. */
 export class Recorder implements Disposable {

@@ -1,7 +1,7 @@
 import type { Image, Size } from '../../../core/model/cloud';
-import { hasDroplets, type ClusterSpec } from '../../../core/model/cluster';
+import type { ClusterSpec } from '../../../core/model/cluster';
 import { obstacle, type Obstacle } from '../../../core/model/obstacles';
-import { isSimulated } from '../../../core/model/providers';
+import { isSimulated, hasAccount } from '../../../core/model/providers';
 import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { swapSizeMbFor } from '../setup/userData';
 import { SERVER_SOFTWARE } from '../setup/serverSoftware';
@@ -23,7 +23,7 @@ export const swarmPlanning: Planning = {
     baseTitle: BASE_TITLE,
     bootstrap: 'static',
     // Containers use the swap of the computer, and a server keeps its own.
-    swapSizeMb: hasDroplets({ provider }) ? swapSizeMbFor(size?.diskGb ?? MIN_DISK_GB) : 0,
+    swapSizeMb: hasAccount({ provider }) ? swapSizeMbFor(size?.diskGb ?? MIN_DISK_GB) : 0,
   }),
   checkValues: (spec) =>
     isSimulated(spec)
@@ -54,7 +54,7 @@ function describe(spec: ClusterSpec): PlanTexts {
     diskUse: 'the system, swap and the images',
     resources: [
       ['Platform', "Docker Swarm, HAProxy and a registry on every node, all from Debian's packages"],
-      ...(hasDroplets(spec) ? [['Swap', swap] as const] : []),
+      ...(hasAccount(spec) ? [['Swap', swap] as const] : []),
     ],
     voters: 'managers',
     failures: [

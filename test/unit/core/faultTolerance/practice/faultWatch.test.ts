@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { ActiveFault, Fault } from '../../../../../practice/src/protocol';
-import type { ProviderName } from '../../../../../src/core/model/cluster';
 import type { FaultApi, Provider } from '../../../../../src/core/ports/provider';
 import { FaultWatch } from '../../../../../src/core/faultTolerance/practice/faultWatch';
 import { FakeTime } from '../../watch/fakeTime';
 import { silentLog } from '../../watch/fakeWorld';
+import type { ProviderName } from '../../../../../src/core/model/providers';
 
 const HANGS: Fault = { kind: 'node-hangs', dropletId: 3 };
 

@@ -64,7 +64,7 @@ export async function saveApp(page, step, app) {
  */
 export async function saveWindow({ page, server }, name) {
   if (!keepsPictures) return;
-  const file = path.join(server.home, 'data/User/settings.json');
+  const file = path.join(server.home, 'data/Machine/settings.json');
   const themes = { light: 'Default Light Modern', contrast: 'Default High Contrast', dark: 'Default Dark Modern' };
   for (const [theme, id] of Object.entries(themes)) {
     fs.writeFileSync(

@@ -1,7 +1,13 @@
 import { formatPrice, formatHourly } from '../core/model/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';
-import type { ClusterSnapshot, ClusterState, NodeState, Vote } from '../core/model/snapshot';
+import {
+  type ClusterSnapshot,
+  type ClusterState,
+  type NodeState,
+  type Vote,
+  harmfulOverload,
+} from '../core/model/snapshot';
 import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers';
 
 /** Texts and number formats for the whole user interface. */
@@ -48,11 +54,16 @@ const COUNTED: readonly ClusterState[] = ['healthy', 'degraded', 'atRisk', 'noQu
  * The state of a cluster in a few words: `healthy · 2 may fail`, `4 of 5 up · 1 more may fail`, `2 of 5 up · 3 needed`. The most
  * important comes first, because narrow places cut off the end.
  */
-export function describeState(cluster: Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes'>): string {
+export const describeState = (cluster: Stated): string =>
+  `${harmfulOverload(cluster) ? 'overloaded · ' : ''}${describeVotes(cluster)}`;
+
+type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload'>;
+
+function describeVotes(cluster: Stated): string {
   const { state, quorum } = cluster;
   const lastKnown = lastKnownState(cluster);
   if (lastKnown !== undefined) {
-    return `last known ${describeState({ ...cluster, state: lastKnown })}`;
+    return `last known ${describeVotes({ ...cluster, state: lastKnown })}`;
   }
   if (quorum === undefined || !COUNTED.includes(state)) {
     return CLUSTER_STATES[state];
@@ -141,6 +152,10 @@ export function lastSeen(thing: { readonly seenAt?: number }, now = Date.now()):
   }
   return `${formatAge(now - thing.seenAt)} ago`;
 }
+
+/** Whether all that is known about the cluster may be out of date. */
+export const isStale = (cluster: Pick<ClusterSnapshot, 'state' | 'seenAt'>, now = Date.now()): boolean =>
+  cluster.state === 'unknown' || lastSeen(cluster, now) !== undefined;
 
 /** Said wherever a git key is added. */
 export const GIT_KEY_POWER = "A git key can replace any app, and so read that app's configuration.";

@@ -67,7 +67,7 @@ export class Jobs {
     onFailure,
   }: Job): Promise<void> {
     await this.operations.run(clusterId, { activity, signal: context.signal }, async (signal) => {
-      const opened = await this.open(clusterId, signal);
+      const opened = await this.#open(clusterId, signal);
       const run: PlatformRun = {
         ...opened,
         ...(command === undefined ? {} : { command }),
@@ -107,7 +107,7 @@ export class Jobs {
     { needsQuorum = false, before }: Pick<Job, 'needsQuorum' | 'before'> = {},
   ): Promise<void> {
     await this.operations.beside(clusterId, context.signal, async (signal) => {
-      const run: PlatformRun = { ...(await this.open(clusterId, signal)), command: SAME_COMMAND };
+      const run = await this.open(clusterId, signal);
       try {
         await before?.(run);
         await runPlan(stepsFor(run.provider, typeof steps === 'function' ? steps(run.platform) : steps), run, {
@@ -121,8 +121,13 @@ export class Jobs {
     });
   }
 
-  /** Reads the journal from disk and opens its provider. */
+  /** Opens a cluster for work that is not part of its setup. */
   async open(clusterId: string, signal: AbortSignal): Promise<PlatformRun> {
+    return { ...(await this.#open(clusterId, signal)), command: SAME_COMMAND };
+  }
+
+  /** Reads the journal from disk and opens its provider. */
+  async #open(clusterId: string, signal: AbortSignal): Promise<PlatformRun> {
     const journal = await this.clusterStore.open(clusterId);
     const provider = await this.deps.openProvider(journal.data.spec.provider);
     return {

@@ -2,7 +2,7 @@ import { isPlaced, processesWithoutUnit, publicProcessName, type Process, type P
 import type { ClusterSnapshot, NodeSnapshot, ObservedUnit, Vote } from './snapshot';
 
 /** A cluster in the automation API (apiVersion 1). On every platform, a vote is called `etcd` and a process is a systemd unit. */
-export interface PublicSnapshot extends Omit<ClusterSnapshot, 'nodes' | 'processes'> {
+export interface PublicSnapshot extends Omit<ClusterSnapshot, 'nodes' | 'processes' | 'overload'> {
   readonly nodes: readonly PublicNode[];
 }
 
@@ -11,6 +11,7 @@ interface PublicNode extends Omit<NodeSnapshot, 'vote' | 'notIn'> {
 }
 
 export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot): PublicSnapshot {
+  delete cluster.overload; // The summary names it.
   const unplaced = processes.filter((process) => process.unit === undefined && !isPlaced(process));
   const units = [...cluster.units, ...processesWithoutUnit({ processes }).map(toUnit)];
   return {

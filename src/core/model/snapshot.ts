@@ -178,6 +178,20 @@ export interface Software extends UnitNames, AbilityFields {
   readonly publicPorts: readonly number[];
 }
 
+/** Nodes that get too little processor time. */
+export interface Overload {
+  /** For a summary: "deis-2 is overloaded". */
+  readonly fact: string;
+  /** Full sentences, with what to do. */
+  readonly problem: string;
+  /** The overloaded nodes that have stopped answering or voting. */
+  readonly failing: readonly string[];
+}
+
+/** The overload, if it explains a failure. A cluster that is merely busy is still healthy. */
+export const harmfulOverload = ({ overload }: { readonly overload?: Overload | undefined }): Overload | undefined =>
+  overload?.failing.length === 0 ? undefined : overload;
+
 export interface ClusterSnapshot {
   readonly id: string;
   readonly name: string;
@@ -188,6 +202,7 @@ export interface ClusterSnapshot {
   readonly summary: string;
   /** The worst problem apart from members that are down, such as "3 units failed". It is part of the summary. Absent: none. */
   readonly trouble?: string;
+  readonly overload?: Overload;
   readonly domain?: string;
   /** Absent: the cluster has none. */
   readonly reservedIp?: ReservedIpSnapshot;

@@ -73,3 +73,24 @@ export function parseLoadAverage(text: string): [number, number, number] {
   }
   return [one, five, fifteen];
 }
+
+export interface CpuCounters {
+  readonly processors?: number;
+  /** How many periods of a CPU quota have passed, and in how many of them the quota was used up. */
+  readonly quota?: { readonly periods: number; readonly throttled: number };
+}
+
+/** Finds the contents of `/sys/devices/system/cpu/online` (`0,2-7`) and of a cgroup's `cpu.stat` among other lines. */
+export function parseCpuCounters(text: string): CpuCounters {
+  const [periods, throttled] = [/^nr_periods (\d+)$/m, /^nr_throttled (\d+)$/m].map((line) =>
+    toNumber(line.exec(text)?.[1]),
+  );
+  const ranges = /^\d[\d,-]*$/m.exec(text)?.[0].split(',') ?? [];
+  const processors = ranges
+    .map((range) => range.split('-').map(Number))
+    .reduce((sum, [first = 0, last = first]) => sum + last - first + 1, 0);
+  return {
+    ...(processors > 0 && { processors }),
+    ...(periods !== undefined && throttled !== undefined && { quota: { periods, throttled } }),
+  };
+}

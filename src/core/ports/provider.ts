@@ -45,6 +45,8 @@ export interface Computer {
   /** For a node that accepts no login: the cause if it is known, and its last log lines. */
   explainNoLogin(tag: string, name: string, signal: AbortSignal): Promise<string>;
   readNetwork(tag: string, signal: AbortSignal): Promise<ComputerNetwork>;
+  /** The load average of the last minute, divided by the number of processors. It is always 0 on Windows. */
+  loadPerProcessor?(): number;
   /** What the user must know before that many nodes are created, a sentence each. */
   describe(nodes: number): readonly string[];
   /** The port on 127.0.0.1 at which the apps of the node's cluster answer. It never changes. */

@@ -62,7 +62,7 @@ export async function withNode<T>(run: Run, name: string, work: (node: NodeConne
 const tooBusy = (run: Run, name: string, cause: ClusterError): ClusterError =>
   new ClusterError(`Node ${name} is too busy to answer: ${cause.message} ${tryAgain(run)}`, {
     code: 'sshUnreachable',
-    remedy: 'tryAgain',
+    remedy: run.command?.remedy ?? 'tryAgain',
     cause,
   });
 
@@ -75,7 +75,7 @@ async function connect(run: Run, name: string): Promise<NodeConnection> {
     if (deadline.hasPassed) {
       throw new ClusterError(`Node ${name} (${endpoint.address}) does not answer on SSH.`, {
         code: 'sshUnreachable',
-        remedy: 'tryAgain',
+        remedy: run.command?.remedy ?? 'tryAgain',
         cause: error,
       });
     }

@@ -11,6 +11,7 @@ import { probeNode, readVitals } from './probeNode';
 import type { ReadOrder } from './readOrder';
 import type { SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
+import { isThrottled } from './overload';
 
 /** Shorter than the time for which a failing scheduler lets a call hang, so that another node is asked soon. */
 const UNITS_MS = 6_000;
@@ -36,6 +37,8 @@ interface NodesCheck extends Check {
 export async function checkCluster(check: NodesCheck, cloud: Promise<void>): Promise<void> {
   if (check.cluster.activity !== 'destroying') {
     await waitBriefly(check, cloud);
+    const computerLoad = check.provider.computer?.loadPerProcessor?.();
+    if (computerLoad !== undefined) check.update((seen) => ({ ...seen, computerLoad }));
     const connections: NodeConnection[] = [];
     const connect: TrackedCluster['connect'] = async (name, until) => {
       const connection = await check.cluster.connect(name, until);
@@ -135,12 +138,13 @@ async function checkNode(check: NodesCheck, node: ClusterNode, onVote: OnVote): 
 }
 
 async function checkVitals(check: Check, { node, connection }: Answering): Promise<void> {
-  const { vitals: before, vitalsAt = -Infinity } = check.seen().nodes[node.dropletId] ?? {};
+  const { vitals: before, cpu: cpuBefore, vitalsAt = -Infinity } = check.seen().nodes[node.dropletId] ?? {};
   // Missing swap is checked every time: it comes back soon after a boot or a repair.
   const hasSwap = before === undefined || hasWholeSwap(check.cluster.spec, before.swapTotalMb);
   if (hasSwap && check.time.now() - vitalsAt < VITALS_INTERVAL_MS) return;
-  const vitals = await readVitals(connection, check.signal);
-  check.update((seen) => withNode(seen, node, { isAnswering: true, vitals, vitalsAt: check.time.now() }));
+  const { vitals, cpu: counters } = await readVitals(connection, check.signal);
+  const cpu = { ...counters, isThrottled: isThrottled(cpuBefore, counters) };
+  check.update((seen) => withNode(seen, node, { isAnswering: true, vitals, cpu, vitalsAt: check.time.now() }));
 }
 
 const checkMembers = (check: Check, { connection }: Answering): Promise<void> =>

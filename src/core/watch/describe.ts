@@ -20,6 +20,7 @@ import { NOTHING_SEEN, type MachineSeen, type Observation } from './observation'
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
 import { limitByCopies } from '../model/databases';
+import { findOverload } from './overload';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */
 export function describeCluster(cluster: TrackedCluster, observed: Observation, providerNow: number): ClusterSnapshot {
@@ -45,8 +46,11 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
       ? undefined
       : `${losses.join('; ')}. Run Repair Cluster to restore what is missing.`;
   const { database } = units;
+  const isLeaderless = !quorum.isProven && quorum.up >= quorumSize(quorum.members);
+  const overload = cluster.activity === undefined ? findOverload(seen, nodes, isLeaderless) : undefined;
   const verdict = evaluate({
     database,
+    overload,
     cluster,
     nodes,
     quorum,
@@ -66,6 +70,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     provider: cluster.spec.provider,
     software: describeSoftware(cluster.platform),
     ...verdict,
+    ...(overload && { overload }),
     ...(cluster.domain === undefined ? {} : { domain: cluster.domain }),
     ...(address.snapshot && { reservedIp: address.snapshot }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum, database) } : {}),
@@ -73,7 +78,10 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.dropletId);
       const notIn = units.outsiders?.get(node.dropletId);
-      return { ...node, ...(upkeep && { upkeep }), ...(notIn !== undefined && { notIn }) };
+      const cause = overload?.failing.includes(node.name) === true && {
+        problem: `${node.problem ?? ''} ${overload.problem}`.trim(),
+      };
+      return { ...node, ...cause, ...(upkeep && { upkeep }), ...(notIn !== undefined && { notIn }) };
     }),
     units: units.units,
     processes: units.processes,

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import type { UnitsSeen } from '../ports/unitWatch';
 import type { Role } from '../ports/platformTraits';
+import type { CpuCounters } from '../parse/proc';
 
 const number = v.number();
 const text = v.string();
@@ -75,6 +76,8 @@ const node = v.object({
 
 export interface NodeSeen extends v.InferOutput<typeof node> {
   readonly vote?: VoteSeen;
+  /** Read together with the vitals. */
+  readonly cpu?: CpuCounters & { readonly isThrottled?: boolean };
 }
 
 const service = v.object({ program: text, ports: list(number), isPlatform: v.boolean() });
@@ -123,6 +126,8 @@ export interface Observation extends Readonly<v.InferOutput<typeof cachedObserva
   /** Names of deleted nodes that a machine without the tag has, and when they were read. */
   readonly untaggedNamesakes?: readonly string[];
   readonly namesakesAt?: number;
+  /** The load average per processor of this computer, if the nodes run on it. */
+  readonly computerLoad?: number;
   /** The platform's domain. Without an answer, the journal's counts. */
   readonly domain?: string;
   /** True for a state from the cache or from an unfinished first check. It is shown as last known. */

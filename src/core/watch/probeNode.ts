@@ -2,7 +2,7 @@ import { ClusterError } from '../model/errors';
 import type { NodeVitals } from '../model/snapshot';
 import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
-import { parseLoadAverage, parseMeminfo } from '../parse/proc';
+import { parseLoadAverage, parseMeminfo, parseCpuCounters, type CpuCounters } from '../parse/proc';
 import { readExactTime } from '../plan/readExactTime';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { VoteSeen } from './observation';
@@ -69,15 +69,27 @@ async function probeOnce(check: Check, { name }: ClusterNode, last: VoteSeen | u
 const countUnhealthy = (before: VoteSeen | undefined, mayBeElecting: boolean): number =>
   before?.unhealthyLooks === 1 && mayBeElecting ? 1 : (before?.unhealthyLooks ?? 0) + 1;
 
+/** The last two are the same file under cgroup v2 and v1. `cat` skips the files that a node does not have. */
+const VITALS_FILES = [
+  '/proc/meminfo',
+  '/proc/loadavg',
+  '/sys/devices/system/cpu/online',
+  '/sys/fs/cgroup/cpu.stat',
+  '/sys/fs/cgroup/cpu/cpu.stat',
+];
+
 /** Memory, swap, the disk that holds the swap file, and load. */
-export async function readVitals(connection: NodeConnection, signal: AbortSignal): Promise<NodeVitals> {
+export async function readVitals(
+  connection: NodeConnection,
+  signal: AbortSignal,
+): Promise<{ vitals: NodeVitals; cpu: CpuCounters }> {
   const run = async (command: readonly string[]): Promise<string> =>
     (await connection.exec(command, { signal, timeoutMs: COMMAND_MS })).stdout;
-  const [proc, df] = await Promise.all([run(['cat', '/proc/meminfo', '/proc/loadavg']), run(['df', '-P', '/'])]);
+  const [proc, df] = await Promise.all([run(['cat', ...VITALS_FILES]), run(['df', '-P', '/'])]);
   const memory = parseMeminfo(proc);
-  const load = readLoad(splitLines(proc).at(-1) ?? '');
+  const load = readLoad(splitLines(proc).find((line) => /^\d+\./.test(line)) ?? '');
   const disk = parseDf(df)[0];
-  return {
+  const vitals = {
     memoryTotalMb: memory.totalMb,
     memoryAvailableMb: memory.availableMb,
     swapTotalMb: memory.swapTotalMb,
@@ -86,6 +98,7 @@ export async function readVitals(connection: NodeConnection, signal: AbortSignal
     diskFreeMb: disk?.freeMb ?? 0,
     ...(load === undefined ? {} : { load }),
   };
+  return { vitals, cpu: parseCpuCounters(proc) };
 }
 
 /** Memory and disk are shown even if the load can't be read. */

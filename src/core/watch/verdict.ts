@@ -1,5 +1,5 @@
 import { describeTolerance, memberOf, quorumSize, remainingTolerance } from '../model/quorum';
-import type { ClusterState, NodeSnapshot } from '../model/snapshot';
+import { type ClusterState, type NodeSnapshot, harmfulOverload, type Overload } from '../model/snapshot';
 import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -53,6 +53,7 @@ export interface Findings {
   readonly nodes: readonly NodeSnapshot[];
   readonly quorum: Quorum;
   readonly firewall: FirewallTrouble | undefined;
+  readonly overload: Overload | undefined;
   readonly unitTrouble: string | undefined;
   readonly database?: DatabaseSnapshot | undefined;
   readonly isRemembered: boolean;
@@ -75,7 +76,7 @@ export function evaluate(findings: Findings): Verdict {
     const summary = isKnown ? `Last known: ${observed.summary}` : 'Not checked yet';
     return { state: 'unknown', summary };
   }
-  return observed;
+  return { ...observed, summary: join(observed.summary, harmfulOverload(findings)?.fact) };
 }
 
 function evaluateActivity(

@@ -107,6 +107,7 @@ function show(isNewTheme: boolean): void {
   setText(summary, `${data.state} · ${data.summary}`);
   closestBox.hidden = data.closest === undefined;
   closestBox.classList.toggle('high', data.closest?.isHigh === true);
+  closestBox.classList.toggle('stale', data.closest?.isStale === true);
   setText(closest, data.closest?.text ?? '');
   const action = data.closest?.action;
   remedy.hidden = action === undefined;
@@ -144,7 +145,10 @@ function showTime(index?: number): void {
 function describeNews({ targets, lastAt, closest: near }: DashboardData): string {
   const down = targets.filter(({ periods }) => periods.at(-1)?.isUp === false && periods.at(-1)?.to === lastAt);
   const parts = down.map(({ name }) => `${name} does not answer.`);
-  return [...parts, ...(near?.isHigh === true ? [`${near.node} is close to a limit.`] : [])].join(' ');
+  return [
+    ...parts,
+    ...(near?.isHigh === true ? [near.node === undefined ? near.text : `${near.node} is close to a limit.`] : []),
+  ].join(' ');
 }
 
 time.addEventListener('input', () => {

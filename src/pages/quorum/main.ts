@@ -95,6 +95,7 @@ function followSplit({ practice, sides }: QuorumData): void {
 function show(data: QuorumData): void {
   setText(name, data.name);
   setText(headline, data.headline);
+  for (const part of [votes, members.root]) part.classList.toggle('stale', data.isStale === true);
   const drawn = JSON.stringify(data.votes);
   if (drawn !== votesShown) votes.replaceChildren(...(data.votes === undefined ? [] : [drawVotes(data.votes)]));
   votesShown = drawn;

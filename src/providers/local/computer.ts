@@ -1,3 +1,4 @@
+import os from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { ClusterError, messageOf } from '../../core/model/errors';
 import type { Computer, ComputerNetwork } from '../../core/ports/provider';
@@ -34,6 +35,7 @@ export const createComputer = (
     openNetwork(docker, { tag, nodes: await containers.list(tag, signal) }, caFile(), signal),
   describe: describeNeeds,
   appPort: appPortAt,
+  loadPerProcessor: () => (os.loadavg()[0] ?? 0) / Math.max(1, os.cpus().length),
   openGitPort: (cluster, signal) => ensureGitFront(docker, cluster, signal),
   front: {
     isCurrent: (tag, signal) => isFrontCurrent(docker, tag, signal),

@@ -7,8 +7,8 @@ import { findPeriods, type Period } from '../../core/faultTolerance/history/avai
 import type { Sample } from '../../core/faultTolerance/history/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { CLUSTER_STATES, NODE_STATES } from '../words';
+import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
+import { CLUSTER_STATES, NODE_STATES, isStale, lastSeen } from '../words';
 import { routerName } from '../../core/model/routers';
 import {
   isBilled,
@@ -57,7 +57,9 @@ export interface DashboardData {
     readonly text: string;
     readonly isHigh: boolean;
     readonly action?: Action;
-    readonly node: string;
+    /** Some nodes have not reported their values, so the text is no good news. */
+    readonly isStale?: true;
+    readonly node?: string;
   };
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -86,14 +88,16 @@ export function describeHistory(
   const hasSwapUnit = [...units.map(({ name }) => name), ...missingUnits, ...lostUnits].some(
     (name) => name === software.swapUnit,
   );
-  const closest = findClosestToLimit(latest, hasSwapUnit);
+  const reporting = isStale(cluster, now) ? 0 : Object.keys(current).length;
+  const closest = describeLimits(cluster, findClosestToLimit(latest, hasSwapUnit), reporting);
+  const seen = lastSeen(cluster, now);
   return {
     clusterId: cluster.id,
     name: cluster.name,
     state: CLUSTER_STATES[cluster.state],
-    summary: cluster.summary,
+    summary: seen === undefined ? cluster.summary : `${cluster.summary} · seen ${seen}`,
     cost: costSoFar(cluster),
-    ...(closest === undefined ? {} : { closest: describeClosest(cluster, closest) }),
+    ...(closest === undefined ? {} : { closest }),
     now,
     lastAt: last?.at ?? 0,
     times: points.map(({ at }) => at / 1000),
@@ -157,10 +161,26 @@ function nameOf(target: string, cluster: ClusterSnapshot): string {
   return `Router ${name}${node === undefined ? '' : ` (${node})`}`;
 }
 
-function describeClosest(cluster: ClusterSnapshot, closest: ClosestNode): NonNullable<DashboardData['closest']> {
+/** `reporting` is the number of nodes whose values are current. */
+function describeLimits(
+  cluster: ClusterSnapshot,
+  closest: ClosestNode | undefined,
+  reporting: number,
+): DashboardData['closest'] {
+  // A full disk or memory comes first, unless the overload has made a node fail.
+  const overload = closest?.remedy === undefined ? cluster.overload : harmfulOverload(cluster);
+  if (overload !== undefined) return { isHigh: true, text: overload.problem };
+  if (closest === undefined) return undefined;
   const { node, resource, share, usedMb, totalMb, remedy } = closest;
   const size = `${Math.round(usedMb)} of ${totalMb} MB`;
   const use = `${node}: ${resource === 'disk' ? 'disk' : 'memory and swap'} ${Math.round(share * 100)} % full (${size}).`;
+  if (remedy === undefined && reporting < cluster.nodes.length) {
+    const text =
+      reporting === 0
+        ? `There are no current values. At the last measurement, the node closest to a limit was ${use}`
+        : `There are current values for ${reporting} of ${cluster.nodes.length} nodes. Of these, the closest to a limit is ${use}`;
+    return { node, isHigh: false, isStale: true, text };
+  }
   if (remedy === undefined) return { node, isHigh: false, text: `No node is close to a limit. The closest is ${use}` };
   if (isOnComputer(cluster)) {
     return {

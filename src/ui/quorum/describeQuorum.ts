@@ -1,5 +1,5 @@
 import { describeTolerance } from '../../core/model/quorum';
-import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
+import { type ClusterSnapshot, type NodeSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/providers';
 import type { Speed } from '../../core/ports/provider';
 import type { Line } from '../../core/faultTolerance/quorum/lines';
@@ -7,7 +7,7 @@ import type { QuorumRecord } from '../../core/faultTolerance/quorum/quorumFiles'
 import { runningUnits } from '../../core/faultTolerance/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/faultTolerance/quorum/sides';
 import { describeSlowdown } from '../speedWords';
-import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES } from '../words';
+import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, isStale, lastSeen } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 
 const MAX_MEMBERS = 9;
@@ -27,12 +27,14 @@ export function describeQuorum(
   const cluster: ClusterSnapshot = { ...rest, nodes };
   const { quorum } = cluster;
   const slowdown = describeSlowdown(slowedTo);
+  const seen = lastSeen(cluster);
   const sides = findSides(cluster);
   const units = placeUnits(cluster, record);
   return {
     clusterId: cluster.id,
     name: `${cluster.name} · ${providerTitle(cluster)}`,
-    headline: describeHeadline({ ...rest, nodes: allNodes }),
+    headline: `${describeHeadline({ ...rest, nodes: allNodes })}${seen === undefined ? '' : ` · seen ${seen}`}`,
+    ...(isStale(cluster) && { isStale: true }),
     ...(quorum === undefined
       ? {}
       : { votes: { members: quorum.members, up: countVotes(cluster, quorum), needed: quorum.needed } }),
@@ -75,7 +77,10 @@ function describeHeadline(cluster: ClusterSnapshot): string {
   if (isHeld !== up >= needed) {
     return `${known}${describeState({ ...cluster, state: state === 'noQuorum' ? state : 'degraded' })}`;
   }
-  const reason = describeNoMember(cluster) ?? (up === members ? describeIdleNode(cluster) : undefined);
+  const reason =
+    harmfulOverload(cluster)?.fact ??
+    describeNoMember(cluster) ??
+    (up === members ? describeIdleNode(cluster) : undefined);
   const verdict = isHeld ? describeTolerance(members, up) : `no quorum: ${needed} needed`;
   return `${known}${up} of ${members} up · ${verdict}${reason === undefined ? '' : ` · ${reason}`}`;
 }

@@ -35,6 +35,8 @@ export interface QuorumData {
   readonly clusterId: string;
   readonly name: string;
   readonly headline: string;
+  /** The picture shows the last known state, so nothing in it is green. */
+  readonly isStale?: true;
   readonly votes?: { readonly members: number; readonly up: number; readonly needed: number };
   readonly sides: readonly SideData[];
   /** Pairs of members that reach each other. */

@@ -30,7 +30,7 @@ const HEALTHS: Readonly<Record<string, UnitHealth>> = {
   error: 'failed',
 };
 
-type Running = Pick<ClusterSnapshot, 'units' | 'processes'>;
+type Running = Pick<ClusterSnapshot, 'units' | 'processes' | 'unitsSeenAt'>;
 
 /** `known` are the processes in the app's details. They are shown if no node reports them. */
 export function processesOf(cluster: Running, app: string, known: readonly AppProcess[] = []): ShownProcess[] {
@@ -40,7 +40,11 @@ export function processesOf(cluster: Running, app: string, known: readonly AppPr
   const others = known
     .filter(({ state }) => state !== 'destroyed')
     .filter(({ type, number }) => !observed.some((process) => process.type === type && process.number === number))
-    .map((process): ShownProcess => ({ ...process, app, health: HEALTHS[process.state] ?? 'starting' }));
+    .map((process): ShownProcess =>
+      cluster.unitsSeenAt === undefined
+        ? { ...process, app, health: HEALTHS[process.state] ?? 'starting' }
+        : { ...process, app, health: 'stale', state: `last seen ${process.state}` },
+    );
   return [...observed, ...others].sort(
     (a, b) => compare(a.type, b.type) || a.number - b.number || compare(a.release, b.release),
   );

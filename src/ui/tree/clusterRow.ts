@@ -1,12 +1,12 @@
 import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
 import type { StepProgress } from '../../core/model/requests';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { CLUSTER_STATES, describeCost, describeState, lastSeen, shortHourly } from '../words';
+import { CLUSTER_STATES, describeCost, describeState, lastSeen, shortHourly, isStale } from '../words';
 import { appsRow } from './appRows';
-import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON } from './icons';
+import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON, withoutGreen } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { reservedIpRow } from './reservedIpRow';
@@ -15,14 +15,14 @@ import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { tooltip } from './tooltip';
-import * as vscode from 'vscode';
 import { databasesRow } from './databaseRows';
 import { describeSlowdown, describeSpeed } from '../speedWords';
+import * as vscode from 'vscode';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
   const stale = lastSeen(cluster);
   const parts = [describeState(cluster), stale && `seen ${stale}`, isSimulated(cluster) ? 'practice' : undefined];
-  return new Row({
+  const row = new Row({
     id: `cluster/${cluster.id}`,
     label: cluster.name,
     description: parts.filter((part) => part !== undefined).join(' · '),
@@ -47,6 +47,17 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
     isExpanded: true,
     children: () => clusterChildren(cluster, operator, note),
   });
+  const isInProgress = ['creating', 'destroying'].includes(cluster.state);
+  return isStale(cluster) && !isInProgress ? asLastKnown(row) : row;
+}
+
+function asLastKnown({ facts }: Row): Row {
+  const { icon, children } = facts;
+  return new Row({
+    ...facts,
+    icon: withoutGreen(icon),
+    ...(children && { children: () => children().map(asLastKnown) }),
+  });
 }
 
 function clusterChildren(
@@ -56,6 +67,7 @@ function clusterChildren(
 ): Row[] {
   const isBuilding = cluster.state === 'creating' && cluster.units.length === 0;
   return [
+    overloadRow(cluster),
     problemRow(cluster),
     setupRow(cluster, note),
     operator && appsRow(cluster, operator),
@@ -68,6 +80,23 @@ function clusterChildren(
     isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),
   ].filter((row) => row !== undefined);
+}
+
+function overloadRow(cluster: ClusterSnapshot): Row | undefined {
+  const overload = harmfulOverload(cluster);
+  const target = new Target(cluster.id);
+  return (
+    overload &&
+    new Row({
+      id: `${cluster.id}/overload`,
+      label: overload.fact,
+      icon: PROBLEM_ICON,
+      context: 'problem',
+      target,
+      tooltip: `${overload.problem}\nClick to open the dashboard.`,
+      command: { command: 'deis.dashboard.open', title: 'Show Dashboard', arguments: [target] },
+    })
+  );
 }
 
 function problemRow(cluster: ClusterSnapshot): Row | undefined {

@@ -68,3 +68,7 @@ const GROUP_COLORS: Partial<Record<UnitHealth, vscode.ThemeColor>> = {
 
 /** The colour shows the worst state in the group. */
 export const groupIcon = (id: string, worst: UnitHealth = 'running'): vscode.ThemeIcon => icon(id, GROUP_COLORS[worst]);
+
+/** Green means that something is known to work now. */
+export const withoutGreen = (given: vscode.ThemeIcon | undefined): vscode.ThemeIcon | undefined =>
+  given?.color === SUCCESS ? icon(given.id, MUTED) : given;

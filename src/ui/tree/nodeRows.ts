@@ -3,8 +3,8 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
 import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
-import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES } from '../words';
-import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS } from './icons';
+import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
+import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS, withoutGreen } from './icons';
 import { Row } from './row';
 import { nodeContext } from './rowContext';
 import { tooltip } from './tooltip';
@@ -28,10 +28,11 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
     return undefined;
   }
   const withoutQuorum = nodes.filter((node) => node.lacksQuorum === true).length;
-  const ready = nodes.filter(
-    (node) => node.state === 'ready' && node.lacksQuorum !== true && node.isNoMember !== true,
-  ).length;
-  const summary = `${ready} of ${nodes.length} ready${withoutQuorum === 0 ? '' : `, ${withoutQuorum} without quorum`}`;
+  const ready = nodes.filter((node) => describeCondition(cluster, node) === undefined).length;
+  const counted = `${ready} of ${nodes.length} ready`;
+  const summary = isStale(cluster)
+    ? `last known ${counted}`
+    : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} without quorum`}`;
   return new Row({
     id: `${cluster.id}/nodes`,
     label: 'Nodes',
@@ -56,13 +57,15 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const { consensus } = cluster.software;
   const role = isNoMember || node.vote === 'unknown' || node.state === 'off' ? undefined : ROLES[node.vote];
   const failed = units.filter((unit) => healthOf(unit) === 'failed').length;
+  const isOverloaded = cluster.overload?.failing.includes(node.name) === true;
   // Most important first. The icon shows that a node is ready, and the tooltip has everything.
   const parts = [
-    describeCondition(node),
+    describeCondition(cluster, node),
+    isOverloaded ? 'overloaded' : undefined,
     ...upkeepWords(node),
     stale === undefined ? undefined : `seen ${stale}`,
     failed === 0 ? undefined : `${count(failed, cluster.software.nodeParts === undefined ? 'unit' : 'part')} failed`,
-    node.vote === 'down' && role !== undefined ? `${consensus} ${role}` : role,
+    node.vote === 'down' ? undefined : role,
     publicAddressOf(node),
     units.length === 0 ? undefined : describeWork(cluster, node, units),
   ];
@@ -73,11 +76,14 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
       .filter((part) => part !== undefined)
       .slice(0, MAX_PARTS)
       .join(' · '),
-    icon: node.lacksQuorum === true || isNoMember ? PROBLEM_ICON : NODE_ICONS[node.state],
+    icon: iconOf(cluster, node, failed > 0 || isOverloaded || node.upkeep?.isDiskFull === true),
     context: nodeContext(cluster, node),
     target: nodeTarget(cluster, node),
     tooltip: nodeTooltip(cluster, node, units, stale),
-    screenReaderText: [`Node ${NODE_STATES[node.state]}`, role === undefined ? undefined : `${consensus} ${role}`]
+    screenReaderText: [
+      `Node ${describeCondition(cluster, node) ?? NODE_STATES.ready}`,
+      role === undefined ? undefined : `${consensus} ${role}`,
+    ]
       .filter(Boolean)
       .join(', '),
     children: () => [
@@ -105,10 +111,21 @@ const processesOn = (cluster: ClusterSnapshot, node: NodeSnapshot): ShownProcess
     .filter(({ machineId }) => machineId === node.machineId)
     .map((process) => showProcess(cluster, process));
 
-function describeCondition({ state, isNoMember, lacksQuorum }: NodeSnapshot): string | undefined {
-  if (isNoMember === true) return NO_MEMBER;
-  if (lacksQuorum === true) return WITHOUT_QUORUM;
-  return state === 'ready' ? undefined : NODE_STATES[state];
+/** Why the node is not ready. The count, the icon and the text of a node all follow from this. */
+function describeCondition(cluster: ClusterSnapshot, node: NodeSnapshot): string | undefined {
+  if (node.isNoMember === true) return NO_MEMBER;
+  if (node.state !== 'ready') return NODE_STATES[node.state];
+  if (node.vote === 'down')
+    return `${cluster.software.consensus} ${cluster.state === 'creating' ? 'starting' : 'down'}`;
+  if (node.lacksQuorum === true || cluster.state === 'noQuorum') return WITHOUT_QUORUM;
+  return node.notIn === undefined ? undefined : `not in ${node.notIn}`;
+}
+
+function iconOf(cluster: ClusterSnapshot, node: NodeSnapshot, hasFailures: boolean): vscode.ThemeIcon | undefined {
+  if (node.state !== 'ready' && node.isNoMember !== true) return NODE_ICONS[node.state];
+  if (hasFailures || describeCondition(cluster, node) !== undefined)
+    return cluster.state === 'creating' ? NODE_ICONS.booting : PROBLEM_ICON;
+  return lastSeen(node) === undefined ? NODE_ICONS.ready : withoutGreen(NODE_ICONS.ready);
 }
 
 /** Replace Node finds a node by its name. */
@@ -127,7 +144,7 @@ function nodeTooltip(
   return tooltip(
     node.name,
     [
-      ['State', NODE_STATES[node.state]],
+      ['State', describeCondition(cluster, node) ?? NODE_STATES.ready],
       ['Public address', publicAddressOf(node)],
       ['Private address', node.privateAddress],
       [cluster.software.consensus, ROLES[node.vote]],

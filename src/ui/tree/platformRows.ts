@@ -10,6 +10,7 @@ import { tooltip } from './tooltip';
 import { worstHealth } from './unitSummary';
 import { unitRow } from './unitRows';
 import { platformContext } from './rowContext';
+import { isStale } from '../words';
 
 const isOfPlatform = ({ software }: ClusterSnapshot, unit: string): boolean =>
   (software.nodeParts?.[unit] ?? subsystemOf(unit)) !== undefined;
@@ -24,7 +25,7 @@ export function platformRow(cluster: ClusterSnapshot): Row {
     id: `${cluster.id}/platform`,
     label: 'Platform',
     description: describePlatform(cluster, groups),
-    icon: groupIcon('layers', worstHealth(healths)),
+    icon: groupIcon('layers', cluster.state === 'noQuorum' ? 'failed' : worstHealth(healths)),
     context: platformContext(cluster),
     target: new Target(cluster.id),
     tooltip: tooltip(
@@ -60,7 +61,12 @@ function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]
     return hasAbility(cluster, 'installation') ? 'not installed' : 'not checked yet';
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;
-  return isStopped ? 'stopped' : summarizeKnownUnits(cluster, groups);
+  if (isStopped) return 'stopped';
+  const summary = summarizeKnownUnits(cluster, groups);
+  if (cluster.unitsSeenAt !== undefined) return summary;
+  if (isStale(cluster)) return `last known ${summary}`;
+  // Its parts may all be running, but the platform can't change anything.
+  return cluster.state === 'noQuorum' ? `no quorum · ${summary}` : summary;
 }
 
 const subsystemRows = (cluster: ClusterSnapshot): Row[] =>

@@ -221,7 +221,7 @@ function adminFact(seen: SecuritySeen | undefined): Fact {
   return {
     ...row,
     text: [admin, ...users, ...whenSeen(seen)].join(' · '),
-    state: isLoginValid === undefined ? 'unknown' : 'good',
+    state: isLoginValid === undefined || seen.isOutdated ? 'unknown' : 'good',
     explanation: 'Copy Admin Password and Add User are in the menu of this row.',
   };
 }
@@ -252,7 +252,8 @@ function registrationFact(seen: SecuritySeen | undefined): Fact {
     state: 'wrong',
     explanation: 'The Deis controller fails at each registration. Run Change Registration.',
   };
-  return { ...row, ...mode, text: [mode.text, ...whenSeen(seen)].join(' · '), remedy: CHANGE_REGISTRATION };
+  const state = seen.isOutdated && mode.state === 'good' ? 'unknown' : mode.state;
+  return { ...row, ...mode, state, text: [mode.text, ...whenSeen(seen)].join(' · '), remedy: CHANGE_REGISTRATION };
 }
 
 function hostKeyFact({ nodes }: ClusterSnapshot, seen: SecuritySeen | undefined): Fact {

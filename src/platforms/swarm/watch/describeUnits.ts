@@ -58,7 +58,7 @@ function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wan
     report.processes.map(({ id, state, isFailing }): Process => ({
       ...id,
       state: isFailing === true ? 'failing' : state === 'up' ? 'running' : state,
-      isStale: !isCurrent || !report.hasAgent,
+      isStale: !isCurrent || !report.hasAgent || report.down.includes(UNITS.docker),
       ...placeOf(node),
     })),
   );
@@ -96,6 +96,10 @@ function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[])
   const late = nodes.find((node) => node.state === 'ready' && node.vote === 'member' && node.lacksQuorum !== true);
   if (late !== undefined) return `${late.name} has not found the leader yet`;
   if (having('drainedFor') !== '') return `drained: ${having('drainedFor')}`;
+  const unconfirmed = nodes.find(
+    (node) => node.state === 'ready' && node.vote !== 'down' && !current.some((each) => each.node === node),
+  );
+  if (unconfirmed !== undefined) return `${unconfirmed.name} has not reported its state`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);
   return behind.length === 0 ? undefined : `images of apps are not yet on ${behind.join(', ')}`;
 }

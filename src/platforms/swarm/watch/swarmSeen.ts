@@ -16,7 +16,7 @@ function readId<T extends { unit: string }>({ unit, ...rest }: T): Omit<T, 'unit
 /** What a node says about itself. Swarm goes on calling the tasks of a dead node running, so it is not asked. */
 const report = v.object({
   machineId: v.optional(v.string()),
-  /** The node has been away since, so it may have booted. */
+  /** The node has failed to answer since this report, so it may have rebooted. */
   isOld: v.boolean(),
   /** False: the other fields are from its last answer. */
   hasAgent: v.boolean(),

@@ -7,6 +7,7 @@ import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen, toStored } from '
 import { toProcessId } from './unitNames';
 import { readUpkeep } from './nodeUpkeep';
 import { DatabaseSeen } from '../database/describeDatabase';
+import { recentEnds } from '../../../agent/health/crashLoop';
 
 /** Without quorum, Docker answers only 25 to 38 s after a boot. */
 const BOOT_MS = 45_000;
@@ -27,16 +28,28 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
     callAgent(connection, 'apps', {}, signal),
   ]);
   const machines = members.filter(({ answers }) => answers).map(({ id, address }) => ({ id, primaryIp: address }));
-  const wanted = apps.flatMap(({ name, processes }) =>
-    processes.map((process) => ({ id: toProcessId(name, process), isDown: process.state === 'down' })),
-  );
-  look.update((seen = NOTHING_SEEN) => ({ ...seen, machines, wanted }));
+  look.update((seen = NOTHING_SEEN, { at }) => {
+    const wanted = apps.flatMap(({ name, processes, incidents = [] }) =>
+      processes.map((process) => ({
+        id: toProcessId(name, process),
+        isDown: process.state === 'down',
+        hasCrashed: recentEnds(incidents, name, process.type, at).length > 0,
+      })),
+    );
+    return { ...seen, machines, wanted };
+  });
 }
 
 async function readNode(look: Look<SwarmSeen>): Promise<void> {
   const { dropletId } = look.node;
   const status = await readStatus(look.connection, look.signal).catch((error: unknown) => {
     if (failedWith(error, 'agentDown')) return undefined;
+    look.update((seen = NOTHING_SEEN) => {
+      const last = seen.reports[dropletId];
+      return last === undefined
+        ? seen
+        : { ...seen, reports: { ...seen.reports, [dropletId]: { ...last, isOld: true } } };
+    });
     throw error;
   });
   const upkeep = status && (await readUpkeep(status));

@@ -39,6 +39,8 @@ interface FakeNode {
   swapMb?: number;
   /** The cached connection is dead once. */
   isCut?: boolean;
+  /** What the files about the processors contain. */
+  cpuFiles?: () => string;
 }
 
 /** Five nodes as plain values. A test changes them, and the ports read them. */
@@ -280,13 +282,13 @@ export class FakeWorld {
   async #exec(name: string, command: readonly string[], signal: AbortSignal | undefined): Promise<ExecResult> {
     this.calls.push(`exec ${name} ${command.join(' ')}`);
     await this.#reach(name, signal);
-    const { availableMb, swapMb = 4096 } = this.node(name);
+    const { availableMb, swapMb = 4096, cpuFiles } = this.node(name);
     const swapKb = Math.max(0, swapMb * 1024 - 4);
     const stdout =
       this.#showUpTime(command) ??
       (command[0] === 'df'
         ? 'Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/vda9 17436224 5242880 11291648 32% /\n'
-        : `MemTotal: 508000 kB\nMemAvailable: ${availableMb * 1024} kB\nSwapTotal: ${swapKb} kB\nSwapFree: ${Math.min(4000000, swapKb)} kB\n`);
+        : `MemTotal: 508000 kB\nMemAvailable: ${availableMb * 1024} kB\nSwapTotal: ${swapKb} kB\nSwapFree: ${Math.min(4000000, swapKb)} kB\n${cpuFiles?.() ?? ''}`);
     return { exitCode: 0, signal: null, stdout, stderr: '' };
   }
 

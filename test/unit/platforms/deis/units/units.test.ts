@@ -163,6 +163,17 @@ describe('One unit of a cluster', () => {
     const commands = cluster.running().flatMap((node) => node.commands);
     assert.ok(!commands.some((command) => command.includes('systemctl restart')));
   });
+
+  it('When the nodes are too busy for a read, neither the text nor the button is Resume Setup', async (t) => {
+    t.mock.method(harness.world.platform.clients.fleet, 'getUnit', () =>
+      Promise.reject(new ClusterError('No answer in time.', { code: 'timedOut' })),
+    );
+
+    await assert.rejects(operator.units.readFile(id, ROUTER, context().signal), {
+      message: /too busy to answer.* Run the same command/,
+      remedy: 'refresh',
+    });
+  });
 });
 
 describe('Restarting a unit', () => {

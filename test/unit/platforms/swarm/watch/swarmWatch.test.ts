@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
-import type { Container, NodeStatus } from '../../../../../src/agent/protocol';
+import type { Container, NodeStatus, Incident } from '../../../../../src/agent/protocol';
 import { describeApps } from '../../../../../src/agent/daemon/status';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { nodesWithRouter } from '../../../../../src/core/model/routers';
@@ -11,6 +11,7 @@ import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
 import { Bench } from '../../../core/watch/bench';
 import type { UpkeepStatus } from '../../../../../src/agent/upkeepProtocol';
 import { toPublicSnapshot } from '../../../../../src/core/model/publicSnapshot';
+import { processesOf } from '../../../../../src/ui/tree/appProcesses';
 
 const bench = new Bench();
 const NUMBERS = [1, 2, 3, 4, 5];
@@ -26,18 +27,22 @@ class Agents {
   withoutAgent: number | undefined;
   isElecting = false;
   upkeep: Record<number, Partial<UpkeepStatus>> = {};
+  incidents: Incident[] = [];
+  /** Its agent times out. */
+  slow: number | undefined;
   calls = 0;
 
   answer(i: number, call: string): unknown {
     this.calls++;
     if (i === this.withoutAgent) throw new ClusterError('refused', { code: 'commandFailed' });
+    if (i === this.slow) throw new ClusterError('No answer in time.', { code: 'timedOut' });
     const side = this.sides.find((each) => each.includes(i)) ?? [];
     if (call === 'status') return this.#status(i, side);
     const releases = [{ version: 2, summary: '', createdAt: 0 }];
     const apps = this.apps.map((name) => ({ name, scale: { web: 1 }, releases, configNames: [] }));
     const nodes = side.map((each) => ({ address: `10.0.0.${each}`, containers: this.#containers(each) }));
     return {
-      apps: describeApps({ apps, domains: [] } as unknown as Parameters<typeof describeApps>[0], nodes),
+      apps: describeApps({ apps, domains: [] } as unknown as Parameters<typeof describeApps>[0], nodes, this.incidents),
       isCurrent: true,
     };
   }
@@ -240,5 +245,24 @@ describe('Watching a Swarm cluster', () => {
     bench.observer.track(bench.world.cluster({ platform: swarmPlatform }));
     await bench.until(() => processes().length > 0);
     assert.deepEqual(processes(), [`${name} deis-2 stale`]);
+  });
+
+  it('a process that has crashed waits for its restart, not for a node', async () => {
+    const states = (): string[] => processesOf(bench.cluster, 'shop').map(({ state }) => state);
+    agents.home = undefined;
+    await bench.nextLook();
+    assert.deepEqual(states(), ['waiting for a node']);
+
+    const at = bench.world.time.now();
+    agents.incidents = [{ id: 'c', app: 'shop', type: 'web', number: 1, version: 2, kind: 'crashed', at, detail: '' }];
+    await bench.nextLook();
+    assert.deepEqual(states(), ['waiting to restart']);
+  });
+
+  it('nothing on a node is confirmed while its agent times out', async () => {
+    agents.slow = 2;
+    await bench.nextLook();
+    assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2 stale']);
+    assert.equal(nodesWithRouter(bench.cluster).length, 4);
   });
 });

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { cached, source } from '../base/cache.mjs';
 import { runContained } from '../base/contained.mjs';
 import { ROOT } from '../shared/root.mjs';
+import { prepareMirrorClient } from './databaseMirror.mjs';
 import { prepareNpmPackages, prepareWebServers } from './frameworks.mjs';
 
 const OCI = 'application/vnd.oci.image';
@@ -19,7 +20,7 @@ const HTTPD = ['httpd', '-f', '-p', '80', '-h', '/www'];
 
 /** `debian:13` has a node's packages already, because the build of the node image can't reach a mirror. */
 const IMAGES = {
-  'public/library/debian:13': { layers: ['minimal', 'packages', 'trust'], Cmd: ['bash'] },
+  'public/library/debian:13': { layers: ['minimal', 'packages', 'trust', 'mirror'], Cmd: ['bash'] },
   'public/library/debian:13-slim': { layers: ['minimal'], Cmd: ['bash'] },
   'public/library/busybox:latest': { layers: ['busybox'], Cmd: ['sh'] },
   'public/library/node:20': { layers: ['busybox', 'dash', 'node'], Cmd: ['node'] },
@@ -51,7 +52,8 @@ export function prepareImages({ minimal, node, droplet, languages }) {
   const versions = [typescript, npm].map((folder) => fs.readFileSync(path.join(folder, 'package.json')));
   const programs = [prepareWebServers(minimal), ...languages];
   const npmPackages = prepareNpmPackages();
-  const inputs = [...droplet, ...programs, npmPackages, script, source(import.meta.url), ...versions];
+  const mirror = prepareMirrorClient(REGISTRIES.public.address);
+  const inputs = [mirror, ...droplet, ...programs, npmPackages, script, source(import.meta.url), ...versions];
   return cached('images', inputs, (folder) => {
     console.log('Making base images (once) …');
     const names = Object.values(REGISTRIES).flatMap((registry) => registry.names.map((name) => `DNS:${name}`));
@@ -65,6 +67,7 @@ export function prepareImages({ minimal, node, droplet, languages }) {
       names.join(','),
       programs.join(':'),
       npm,
+      mirror,
     );
     for (const [name, image] of Object.entries(IMAGES)) store(folder, name, image);
     // Tests find it at /srv/public/npm of the rig's computer.

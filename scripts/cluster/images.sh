@@ -1,6 +1,6 @@
 # Makes the certificate of the rig's registries and the layers of their images, as tar files in the current folder.
 # Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries,
-# the layers with Go, pip and nginx, npm's package.
+# the layers with Go, pip and nginx, npm's package, the layer that leads apt to the database's mirror.
 mkdir root; mount -t overlay overlay -o "lowerdir=$1" root; mount -t proc proc root/proc; mount --rbind /dev root/dev
 mkdir -p files trust/etc/ssl/certs; mount -t tmpfs tmpfs files; mount --bind . root/mnt
 chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=rig \
@@ -9,6 +9,7 @@ chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes
 pack() { tar -C "$2" --exclude='./dev/*' -cf "$1.tar" .; }
 pack minimal "$3"
 pack trust trust
+pack mirror "$8"
 # The overlay marks a removed file with a device.
 (cd "$2" && find . ! -type c -print0 | tar --null --no-recursion -T - -c) > packages.tar
 

@@ -9,6 +9,7 @@ import { contained } from '../base/contained.mjs';
 import { makeGroups, removeLeftovers, runName } from '../base/leftovers.mjs';
 import { buildModule } from '../build/build.mjs';
 import { ROOT } from '../shared/root.mjs';
+import { prepareDatabaseMirror, prepareMirrorClient } from './databaseMirror.mjs';
 import { prepareImages, REGISTRIES } from './images.mjs';
 import { prepareLayers } from './layers.mjs';
 
@@ -24,15 +25,16 @@ export async function withRig(work) {
   try {
     const layers = await prepareLayers(await readNodePackages());
     const images = prepareImages(layers);
+    const mirror = prepareMirrorClient(REGISTRIES.public.address);
     const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
     const folder = path.join(fs.realpathSync(CACHE), runName);
     fs.mkdirSync(folder);
     const stage = {
       folder,
       groups: makeGroups({ withCpuset: true }),
-      dropletLayers: trusting(layers.droplet),
+      dropletLayers: trusting([mirror, ...layers.droplet]),
       serverLayers: trusting(layers.server),
-      firewallLayers: trusting(layers.firewalls),
+      firewallLayers: trusting([mirror, ...layers.firewalls]),
     };
     const [program, ...args] = [...contained('--net'), 'bash', path.join(ROOT, 'scripts', 'cluster', 'rig.sh')];
     const env = {
@@ -42,6 +44,7 @@ export async function withRig(work) {
       GROUP: runName,
       LAYERS: trusting(layers.computer),
       IMAGES: images,
+      DEBS: prepareDatabaseMirror(layers.node, (await load('src/agent/packages.ts')).DATABASE_PACKAGES),
       PUBLIC: REGISTRIES.public.address,
       PRIVATE: REGISTRIES.private.address,
       HOSTS: Object.values(REGISTRIES)
@@ -70,8 +73,10 @@ export const enter = ({ pid, stage }) => [
   `DEIS_TEST_CLUSTER=${JSON.stringify(stage)}`,
 ];
 
-async function readNodePackages() {
-  const bundle = path.join(ROOT, 'dist', 'test', 'nodePackages.mjs');
-  await buildModule('src/platforms/swarm/setup/nodePackages.ts', bundle);
-  return (await import(pathToFileURL(bundle).href)).NODE_PACKAGES;
+const readNodePackages = async () => (await load('src/platforms/swarm/setup/nodePackages.ts')).NODE_PACKAGES;
+
+async function load(file) {
+  const bundle = path.join(ROOT, 'dist', 'test', `${path.basename(file, '.ts')}.mjs`);
+  await buildModule(file, bundle);
+  return await import(pathToFileURL(bundle).href);
 }

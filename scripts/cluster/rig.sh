@@ -1,5 +1,5 @@
 #!/bin/bash
-# The first process in the rig's namespaces: a computer with Docker, and an Internet that has two registries and a name server.
+# The first process in the rig's namespaces: a computer with Docker, and an Internet that has two registries, a mirror and a name server.
 # rig.mjs sets the variables. All paths under /run are the rig's own. It prints "ready", and then only waits.
 set -euo pipefail
 trap exit TERM
@@ -47,6 +47,7 @@ END
   chroot $root docker-registry serve "/etc/docker/registry/$1.yml" > "$FOLDER/$1.log" 2>&1 &
 }
 chroot $root perl -e 'print "ada:", crypt("analytical engine", q($2y$04$abcdefghijklmnopqrstuu)), "\n"' > $root/etc/docker/registry/users
+$root/usr/bin/busybox httpd -f -p "$PUBLIC:8099" -h "$DEBS" &
 registry public "$PUBLIC"
 registry private "$PRIVATE" 'auth: { htpasswd: { realm: rig, path: /etc/docker/registry/users } }'
 

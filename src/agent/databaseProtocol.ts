@@ -17,6 +17,8 @@ export const DATABASE_UNITS = {
 
 /** Holds a node's copy of the data, and the copies that it has moved aside. */
 export const DATABASE_FOLDER = '/var/lib/deis-database';
+/** Exists once the agent has configured the server after a boot. */
+export const DATABASE_SETTINGS = '/run/deis-database-settings';
 export const POSTGRES_PROGRAMS = '/usr/lib/postgresql/17/bin';
 export const POSTGRES_SOCKETS = '/run/deis-database';
 /** Its members log in with a password: through the proxy to the database of their own name, and through the socket to any that admits them. */
@@ -62,7 +64,10 @@ export const DATABASE_SERVER_CALLS = {
   /** Installs the packages on this node, and starts nothing. It may take many minutes. */
   installDatabase: { input: Nothing, result: Nothing },
   /** Makes this node the first member. Every other node with the packages then joins by itself. */
-  startDatabase: { input: v.object({ nodeMb: v.pipe(v.number(), v.minValue(1)) }), result: Nothing },
+  startDatabase: {
+    input: v.object({ nodeMb: v.pipe(v.number(), v.multipleOf(1024), v.minValue(1024), v.maxValue(2048)) }),
+    result: Nothing,
+  },
   /** For a node that has left the swarm. `nodes` is the size of the cluster after the whole change. */
   dropDatabaseMember: {
     input: v.object({ address: Address, nodes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(99)) }),
@@ -72,7 +77,7 @@ export const DATABASE_SERVER_CALLS = {
   inspectDatabaseCopy: { input: Nothing, result: v.object({ position: v.optional(LogPosition) }) },
   /** Starts the server anew from this node's copy. The `followers` have a part of the same log; all others move their data aside. */
   recoverDatabase: {
-    input: v.object({ at: v.number(), followers: v.pipe(v.array(Address), v.maxLength(99)) }),
+    input: v.object({ followers: v.pipe(v.array(Address), v.maxLength(99)) }),
     result: Nothing,
   },
 } as const;

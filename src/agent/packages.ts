@@ -18,3 +18,13 @@ export const NODE_PACKAGES: readonly string[] = [
   // Without it, ADD copies a .tar.xz file instead of unpacking it.
   'xz-utils',
 ];
+
+/** Installed with the first database. Unless python3-etcd comes first, apt gives Patroni the client for Consul. */
+export const DATABASE_PACKAGES: readonly string[] = [
+  'python3-etcd',
+  'etcd-server',
+  'patroni',
+  'postgresql-17',
+  'postgresql-17-pgvector',
+  'restic',
+];

@@ -12,7 +12,7 @@
  */
 import * as v from 'valibot';
 import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
-import { DatabaseStatus } from './databaseProtocol';
+import { DATABASE_SERVER_CALLS, DatabaseStatus } from './databaseProtocol';
 import { Certificate, HTTPS_CALLS } from './httpsProtocol';
 import {
   appNameProblem,
@@ -338,6 +338,7 @@ export const CALLS = {
   },
   removeGitKey: { input: v.object({ fingerprint: text(100) }), result: GitAccess },
   ...UPKEEP_CALLS,
+  ...DATABASE_SERVER_CALLS,
 
   /** Makes this node the first manager. */
   init: { input: Nothing, result: Nothing },
@@ -407,7 +408,7 @@ export type Result<Name extends keyof Requests> = v.InferOutput<Requests[Name]['
 
 /** One line. */
 export const encodeRequest = <Name extends keyof Requests>(name: Name, input: Input<Name>): string =>
-  `${JSON.stringify({ version: VERSION, oldestAgent: OLDEST_AGENT, name, input })}\n`;
+  `${JSON.stringify({ version: VERSION, oldestAgent: OLDEST_AGENT, knowsDatabases: true, name, input })}\n`;
 
 export const LogLine = v.object({
   /** RFC 3339 in UTC with nine decimals, so that the text sorts by time. */

@@ -1,4 +1,4 @@
-/** A droplet of 512 MB with a kernel of its own: a guest of QEMU on the two networks of the rig. */
+/** A droplet with a kernel of its own: a guest of QEMU on the two networks of the rig. */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -34,7 +34,7 @@ function startTimer(ms: number, run: () => void): { cancel(): void } {
 }
 const clock = clockOf({ now: Date.now, startSleep: startTimer, startDeadline: startTimer });
 
-export function startGuest(userData: string) {
+export function startGuest(userData: string, memoryMb = 512) {
   const disk = process.env['DEIS_TEST_DISK'] ?? '';
   const cwd = mkdtempSync(path.join(stage.folder, 'guest-'));
   const seed = {
@@ -52,7 +52,7 @@ export function startGuest(userData: string) {
   });
   const options = [
     EMULATION,
-    '-m 512 -display none -vga none -monitor stdio -serial file:console -device virtio-rng-pci',
+    `-m ${memoryMb} -display none -vga none -monitor stdio -serial file:console -device virtio-rng-pci`,
     '-drive file=disk,if=virtio,cache=unsafe -drive file=seed.iso,if=virtio,format=raw,readonly=on',
     ...cards,
   ].flatMap((line) => line.split(' '));
@@ -77,6 +77,7 @@ export function startGuest(userData: string) {
     stop(): void {
       gateway.dispose();
       qemu.kill();
+      for (const name of Object.keys(CARDS)) execFileSync('ip', ['link', 'delete', name]);
     },
   };
 }

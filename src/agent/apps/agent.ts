@@ -1,4 +1,5 @@
 import type { ClusterView } from '../cluster/clusterView';
+import type { CopyReport } from '../cluster/databaseServerRecord';
 import type { Peers } from '../cluster/peers';
 import type { Builder } from '../images/builder';
 import type { ImageStore } from '../images/imageStore';
@@ -20,6 +21,8 @@ export interface Agent {
   readonly router: Router;
   readonly images: ImageStore;
   readonly builder: Builder;
+  /** What this node reports about its copy of the database. */
+  readonly database: CopyReport;
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

@@ -31,6 +31,17 @@ export const DatabaseServerRecord = v.looseObject({
 });
 export type DatabaseServerRecord = v.InferOutput<typeof DatabaseServerRecord>;
 
+export const PrimaryReport = v.object({
+  timeline: v.number(),
+  /** The names of the standbys that are current. */
+  standbys: v.array(v.string()),
+  /** How many of them a commit waits for. */
+  awaited: v.number(),
+  sizes: v.record(v.string(), v.number()),
+  isReadOnly: v.boolean(),
+});
+export type PrimaryReport = v.InferOutput<typeof PrimaryReport>;
+
 export const CopyReport = v.object({
   /** Absent until the node has the packages. */
   name: v.optional(Word),
@@ -42,18 +53,6 @@ export const CopyReport = v.object({
   brokenSeat: v.optional(Word),
   problem: v.optional(v.string()),
   /** Present on the primary. */
-  primary: v.optional(
-    v.object({
-      timeline: v.number(),
-      /** The names of the standbys that are current. */
-      standbys: v.array(v.string()),
-      /** How many of them a commit waits for. */
-      awaited: v.number(),
-      /** The name of the oldest log file that a standby can still get, without its timeline. */
-      oldestLog: v.string(),
-      sizes: v.record(v.string(), v.number()),
-      isReadOnly: v.boolean(),
-    }),
-  ),
+  primary: v.optional(PrimaryReport),
 });
 export type CopyReport = v.InferOutput<typeof CopyReport>;

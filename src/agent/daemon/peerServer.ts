@@ -28,6 +28,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     agentVersion: VERSION,
     incidents: agent.incidents.list,
+    database: agent.database,
   };
 }
 

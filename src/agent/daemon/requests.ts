@@ -16,6 +16,9 @@ import {
   removeMember,
 } from '../cluster/membership';
 import { readApp, readRelease } from '../cluster/records';
+import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
+import { checkDatabaseNode, installDatabase } from '../database/server/install';
+import { findDatabaseWork } from '../database/server/status';
 import { AgentError } from '../errors';
 import { disableHttps, enableHttps } from '../https/httpsCalls';
 import { readTerms } from '../https/uacme';
@@ -67,11 +70,19 @@ const HANDLERS: Handlers = {
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),
   removeGitKey: (agent, _, input) => removeGitKey(agent, input),
-  takeTurn: (agent, _, input) => takeTurn(agent, input),
+  takeTurn: (agent, _, input) =>
+    takeTurn(agent, input, findDatabaseWork(agent, input.address, input.purpose === 'leave')),
   endTurn: (_agent, _job, input) => endTurn(input),
   giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
   withdrawAddressToken,
   setDroplets: (agent, _, input) => setDroplets(agent, input),
+
+  checkDatabaseNode,
+  installDatabase,
+  startDatabase: (agent, _, input) => startDatabase(agent, input),
+  dropDatabaseMember: (agent, _, input) => dropDatabaseMember(agent, input),
+  inspectDatabaseCopy,
+  recoverDatabase: (agent, _, input) => recoverDatabase(agent, input),
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: ({ address }, _, { after }) => invite(address, after),
@@ -91,7 +102,15 @@ const HANDLERS: Handlers = {
   run: (_, job, { app, command }) => runCommand(job, app, command),
 };
 
-const Envelope = v.object({ version: v.number(), oldestAgent: v.number(), name: v.string(), input: v.unknown() });
+const NODE_CHANGES: readonly string[] = ['invite', 'removeMember', 'leave', 'recover', 'takeTurn'] satisfies CallName[];
+
+const Envelope = v.object({
+  version: v.number(),
+  oldestAgent: v.number(),
+  knowsDatabases: v.optional(v.boolean(), false),
+  name: v.string(),
+  input: v.unknown(),
+});
 
 /** The message never shows a value, which may be a secret. */
 export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T {
@@ -107,14 +126,26 @@ export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknow
 }
 
 /** `offered` is `CALLS` or `JOBS`. */
-export function parseRequest(line: string, offered: typeof CALLS | typeof JOBS): { name: Name; input: unknown } {
-  const { version, oldestAgent, name, input } = parseInput(v.pipe(v.string(), v.parseJson(), Envelope), line);
+export function parseRequest(
+  line: string,
+  offered: typeof CALLS | typeof JOBS,
+  hasDatabase = false,
+): { name: Name; input: unknown } {
+  const { version, oldestAgent, knowsDatabases, name, input } = parseInput(
+    v.pipe(v.string(), v.parseJson(), Envelope),
+    line,
+  );
   if (name !== 'status' && version < OLDEST_CLIENT)
     throw new AgentError('incompatible', 'The extension is too old for this cluster. Update the extension.');
   if (name !== 'status' && VERSION < oldestAgent)
     throw new AgentError(
       'incompatible',
       "This node's agent is too old for the extension. Run Repair Cluster to update it.",
+    );
+  if (hasDatabase && !knowsDatabases && NODE_CHANGES.includes(name))
+    throw new AgentError(
+      'invalidInput',
+      'This cluster has a database, and this version of the extension could lose its data by changing nodes. Update the extension.',
     );
   if (!Object.hasOwn(offered, name))
     throw new AgentError(

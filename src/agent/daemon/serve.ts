@@ -8,6 +8,7 @@ import { Peers } from '../cluster/peers';
 import { serveGit } from './gitSocket';
 import { createPeerServer } from './peerServer';
 import { Reconciler } from './reconcile';
+import { keepDatabase } from '../database/server/ownCopy';
 import { messageOf } from '../errors';
 import { Issuer } from '../https/issuer';
 import { OwnCertificates } from '../https/ownCertificates';
@@ -72,7 +73,20 @@ export async function serve(address: string, user: string): Promise<void> {
     .update(await readFile(AGENT_PATH))
     .digest('hex');
   const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
-  const agent: Agent = { address, sha256, view, peers, containers, incidents, router, images, builder, changes, news };
+  const agent: Agent = {
+    address,
+    sha256,
+    view,
+    peers,
+    containers,
+    incidents,
+    router,
+    images,
+    builder,
+    changes,
+    news,
+    database: {},
+  };
 
   if (await needsNameRelay())
     await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
@@ -118,12 +132,13 @@ export async function serve(address: string, user: string): Promise<void> {
   const wallOffMembers = async (): Promise<void> => {
     const members = addressesOf(view.known.members);
     await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
-    const wanted = JSON.stringify([members, await readDockerStart(), await fenceRules(members)]);
+    const wanted = JSON.stringify([members, agent.database.name, await readDockerStart(), await fenceRules(members)]);
     if (wanted !== walledOff) await applyFirewall(members);
     walledOff = wanted;
   };
   repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
   keepFirewall(view);
+  keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });

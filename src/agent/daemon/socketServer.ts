@@ -59,4 +59,10 @@ export const createLineServer = (handle: Handle): Server =>
 
 /** Serves calls and jobs. Jobs run here, not in the SSH session, so that one that is cut off is still undone. */
 export const createSocketServer = (agent: Agent): Server =>
-  createLineServer((job, line, isJob) => handleRequest(agent, job, parseRequest(line, isJob ? JOBS : CALLS)));
+  createLineServer((job, line, isJob) =>
+    handleRequest(
+      agent,
+      job,
+      parseRequest(line, isJob ? JOBS : CALLS, agent.view.known.state.databaseServer !== undefined),
+    ),
+  );

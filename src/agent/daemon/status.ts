@@ -1,6 +1,7 @@
 import type { Agent } from '../apps/agent';
 import { readState, withLastReadable, type AppRecord, type State } from '../cluster/records';
 import { readReported, type Reported } from '../cluster/reported';
+import { readDatabaseStatus } from '../database/server/status';
 import { recentEnds } from '../health/crashLoop';
 import { describeCertificate } from '../https/schedule';
 import { OWN_REGISTRY } from '../images/registry';
@@ -53,6 +54,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     missingImages: images.missing,
     disk,
     upkeep,
+    database: readDatabaseStatus(agent),
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
     unreadableRecords: known.state.unreadable,
     trustedProxies: known.state.cluster?.trustedProxies ?? [],

@@ -6,6 +6,8 @@ import type { Workload } from './workloads';
 export const MB = 2 ** 20;
 /** What Docker, HAProxy, the registry, sshd and the agent use, with the files that they run from. */
 export const SERVICES_BYTES = 200 * MB;
+/** etcd, Patroni, the proxy and an idle PostgreSQL. A primary needs a quarter of its node more for its connections. */
+const DATABASE_BYTES = 100 * MB;
 const KERNEL_BYTES = 40 * MB;
 const MOST_LOCAL_BYTES = 2048 * MB;
 const LEAST_BYTES = 64 * MB;
@@ -23,6 +25,8 @@ export function readNodeKind(): NodeKind {
 export interface Machine {
   readonly kind: NodeKind;
   readonly members: number;
+  /** The size of node that the cluster's database is configured for, if it has one. */
+  readonly database?: { readonly nodeMb: number } | undefined;
   readonly memory: number;
   readonly available: number;
   readonly availableSwap: number;
@@ -45,8 +49,10 @@ export function planBudget(machine: Machine): Budget {
   const { kind } = machine;
   const nodes = kind === 'local' ? Math.max(1, machine.members) : 1;
   const margin = KERNEL_BYTES + machine.memory / 20;
+  // Any node may become the primary, but only one of those on this computer.
+  const database = machine.database === undefined ? 0 : DATABASE_BYTES + (machine.database.nodeMb * MB) / 4 / nodes;
   const bounds = [
-    (machine.memory - margin) / nodes - SERVICES_BYTES,
+    (machine.memory - margin) / nodes - SERVICES_BYTES - database,
     // The user's other programs come first, and so do other clusters on this computer.
     kind === 'droplet' ? Infinity : machine.available - margin,
     kind === 'local' ? MOST_LOCAL_BYTES : Infinity,
@@ -63,13 +69,19 @@ export function planBudget(machine: Machine): Budget {
   };
 }
 
-export function readBudget(kind: NodeKind, members: number, workloads: readonly Workload[]): Budget {
+export function readBudget(
+  kind: NodeKind,
+  members: number,
+  workloads: readonly Workload[],
+  database: Machine['database'],
+): Budget {
   const info = readKernel('/proc/meminfo');
   const bytes = (name: string): number => sumOf(info, name) * 1024;
   const used = workloads.map(({ group }) => group.memory());
   return planBudget({
     kind,
     members,
+    database,
     memory: bytes('MemTotal'),
     available: used.reduce((sum, { resident }) => sum + resident, bytes('MemAvailable')),
     availableSwap:

@@ -1,16 +1,24 @@
 import { readKnown } from '../cluster/clusterView';
 import { describeProcess, LABEL, listContainers } from '../docker/containers';
-import { readBudget, readNodeKind } from './budget';
+import { readBudget, readNodeKind, type Machine } from './budget';
 import { findWorkloads } from './workloads';
 
 /**
  * The largest apps of this node, as many as would have to go for the rest to fit into the memory limit. It needs only Docker, so it
  * also works on a node that still runs an older agent.
  */
-export async function findMisfits(): Promise<{ limitBytes: number; apps: { app: string; bytes: number }[] }> {
+export async function findMisfits(
+  plannedDatabase?: Machine['database'],
+): Promise<{ limitBytes: number; apps: { app: string; bytes: number }[] }> {
   const listed = await listContainers([LABEL.type]);
   const workloads = findWorkloads(listed.map((each) => ({ id: each.Id.slice(0, 12), ...describeProcess(each) })));
-  const limitBytes = readBudget(readNodeKind(), (await readKnown()).members.length, workloads).withoutBuild;
+  const { members, state } = await readKnown();
+  const limitBytes = readBudget(
+    readNodeKind(),
+    members.length,
+    workloads,
+    state.databaseServer ?? plannedDatabase,
+  ).withoutBuild;
   const used = new Map<string, number>();
   for (const { process, group } of workloads)
     if (process !== undefined) used.set(process.app, (used.get(process.app) ?? 0) + group.usedBytes());

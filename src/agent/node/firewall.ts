@@ -1,4 +1,7 @@
+import { existsSync } from 'node:fs';
 import { PRIVATE_NETWORKS } from '../../core/model/network';
+import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/servers';
+import { DATABASE_PORTS, DATABASE_PROXY, DATABASE_SETTINGS } from '../databaseProtocol';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { raiseConnectionLimit } from '../limits/connections';
@@ -29,6 +32,11 @@ const DOWNLOADS: Chain = {
   entry: ['OUTPUT', '-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', REGISTRY_USER, '--suppl-groups'],
 };
 
+const DATABASE_IN: Chain = { table: 'mangle', name: 'DEIS-DATABASE-IN', entry: ['INPUT', '-p', 'tcp', '--syn'] };
+const DATABASE_OUT: Chain = { table: 'mangle', name: 'DEIS-DATABASE-OUT', entry: ['OUTPUT', '-p', 'tcp', '--syn'] };
+const TO_PROXY = `-d ${DATABASE_PROXY.host} -p tcp --dport ${DATABASE_PROXY.port}`;
+const TO_DATABASE = `-p tcp --dport ${DATABASE_PORTS.etcd}:${DATABASE_PORTS.postgres}`;
+
 /** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. On a node, they can reach only the router. */
 function appRules(members: readonly string[]): string[] {
   const nodes = ['-m addrtype --dst-type LOCAL', ...members.map((address) => `-d ${address}`)];
@@ -56,6 +64,9 @@ const downloadRules = (members: readonly string[]): string[] => [
   ...[
     ...METADATA.map((network) => `-d ${network}`),
     `-d ${OWN_REGISTRY.host}`,
+    ...(existsSync(DATABASE_SETTINGS)
+      ? members.map((address) => `-d ${address} --dport ${DATABASE_PORTS.patroni}`)
+      : []),
     ...[...PRIVATE_NETWORKS, ...members].flatMap((network) =>
       [PORTS.images, PORTS.peers].map((port) => `-d ${network} --dport ${port}`),
     ),
@@ -84,14 +95,35 @@ async function applyChain(chain: Chain, rules: readonly string[]): Promise<void>
   if (!(await isEntered(chain))) await mustRun(jump('--insert', chain));
 }
 
+/** Only nodes reach the parts of the database, and only this node and its apps reach its proxy. */
+async function applyDatabaseRules(members: readonly string[]): Promise<void> {
+  const targets = [...(existsSync(SERVER_TOOL) ? [`CONNMARK --or-mark ${SERVER_OPEN_MARK}`] : []), 'RETURN'];
+  const admit = (ways: readonly string[], to: string): string[] =>
+    ways.flatMap((way) => targets.map((target) => `${way} ${to} -j ${target}`));
+  await applyChain(DATABASE_IN, [
+    ...admit(['-i lo', '-i docker0'], TO_PROXY),
+    ...admit(['-i lo', ...members.map((address) => `-s ${address}`)], TO_DATABASE),
+    ...[TO_PROXY, TO_DATABASE].map((to) => `${to} -j DROP`),
+  ]);
+  await applyChain(DATABASE_OUT, [
+    ...admit(['-o lo'], TO_PROXY),
+    ...admit(['-o lo', ...members.map((address) => `-d ${address}`)], TO_DATABASE),
+  ]);
+}
+
 export async function applyFirewall(members: readonly string[]): Promise<void> {
   // Docker's unit may close the fence while the agent applies an open one.
   for (let applied: string[] | undefined; ;) {
     const fence = await fenceRules(members);
     if (fence.join() === applied?.join()) break;
-    await applyChain(APPS, [...fence, ...appRules(members)]);
+    await applyChain(APPS, [
+      ...fence,
+      ...(existsSync(DATABASE_SETTINGS) ? [`${TO_PROXY} -j RETURN`] : []),
+      ...appRules(members),
+    ]);
     applied = fence;
   }
+  if (existsSync(DATABASE_SETTINGS)) await applyDatabaseRules(members);
   await raiseConnectionLimit();
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
   await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>

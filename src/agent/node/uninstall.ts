@@ -1,5 +1,6 @@
 import { readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
+import { uninstallDatabase } from '../database/server/units';
 import { restoreConnectionLimit } from '../limits/connections';
 import { APPS_SLICE } from '../limits/groups';
 import { AGENT_PATH } from '../protocol';
@@ -30,6 +31,7 @@ export async function uninstall(): Promise<void> {
     if (/\.(?:service|slice|conf)\.d$/.test(path.dirname(file))) await rmdir(path.dirname(file)).catch(() => undefined);
   }
   await rm(`/run/systemd/system.control/${APPS_SLICE}.d`, { recursive: true, force: true });
+  await uninstallDatabase();
   await restoreConnectionLimit();
   await mustRun(['systemctl', 'daemon-reload']);
   await runProgram(['systemctl', 'try-restart', JOURNAL_UNIT]);

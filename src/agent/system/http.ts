@@ -5,7 +5,7 @@ import { SECOND } from './timing';
 export type Target = { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
 export interface Ask {
-  readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'DELETE';
+  readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer | Readable;
   /** The idle timeout; 0 for no limit. */

@@ -45,23 +45,20 @@ export async function simulate(...words: string[]): Promise<string[]> {
   return [...new Set(lines.flatMap((line) => /^(?:Inst|Conf|Remv) ([^\s:]+)/.exec(line)?.[1] ?? []))];
 }
 
+export async function findAbsent(packages: readonly string[]): Promise<string[]> {
+  const { lines } = await read(['dpkg-query', '--show', '--showformat=${Package} ${db:Status-Status}\n', ...packages]);
+  // A package that is being upgraded is in one of the other states.
+  const isThere = (name: string): boolean =>
+    lines.some((line) => line.startsWith(`${name} `) && !/ (not-installed|config-files)$/.test(line));
+  return packages.filter((name) => !isThere(name));
+}
+
 let known = { changedAt: NaN, missing: [] as string[] };
 
 /** Asks dpkg only if its database has changed. */
 export async function findMissingPackages(): Promise<string[]> {
   const changedAt = (await stat('/var/lib/dpkg/status')).mtimeMs;
-  if (changedAt !== known.changedAt) {
-    const { lines } = await read([
-      'dpkg-query',
-      '--show',
-      '--showformat=${Package} ${db:Status-Status}\n',
-      ...NODE_PACKAGES,
-    ]);
-    // A package that is being upgraded is in one of the other states.
-    const isThere = (name: string): boolean =>
-      lines.some((line) => line.startsWith(`${name} `) && !/ (not-installed|config-files)$/.test(line));
-    known = { changedAt, missing: NODE_PACKAGES.filter((name) => !isThere(name)) };
-  }
+  if (changedAt !== known.changedAt) known = { changedAt, missing: await findAbsent(NODE_PACKAGES) };
   return known.missing;
 }
 

@@ -1,5 +1,7 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
+import { existsSync } from 'node:fs';
 import { joinNames } from '../../core/model/format';
+import { DATABASE_SETTINGS, DATABASE_UNITS } from '../databaseProtocol';
 import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../protocol';
 import { LIMITS } from '../rules';
@@ -16,6 +18,10 @@ import { storeUpdateFailure } from './upkeepStatus';
 const ENGINE = ['docker.io', 'containerd'];
 /** An upgrade of these may cost the node its vote for a moment: they restart Docker, the firewall or a private network. */
 const DISRUPTIVE = [...ENGINE, 'nftables', 'firewalld', 'tailscale', 'zerotier-one', 'netbird', 'openvpn'];
+/** Debian does not restart the database's units, which would go on running the deleted programs. */
+const isOfDatabase = (name: string): boolean =>
+  existsSync(DATABASE_SETTINGS) && ['etcd-server', 'patroni', 'postgresql-17', 'postgresql-17-pgvector'].includes(name);
+const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name);
 const WAIT_MS = 30 * MINUTE;
 
 /** Resolves when the node may go down. */
@@ -58,12 +64,12 @@ async function upgrade(
     renewing = setInterval(() => {
       renewed = callOwnAgent('takeTurn', turn).catch(() => undefined);
     }, TURN.renewMs);
-    const postponed = neededBecause === undefined ? [] : planned.filter((name) => DISRUPTIVE.includes(name));
+    const postponed = neededBecause === undefined ? [] : planned.filter(isDisruptive);
     const packages =
       postponed.length === 0
         ? planned
-        : (await planUpgrade((name) => isBlacklisted(name) || DISRUPTIVE.includes(name))).packages;
-    turn.drains = packages.some((name) => ENGINE.includes(name));
+        : (await planUpgrade((name) => isBlacklisted(name) || isDisruptive(name))).packages;
+    turn.drains = packages.some((name) => ENGINE.includes(name) || isOfDatabase(name));
     if (turn.drains) await waitForTurn(turn);
     log(`Upgrading ${packages.join(', ') || 'nothing'}`);
     await finishInstalls();
@@ -71,6 +77,8 @@ async function upgrade(
     // Debian leaves the old Docker running. The turn may have been lost while the node was cut off.
     if (packages.includes('docker.io') && !(await waitForTurn(turn)).purposes.includes('reboot'))
       await mustRun(['systemctl', 'restart', UNITS.docker]);
+    if (packages.some(isOfDatabase) && !(await waitForTurn(turn)).purposes.includes('reboot'))
+      await mustRun(['systemctl', 'try-restart', ...Object.values(DATABASE_UNITS)]);
     await waitUntilWell();
     isWell = true;
     return postponed.length === 0

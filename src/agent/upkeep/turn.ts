@@ -85,7 +85,11 @@ export function findWork({ peers }: Agent, { address, availability, state }: Swa
 }
 
 /** Quorum is checked here only for automatic updates, because a user's command has already checked it. */
-export async function takeTurn(agent: Agent, input: Input<'takeTurn'>): Promise<Result<'takeTurn'>> {
+export async function takeTurn(
+  agent: Agent,
+  input: Input<'takeTurn'>,
+  database: { readonly shortage?: string | undefined; readonly delay?: string },
+): Promise<Result<'takeTurn'>> {
   const { view } = agent;
   if (!view.hasQuorum) throw noQuorum();
   const { members } = view.known;
@@ -104,8 +108,11 @@ export async function takeTurn(agent: Agent, input: Input<'takeTurn'>): Promise<
   });
   const { address, purposes } = turn;
   if (address === input.address) {
-    const { neededBecause } = purposes.includes('reboot') ? {} : judgeUpdate(faults, address, turn);
-    return { purposes, neededBecause, waitsFor: input.drains ? (neededBecause ?? findWork(agent, member)) : undefined };
+    const neededBecause = purposes.includes('reboot')
+      ? undefined
+      : (judgeUpdate(faults, address, turn).neededBecause ?? database.shortage);
+    const work = neededBecause ?? database.shortage ?? database.delay ?? findWork(agent, member);
+    return { purposes, neededBecause, waitsFor: input.drains ? work : undefined };
   }
   const other = members.find((each) => each.address === address)?.hostname ?? address;
   return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is being updated` };

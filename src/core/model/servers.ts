@@ -11,3 +11,6 @@ export const DRILL_TIMER_MINUTES = 5;
 /** A cluster on servers has no address that could move to another node. */
 export const WHEN_A_NODE_DIES =
   "No address moves when a node dies. With one record, such as the sslip.io name, visitors get no answer until that node is back. With a record for each node, a visitor who is sent to the dead one waits until the browser tries another, for up to three minutes. Delete the dead node's record to avoid that wait.";
+
+/** A server's own firewall lets connections with this mark through. */
+export const SERVER_OPEN_MARK = '0x08000000';

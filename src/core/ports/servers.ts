@@ -32,6 +32,8 @@ export interface ServerSoftware {
   readonly uninstall: { readonly program: string; readonly command: readonly string[] };
   /** The folders of the platform's own files. */
   readonly ownFolders: readonly string[];
+  /** Has the server's copy of the databases, and stays when the server leaves. */
+  readonly databaseFolder?: string;
   readonly ports: PlatformPorts & {
     readonly privateUdp: readonly number[];
     readonly loopback: readonly number[];

@@ -117,6 +117,8 @@ describe_kept() {
   fi
   list=$(user_repositories | name_some image)
   [ -z "$list" ] || echo "note $REGISTRY_DATA stays, with your $list."
+  [ ! -d "$DATABASE_FOLDER" ] ||
+    echo "note This server's copy of the databases stays in $DATABASE_FOLDER, and PostgreSQL's packages stay installed. Delete the folder when you no longer need it."
   list=$(kept_packages)
   [ -z "$list" ] || echo "note These packages stay, because you may use them by now: ${list//$'\n'/, }."
 }

@@ -1,7 +1,6 @@
 # Lets the cluster through the user's own firewall. A packet must pass every table, so a table of ours could not open a port. Instead the
 # cluster's connections get a mark, and one rule accepts that mark wherever the user's rules drop "everything else". These rules are
 # only in the kernel: no file of ufw or nftables changes. The cluster listens on IPv4 only, so nothing is opened for IPv6.
-OPEN_MARK=0x08000000
 # Docker picks them from the kernel's range for outgoing connections.
 PUBLISHED_PORTS=$(tr -s '\t' : < /proc/sys/net/ipv4/ip_local_port_range)
 

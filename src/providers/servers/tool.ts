@@ -1,7 +1,7 @@
 import { quote } from '../../adapters/ssh/quote';
 import { ClusterError } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/serverLogin';
-import { SERVER_TOOL } from '../../core/model/servers';
+import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/servers';
 import { splitLines } from '../../core/parse/lines';
 import { excerpt } from '../../core/parse/reply';
 import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
@@ -37,6 +37,8 @@ export function renderTool(software: ServerSoftware): string {
     READY_FILE: quote(software.readyFile),
     UNITS: list(software.units),
     DATA_FOLDERS: list(software.dataFolders),
+    OPEN_MARK: SERVER_OPEN_MARK,
+    DATABASE_FOLDER: quote(software.databaseFolder ?? ''),
     OWN_FOLDERS: list(software.ownFolders),
     UNINSTALL_PROGRAM: quote(software.uninstall.program),
     UNINSTALL: list(software.uninstall.command),

@@ -38,7 +38,7 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
 
 const SUM_ANONYMOUS = "cat /proc/[0-9]*/status 2> /dev/null | awk '/^RssAnon/ { kb += $2 } END { print kb / 1024 }'";
 
-async function measureMemory({ nodes }: Contender): Promise<number> {
+export async function measureMemory({ nodes }: Pick<Contender, 'nodes'>): Promise<number> {
   await sleep(IDLE_MS);
   return Math.max(
     ...(await Promise.all(nodes.map(async (node) => Number(await inNode(node, 'sh', '-c', SUM_ANONYMOUS))))),
@@ -113,7 +113,7 @@ async function measureRefresh(cluster: Contender, from: number, apps: number) {
 }
 
 /** What can be skipped. Create and deploy are always measured. */
-export const PARTS = ['rate', 'memory', 'config', 'loss', 'refresh'] as const;
+export const PARTS = ['rate', 'memory', 'config', 'loss', 'refresh', 'database'] as const;
 type Part = (typeof PARTS)[number];
 
 export type Figures = Awaited<ReturnType<typeof takeFigures>>;

@@ -1,6 +1,7 @@
 /** Runs in the rig, and prints the rows of the bench as JSON. Arguments: the number of runs, then the parts to skip. */
 import * as v from 'valibot';
 import { image } from '../../cluster/rig/nodes';
+import { takeDatabaseFigures } from './database';
 import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
@@ -19,6 +20,7 @@ for (let run = 1; run <= count; run++) {
     ours: await takeFigures(`run ${run}, product`, createWithProduct, parts),
   });
 }
+const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count);
 
 interface Pair<T> {
   readonly ours: T;
@@ -82,5 +84,9 @@ const rows = [
       note: 'the limit is the number with 10 apps',
     },
   ]),
+  ...ratio('pgbench with eight clients', database?.rates ?? [], { limit: 0.4, isMinimum: true }, (rate) =>
+    rate.toFixed(0),
+  ),
+  ...(database?.rows ?? []),
 ];
 process.stdout.write(JSON.stringify(rows));

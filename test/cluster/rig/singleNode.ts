@@ -5,7 +5,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
-import { installCommand, UPLOAD_COMMAND, type Input, type JobName } from '../../../src/agent/protocol';
+import { installCommand, UPLOAD_COMMAND, type CallName, type Input, type JobName } from '../../../src/agent/protocol';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, runJob } from '../../../src/platforms/swarm/client';
@@ -29,6 +29,10 @@ export class SingleNode {
     await runCommand(this.connection, installCommand(privateAddress), { timeoutMs: 180_000 });
     await callAgent(this.connection, 'init', {});
     await eventually(() => callAgent(this.connection, 'setClusterDomain', { domain: 'example.test' }));
+  }
+
+  call<Name extends CallName>(name: Name, input: Input<Name>) {
+    return callAgent(this.connection, name, input);
   }
 
   job<Name extends JobName>(name: Name, input: Input<Name>, archive?: Buffer) {

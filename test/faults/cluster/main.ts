@@ -4,9 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { messageOf } from '../../../src/core/model/errors';
 import type { Container } from '../../../src/providers/local/containers';
+import { deletingData, setUpDatabaseServer, turnSynchronousModeOff, waitForDatabase } from '../../cluster/rig/database';
 import { eventually } from '../../cluster/rig/eventually';
 import { containers, docker } from '../../cluster/rig/nodes';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
+import { startWriters, type Writers } from '../../cluster/rig/writers';
 import { createRandom, seedOf } from '../random.mjs';
 import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
 import { checkHealth } from './health';
@@ -31,10 +33,11 @@ const FIRST_ROUNDS: readonly (readonly Kind[])[] = [
   ['split', 'reboot'],
 ];
 
-function chooseFaults(round: number, leader: Container): Fault[] {
+function chooseFaults(round: number, leader: Container, primary: Container | undefined): Fault[] {
   const kind = pick(KINDS);
   const kinds = FIRST_ROUNDS[round] ?? pick([[kind], [kind, kind], [kind, pick(KINDS)]]);
-  const first = pick([leader, pick(nodes)]);
+  const likely = pick([leader, pick(nodes)]);
+  const first = primary === undefined ? likely : round < FIRST_ROUNDS.length ? primary : pick([primary, likely]);
   const second = pick(nodes.filter((node) => node !== first));
   return kinds.map((each, index) => ({ kind: each, node: index === 0 ? first : second }));
 }
@@ -65,16 +68,25 @@ async function runRound(chosen: readonly Fault[], holdMs: number): Promise<numbe
   leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
   const seconds = Math.round((performance.now() - ended) / 1_000);
   await eventually(() => ledger.check(routers), ROUTE_MS);
+  await writers?.check();
   load.broken.clear();
   assert.deepEqual(load.wrong, []);
   return seconds;
+}
+
+/** The short form has no time for a database. With FAULTS_ASYNCHRONOUS=1, a split of the primary must lose rows. */
+async function startDatabase(): Promise<Writers | undefined> {
+  if (minutes === 0) return undefined;
+  await setUpDatabaseServer(cluster);
+  if (process.env['FAULTS_ASYNCHRONOUS'] === '1') await turnSynchronousModeOff(cluster);
+  return await startWriters(cluster);
 }
 
 async function showJournals(): Promise<void> {
   const tasks = 'docker node ls; docker service ps --no-trunc $(docker service ls --quiet)';
   say((await docker(['exec', leader.container, 'sh', '-c', tasks]).catch(() => [])).join('\n'));
   for (const { name, container } of nodes) {
-    const read = ['journalctl', '--no-pager', '--lines=25', '--unit=deis-agent', '--unit=docker', '--unit=haproxy'];
+    const read = ['journalctl', '--no-pager', '--lines=25', '--unit=deis-*', '--unit=docker', '--unit=haproxy'];
     say(`\n${name}:\n${(await docker(['exec', container, ...read]).catch(() => [])).join('\n')}`);
   }
 }
@@ -88,13 +100,22 @@ let leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
 const ledger = new Ledger(cluster);
 for (const app of APPS) await ledger.deploy(app);
 
+const writers = await startDatabase();
 const load = new Load(routers, ledger);
-const rounds: { name: string; kinds: Kind[]; seconds?: number; problem?: string }[] = [];
+const rounds: { name: string; kinds: Kind[]; seconds?: number; pause?: number | undefined; problem?: string }[] = [];
 const deadline = performance.now() + minutes * 60_000;
 while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
-  const chosen = chooseFaults(rounds.length, leader);
+  const primary = writers && (await waitForDatabase(cluster)).primary;
+  const chosen = chooseFaults(
+    rounds.length,
+    leader,
+    nodes.find(({ name }) => name === primary),
+  );
   const holdMs = 10_000 + faultNumbers() * (minutes === 0 ? 15_000 : 45_000);
-  const words = chosen.map(({ kind, node }) => `${kind} of ${node.name}${node === leader ? ' (leader)' : ''}`);
+  const words = chosen.map(
+    ({ kind, node }) =>
+      `${kind} of ${node.name}${node === leader ? ' (leader)' : ''}${node.name === primary ? ' (primary)' : ''}`,
+  );
   const round = {
     name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`,
     kinds: chosen.map(({ kind }) => kind),
@@ -102,8 +123,9 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
   say(round.name);
   const failedBefore = load.counts.failed;
   try {
+    const start = Date.now();
     const seconds = await runRound(chosen, holdMs);
-    rounds.push({ ...round, seconds });
+    rounds.push({ ...round, seconds, pause: writers?.pauseSince(start) });
     say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
   } catch (error) {
     rounds.push({ ...round, problem: messageOf(error) });
@@ -114,5 +136,9 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
   }
 }
 await load.stop();
-await operator.clusters.destroy(cluster.id, context);
-process.stdout.write(JSON.stringify({ rounds, requests: load.counts, changes: ledger.counts }), () => process.exit());
+writers?.stop();
+await operator.clusters.destroy(cluster.id, deletingData);
+process.stdout.write(
+  JSON.stringify({ rounds, requests: load.counts, changes: ledger.counts, rows: writers?.commits.length }),
+  () => process.exit(),
+);

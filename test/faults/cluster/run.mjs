@@ -13,17 +13,19 @@ export async function runClusterFaults({ short, seed }) {
     console.log(`Skipped: ${reason}.`);
     return { passed: 0, failed: 0, skipped: 1 };
   }
-  const { rounds, requests, changes } = await runInRig('test/faults/cluster/main.ts', short ? 0 : MINUTES, seed);
+  const { rounds, requests, changes, rows } = await runInRig('test/faults/cluster/main.ts', short ? 0 : MINUTES, seed);
   const failures = rounds.flatMap(({ name, problem }) => (problem === undefined ? [] : `cluster: ${name}: ${problem}`));
   const kinds = rounds.flatMap((round) => round.kinds);
   const counted = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
   const seconds = rounds.flatMap((round) => round.seconds ?? []);
+  const pauses = rounds.flatMap((round) => round.pause ?? []);
+  const writes = `Acknowledged rows: ${rows}. Longest pause of a round's writes: median ${median(pauses) ?? '-'} s, at most ${Math.max(0, ...pauses)} s\n`;
   console.log(`
 Faults: ${counted.join(', ')}
 Acknowledged: ${changes.releases} deploys, ${changes.values} values, ${changes.domains} domains. Failed changes: ${changes.refused}
 Failed requests at the other routers: ${requests.failed} of ${requests.sent}
 Whole again after: median ${median(seconds) ?? '-'} s, at most ${Math.max(0, ...seconds)} s
-
+${rows === undefined ? '' : writes}
 ${rounds.length - failures.length} passed, ${failures.length} failed, seed ${seed}`);
   return { passed: rounds.length - failures.length, failed: failures.length, skipped: 0, failures };
 }

@@ -79,6 +79,9 @@ const TIMEOUTS_MS: Partial<Record<CallName, number>> = {
   removeMember: MEMBERSHIP_MS,
   leave: MEMBERSHIP_MS,
   recover: MEMBERSHIP_MS,
+  inspectDatabaseCopy: MEMBERSHIP_MS,
+  recoverDatabase: MEMBERSHIP_MS,
+  installDatabase: 30 * 60_000,
 };
 const CALL_MS = 40_000;
 /** The agent's longest line is an error with its last lines. */

@@ -9,6 +9,8 @@ import { waitFor } from '../../../core/plan/poll';
 import type { ChangeVotes, Membership } from '../../../core/ports/maintenance';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster } from '../client';
+import { ensureSpareCopy } from '../database/nodeChanges';
+import { addCopies } from '../database/serverSteps';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
@@ -21,9 +23,13 @@ const PROCESSES_MS = 2 * 60_000;
 export const swarmMembership: Membership = {
   minimumRule: 'Swarm needs 3 nodes to survive the loss of one',
   countVotes: async (run, node) => toVotes(await readMemberStatus(run), node),
+  async check(run, { verb, node }) {
+    if (verb !== 'add') await ensureSpareCopy(run, node, false);
+    return {};
+  },
   steps: ({ verb, node }, { reservedIp }) => ({
-    leave: [leaveStep(node)],
-    join: [...joinSteps(node), servingStep(node), ...(reservedIp === true ? [tellMachinesStep] : [])],
+    leave: [leaveStep(node), dropCopyStep(node)],
+    join: [...joinSteps(node), servingStep(node), copyStep(node), ...(reservedIp === true ? [tellMachinesStep] : [])],
     settle: verb === 'add' ? [] : [processesStep],
   }),
 };
@@ -45,17 +51,24 @@ async function findOldMembers(run: Run, name: string): Promise<Member[]> {
   return members.filter(({ address }) => address === leavingOf(run)?.privateAddress);
 }
 
+/** For when another node has failed since the change began. That one can be replaced only when no change is under way. */
+const abandonChange = (run: Run): Promise<void> =>
+  run.journal.change((journal) => {
+    delete journal.nodeChange;
+  });
+
 async function removeMembers(run: Run, name: string): Promise<void> {
+  await ensureSpareCopy(run, name, true).catch(async (error: unknown) => {
+    if (ClusterError.is(error, 'timedOut')) await abandonChange(run);
+    throw error;
+  });
   const old = await findOldMembers(run, name);
   const status = await readMemberStatus(run);
   const votes = toVotes(status, { name, privateAddress: leavingOf(run)?.privateAddress });
   const { refusal } = forecastVotes('Swarm', 'remove', votes);
   const other = status.inQuorum.find((each) => each !== name);
   if (refusal !== undefined || other === undefined) {
-    // Another node has failed since the change began. That one can be replaced only when no change is under way.
-    await run.journal.change((journal) => {
-      delete journal.nodeChange;
-    });
+    await abandonChange(run);
     throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
   }
   for (const { id } of old)
@@ -114,6 +127,36 @@ async function isServing(run: Run, name: string): Promise<boolean> {
   if (missingImages > 0) run.report(`${missingImages} left`);
   return hasQuorum && parts.router && missingImages === 0;
 }
+
+const dropCopyStep = (name: string): Step => ({
+  id: `${name}.leaveDatabase`,
+  title: `Remove ${name} from the database, if there is one`,
+  observe: async (run) =>
+    hasLeft(run, name) ||
+    leavingOf(run)?.privateAddress === undefined ||
+    (await readClusterStatus(run, name)).database === undefined,
+  async apply(run) {
+    // Other nodes may have failed since an interrupted change began, and the next step deletes this copy.
+    await ensureSpareCopy(run, name, true);
+    const { nodes, nodeChange } = run.journal.data;
+    const address = leavingOf(run)?.privateAddress ?? '';
+    await callCluster(run, 'dropDatabaseMember', {
+      address,
+      nodes: nodes.length - (nodeChange?.verb === 'remove' ? 1 : 0),
+    });
+  },
+  verify: unverified, // The call has stored the change, and the agents follow it.
+});
+
+const copyStep = (name: string): Step => ({
+  id: `${name}.database`,
+  title: `Copy the database to ${name}, if there is one`,
+  async observe(run) {
+    const { database, address } = await readNodeStatus(run, name);
+    return database?.isSetUp !== true || database.copies.includes(address);
+  },
+  apply: (run) => addCopies({ ...run, scope: [name] }),
+});
 
 const processesStep: Step = {
   id: 'processes',

@@ -4,8 +4,9 @@ import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../..
 import { runCommand } from '../../../core/ssh/command';
 import { isNodeFailure, onEachNode, withNode } from '../../../core/ssh/nodes';
 import type { Recovery } from '../../../core/ports/maintenance';
-import type { Run, Step } from '../../../core/ports/step';
+import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, failedWith, readStatus } from '../client';
+import { recoverDatabase, RECOVERY_ADVICE } from '../database/nodeChanges';
 import { readNodeStatus, rejoin } from './rejoin';
 
 /** Copies the folder $1 to $2 once. Without quorum, nothing in it changes but the count of elections. */
@@ -62,6 +63,14 @@ const answers = (run: Run, name: string): Promise<boolean> =>
     },
   );
 
+const databaseStep: Step = {
+  id: 'recover.database',
+  title: 'Recover the database, if there is one',
+  observe: () => Promise.resolve(false),
+  apply: recoverDatabase,
+  verify: unverified, // `apply` has waited for the copies.
+};
+
 export const swarmRecovery: Recovery = {
   async inspect(run, node) {
     const status = await readStatus(node, run.signal).catch((error: unknown) => {
@@ -80,8 +89,8 @@ export const swarmRecovery: Recovery = {
       members: members.filter(({ isManager }) => isManager).map(({ address }) => address),
     };
   },
-  steps: [forceStep, rejoinStep],
+  steps: [forceStep, rejoinStep, databaseStep],
   advice:
     'Recent removals may be undone: check the git keys, the apps and their configuration, the domains and the reserved IP token. ' +
-    `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there.`,
+    `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there. ${RECOVERY_ADVICE}`,
 };

@@ -3,6 +3,7 @@ import { onEachNode } from '../../../core/ssh/nodes';
 import type { Part, Repairs } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
 import { failedWith, readStatus } from '../client';
+import { databasePart } from '../database/nodeChanges';
 import { agentStep } from '../setup/agentStep';
 import { isOutdated } from '../setup/chooseAgent';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
@@ -93,7 +94,7 @@ const managers: Part = {
 };
 
 export const swarmRepairs: Repairs = {
-  parts: [nodeParts, managers, machinesPart],
+  parts: [nodeParts, managers, databasePart, machinesPart],
   subject: 'the managers',
   asks: 'Swarm',
 };

@@ -4,12 +4,13 @@ import { Misfits, UPDATE_UNIT } from '../../../agent/upkeepProtocol';
 import { ClusterError } from '../../../core/model/errors';
 import type { Misfit } from '../../../core/model/misfits';
 import { commandFailed } from '../../../core/ssh/command';
-import { nodesLacking, withNode } from '../../../core/ssh/nodes';
+import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeUpdates } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
 import { readStatus, runProgram } from '../client';
+import { readDatabase, waitForCopies } from '../database/serverSteps';
 import { installAgent, uploadAgent } from '../setup/agentStep';
 import { isOutdated } from '../setup/chooseAgent';
 import { readNodeStatus } from './rejoin';
@@ -51,7 +52,13 @@ export const swarmUpdates: NodeUpdates = {
     }
   },
 
-  whileDrained: (run, name, work) => inTurn(run, name, 'reboot', (drain) => drain().then(() => work(drain))),
+  whileDrained: (run, name, work) =>
+    inTurn(run, name, 'reboot', async (drain) => {
+      const hadCopy = (await readDatabase(run))?.copies.includes(nodeNamed(run, name).privateAddress ?? '');
+      await drain();
+      await work(drain);
+      if (hadCopy === true) await waitForCopies({ ...run, scope: [name] });
+    }),
 
   async install(run, name) {
     run.report('Updating the agent');

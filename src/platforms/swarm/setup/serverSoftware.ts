@@ -1,3 +1,4 @@
+import { DATABASE_FOLDER } from '../../../agent/databaseProtocol';
 import { AGENT_PATH, PORTS, UNITS } from '../../../agent/protocol';
 import type { ServerSoftware } from '../../../core/ports/servers';
 import { GENERAL_PACKAGES, NODE_PACKAGES } from './nodePackages';
@@ -25,6 +26,7 @@ export const SERVER_SOFTWARE: ServerSoftware = {
   dataFolders: ['/var/lib/docker', '/var/lib/containerd', '/var/lib/docker-registry'],
   uninstall: { program: AGENT_PATH, command: ['node', AGENT_PATH, 'uninstall'] },
   ownFolders: ['/etc/deis', '/usr/local/lib/deis', '/var/lib/deis', '/run/deis'],
+  databaseFolder: DATABASE_FOLDER,
   ports: {
     ...SWARM_PORTS,
     privateUdp: [PORTS.gossip, VXLAN_PORT],

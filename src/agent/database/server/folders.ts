@@ -1,0 +1,74 @@
+/** This node's copy on its disk. Nothing here deletes PostgreSQL's data. */
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import * as v from 'valibot';
+import { DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../databaseProtocol';
+import { readNodeKind } from '../../limits/budget';
+import { readIfPresent, replaceFile } from '../../system/files';
+import { mustRun, runProgram } from '../../system/program';
+import { log } from '../../system/timing';
+
+/** Not `postgres`, which a server's own PostgreSQL runs as. */
+export const DATABASE_USER = 'deis-database';
+export const DATA = `${DATABASE_FOLDER}/postgres/17`;
+export const ETCD_DATA = `${DATABASE_FOLDER}/etcd`;
+const ASIDE = `${DATABASE_FOLDER}/aside`;
+const IDENTITY = `${DATABASE_FOLDER}/copy.json`;
+/** A node on this computer has one volume, and a container can't be given another. */
+const IN_VOLUME = '/var/lib/docker/deis-database';
+
+const Identity = v.object({ name: v.string(), generation: v.number() });
+export type Identity = v.InferOutput<typeof Identity>;
+
+/** Needed after each boot. */
+export async function openFolders(): Promise<void> {
+  await mkdir(DATABASE_FOLDER, { recursive: true });
+  if (readNodeKind() === 'local' && (await runProgram(['mountpoint', '-q', DATABASE_FOLDER])) !== 0) {
+    await mkdir(IN_VOLUME, { recursive: true });
+    await mustRun(['mount', '--bind', IN_VOLUME, DATABASE_FOLDER]);
+  }
+  await mustRun(['install', '-d', '-m', '700', '-o', DATABASE_USER, `${DATABASE_FOLDER}/postgres`, ETCD_DATA]);
+}
+
+/** Undefined until the install has ended. */
+export async function readIdentity(): Promise<Identity | undefined> {
+  const text = await readIfPresent(readNodeKind() === 'local' ? `${IN_VOLUME}/copy.json` : IDENTITY);
+  return text === undefined ? undefined : v.parse(Identity, JSON.parse(text));
+}
+
+export const storeIdentity = (identity: Identity): Promise<void> => replaceFile(IDENTITY, JSON.stringify(identity));
+
+/** PostgreSQL must be stopped. Only root can read the data afterwards. */
+export async function moveDataAside(): Promise<void> {
+  if (!existsSync(DATA)) return;
+  const target = `${ASIDE}/${new Date().toISOString().replaceAll(':', '-')}`;
+  await mkdir(ASIDE, { recursive: true, mode: 0o700 });
+  await rename(DATA, target);
+  log(`This node's copy of the database was moved to ${target}.`);
+}
+
+/** etcd holds only Patroni's locks and settings. */
+export const findOldSeats = async (seat: string): Promise<string[]> =>
+  (await readdir(ETCD_DATA)).flatMap((name) => (name === seat ? [] : `${ETCD_DATA}/${name}`));
+
+/** For a server that leaves its cluster. */
+export async function retireCopy(): Promise<void> {
+  await moveDataAside();
+  for (const name of [IDENTITY, ETCD_DATA]) await rm(name, { recursive: true, force: true });
+}
+
+/** Reads the files, because Patroni does not start PostgreSQL without a quorum. */
+export async function readLogPosition(): Promise<LogPosition | undefined> {
+  // A copy that was still being made has no control file yet, or still has the label.
+  if (!existsSync(`${DATA}/global/pg_control`) || existsSync(`${DATA}/backup_label`)) return undefined;
+  const files = (await readdir(`${DATA}/pg_wal`)).filter((name) => /^[0-9A-F]{24}$/.test(name));
+  // The last files are prepared for later use, and have no valid record.
+  for (const file of files.sort().reverse()) {
+    let last = '';
+    await runProgram([`${POSTGRES_PROGRAMS}/pg_waldump`, `${DATA}/pg_wal/${file}`], {
+      onLine: (line) => void (last = /^rmgr: .*? lsn: (\w+\/\w{8}),/.exec(line)?.[1] ?? last),
+    });
+    if (last !== '') return { timeline: parseInt(file.slice(0, 8), 16), offset: parseInt(last.replace('/', ''), 16) };
+  }
+  return undefined;
+}

@@ -1,0 +1,96 @@
+/** What the agent of the primary does. */
+import * as v from 'valibot';
+import { quorumSize } from '../../../core/model/quorum';
+import type { Agent } from '../../apps/agent';
+import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
+import { APPS_ROLE } from '../../databaseProtocol';
+import { log, now, SECOND } from '../../system/timing';
+import { readRows, runSql } from '../sql';
+import { updateServer } from './calls';
+import { tellPatroni } from './clients';
+import { sharedSettings } from './settings';
+import { chooseAccess, type Access } from './sizing';
+import { findDatabaseWork, readCopies } from './status';
+
+/** The standby that connected last comes first. During Update Nodes it has had its reboot, so it makes the best successor. */
+const REPLICATION = String.raw`SELECT
+  ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int AS timeline,
+  coalesce(substring(names FROM '^ANY (\d+)')::int, 0) AS awaited,
+  array(SELECT application_name FROM pg_stat_replication
+    WHERE state = 'streaming' AND (sync_state <> 'async' OR names = '') AND pg_current_wal_lsn() - flush_lsn < 2 ^ 27
+      AND application_name <> 'pg_basebackup'
+    ORDER BY backend_start DESC) AS standbys
+  FROM current_setting('synchronous_standby_names') names`;
+
+const SIZES = `SELECT datname AS name, coalesce(pg_database_size(oid), 0) AS bytes FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`;
+
+const FIRST_SQL = String.raw`SELECT 'CREATE ROLE ${APPS_ROLE}' WHERE to_regrole('${APPS_ROLE}') IS NULL \gexec
+REVOKE ALL ON DATABASE postgres, template1 FROM PUBLIC;
+GRANT CONNECT ON DATABASE postgres TO rewinder;
+-- pg_rewind refuses a read-only server.
+ALTER DATABASE postgres SET default_transaction_read_only = off;`;
+
+/** The sessions that go on filling the disks. The user's own psql, on the socket, is never among them. */
+const FILLERS = {
+  readOnly: 'client_addr IS NOT NULL AND backend_xid IS NOT NULL',
+  closed: 'client_addr IS NOT NULL OR datname <> usename',
+};
+
+export class PrimaryWork {
+  #sizes: PrimaryReport['sizes'] = {};
+  #measuredAt = -Infinity;
+  #switchedAt = -Infinity;
+  #settings = '';
+
+  constructor(private readonly agent: Agent) {}
+
+  async read(access: Access): Promise<PrimaryReport | undefined> {
+    const options = { timeoutMs: 10 * SECOND };
+    if (now() - this.#measuredAt > 10 * SECOND) {
+      this.#measuredAt = now();
+      const rows = await readRows(v.object({ name: v.string(), bytes: v.number() }), SIZES, options);
+      this.#sizes = Object.fromEntries(rows.map(({ name, bytes }) => [name, bytes]));
+    }
+    const [row] = await readRows(v.omit(PrimaryReport, ['sizes', 'isReadOnly']), REPLICATION, options);
+    return row && { ...row, sizes: this.#sizes, isReadOnly: access !== 'open' };
+  }
+
+  async run(server: DatabaseServerRecord, { standbys, timeline }: PrimaryReport, access: Access): Promise<void> {
+    const { agent } = this;
+    if (server.isSetUp && access !== 'open') {
+      await runSql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+        WHERE usename <> 'postgres' AND pg_has_role(usesysid, '${APPS_ROLE}', 'member') AND (${FILLERS[access]})`);
+    }
+    if (!agent.view.hasQuorum) return;
+    const settings = JSON.stringify([timeline, sharedSettings(server)]);
+    if (settings !== this.#settings) await tellPatroni(server, agent.address, '/config', sharedSettings(server));
+    this.#settings = settings;
+    if (server.isSetUp) {
+      await this.#handOver(server, standbys, access);
+    } else if (standbys.length + 1 >= quorumSize(server.nodes)) {
+      await runSql(FIRST_SQL);
+      await updateServer(agent, (stored) =>
+        stored.generation === server.generation ? { ...stored, isSetUp: true } : stored,
+      );
+    }
+  }
+
+  /** Before this node goes down, and when its disk is full while most others have room. */
+  async #handOver(server: DatabaseServerRecord, standbys: readonly string[], access: Access): Promise<void> {
+    const { address, view, database } = this.agent;
+    const { turn } = view.known.state;
+    const copies = readCopies(this.agent).filter((copy) => copy.votes === true && copy.address !== turn?.address);
+    const able = standbys.flatMap((name) => copies.find((copy) => copy.name === name) ?? []);
+    const roomy = able.filter(({ freeBytes = 0 }) => chooseAccess(freeBytes, 'readOnly') === 'open');
+    const isDrained =
+      turn?.address === address &&
+      turn.drains &&
+      findDatabaseWork(this.agent, address, turn.purposes.includes('leave')).shortage === undefined;
+    const isCramped = access !== 'open' && roomy.length >= quorumSize(server.members.length);
+    const candidate = (roomy[0] ?? able[0])?.name;
+    if (!(isDrained || isCramped) || candidate === undefined || now() - this.#switchedAt < 20 * SECOND) return;
+    this.#switchedAt = now();
+    log(`Handing the database's primary over to ${candidate}.`);
+    await tellPatroni(server, address, '/switchover', { leader: database.name, candidate });
+  }
+}

@@ -1,0 +1,183 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/agent/databaseProtocol';
+import { clusterTag } from '../../../src/core/model/cluster';
+import { begin } from '../../faults/cluster/breakage';
+import { deletingData, databaseCluster, sqlOn, turnSynchronousModeOff, waitForDatabase } from '../rig/database';
+import { eventually } from '../rig/eventually';
+import { containers } from '../rig/nodes';
+import { context, type OpenCluster } from '../rig/window';
+import { startWriters, type Writers } from '../rig/writers';
+
+const JOURNALS = 'for unit in agent etcd patroni; do journalctl -n 12 -u deis-$unit | cut -c -300; done';
+/** The node stays a member, but gets no more of the log. A reboot removes the rule. */
+const withholdLog = (verb: '-I' | '-D'): string =>
+  `iptables ${verb} OUTPUT -p tcp --dport ${DATABASE_PORTS.postgres} -m owner --uid-owner deis-database -j REJECT --reject-with tcp-reset`;
+
+/** Makes apt offer the installed Patroni under a higher version. */
+const OFFER_PATRONI = `mkdir -p /srv/new; cd /srv/new; busybox wget -qO old.deb http://203.0.113.1:8099/patroni.deb; dpkg-deb -R old.deb files
+sed -i 's/^Version: .*/&.1/' files/DEBIAN/control; dpkg-deb -b -Znone files patroni.deb
+{ cat files/DEBIAN/control; echo "Filename: ./patroni.deb"; echo "Size: $(stat -c %s patroni.deb)"; echo "SHA256: $(sha256sum patroni.deb | cut -c -64)"; } > Packages
+rm /usr/local/sbin/apt-get; echo 'deb [trusted=yes] copy:/srv/new ./' > /etc/apt/sources.list`;
+
+/** Each test begins with a current copy on every node, and clients write throughout. */
+describe('The nodes of a cluster with a database', () => {
+  let cluster: OpenCluster;
+  let writers: Writers;
+  before(async () => (writers = await startWriters((cluster = await databaseCluster()))));
+  after(async () => {
+    writers.stop();
+    await cluster.operator.clusters.destroy(cluster.id, deletingData).finally(() => cluster.operator.dispose());
+  });
+
+  const shell = (node: string, script: string) => cluster.onNode(node, 'sudo', 'sh', '-ec', script);
+
+  /** Gives the function that ends the fault. */
+  async function cause(kind: 'kill' | 'split', ...names: string[]) {
+    const all = await containers.list(clusterTag(cluster.id));
+    return await begin(
+      all.flatMap((node) => (names.includes(node.name) ? { kind, node } : [])),
+      all,
+    );
+  }
+
+  function step(
+    name: string,
+    work: (primary: string, ...standbys: [string, string, string, string]) => Promise<void>,
+  ): void {
+    it(name, async (t) => {
+      const { primary, standbys } = await waitForDatabase(cluster);
+      const [start, [a = '', b = '', c = '', d = '']] = [Date.now(), standbys];
+      try {
+        await work(primary, a, b, c, d);
+        await writers.check();
+        t.diagnostic(`${writers.commits.length} rows so far. The longest pause was ${writers.pauseSince(start)} s.`);
+      } catch (error) {
+        for (const node of [primary, ...standbys]) t.diagnostic(await shell(node, JOURNALS).catch(String));
+        throw error;
+      }
+    });
+  }
+
+  step('let apps reach only the proxy, and let no program read etcd without a login', async (primary) => {
+    const { host, port } = DATABASE_PROXY;
+    const { members } = await waitForDatabase(cluster);
+    const targets = [
+      `${host} ${port}`,
+      ...members.flatMap((member) => Object.values(DATABASE_PORTS).map((each) => `${member} ${each}`)),
+    ];
+    const probe = targets.map((target) => `(nc -w 3 ${target} -e true && echo ${target}) &`).join(' ');
+    assert.equal(await shell(primary, `docker run -q --rm busybox sh -c '${probe} wait'`), `${host} ${port}`);
+    const read = `fetch("http://127.0.0.1:${DATABASE_PORTS.etcd}/v3/kv/range", { method: "POST", body: '{"key":"Lw=="}' }).then((reply) => reply.text()).then(console.log)`;
+    assert.match(await cluster.onNode(primary, 'node', '-e', read), /user name is empty/);
+    assert.equal(
+      await shell(primary, 'pg_lsclusters -h; systemctl is-enabled etcd patroni || true'),
+      'disabled\ndisabled',
+    );
+    assert.equal(await shell(primary, 'cat /var/lib/docker/deis-database/postgres/17/PG_VERSION'), '17');
+  });
+
+  step('lose no commit when two die and only one survivor has the last commits', async (primary, a, _b, c, d) => {
+    await eventually(async () => assert.equal((await waitForDatabase(cluster)).mayFail, 2));
+    await Promise.all([c, d].map((node) => shell(node, withholdLog('-I'))));
+    await writers.waitForCommit();
+    const end = await cause('kill', primary, a);
+    await Promise.all([c, d].map((node) => shell(node, withholdLog('-D'))));
+    await writers.check(3);
+    assert.equal((await waitForDatabase(cluster, 3)).mayFail, 0);
+    await end();
+  });
+
+  step('hand the primary over before an automatic update, and restart Patroni after it', async (primary) => {
+    const readProcess = () => shell(primary, 'systemctl show -p MainPID deis-patroni');
+    const old = await readProcess();
+    await shell(primary, `${OFFER_PATRONI}; systemctl start deis-update`);
+    assert.notEqual(await readProcess(), old);
+    assert.match(await shell(primary, 'journalctl -u deis-agent'), /Handing the database's primary over/);
+    assert.equal(await shell(primary, 'systemctl is-active patroni || true'), 'inactive');
+  });
+
+  step('hand the primary over before Update Nodes reboots it', async (primary) => {
+    assert.deepEqual((await cluster.operator.updates.update(cluster.id, context, primary)).updated, [primary]);
+    assert.notEqual((await waitForDatabase(cluster)).primary, primary);
+  });
+
+  step('refuse Remove Node while two copies are behind, and rebuild those copies', async (primary, a, b) => {
+    await Promise.all([a, b].map((node) => shell(node, withholdLog('-I'))));
+    await waitForDatabase(cluster, 3);
+    // 40 files are more than the primary keeps.
+    await sqlOn(
+      cluster,
+      primary,
+      "SELECT pg_logical_emit_message(false, 'test', ''), pg_switch_wal() FROM generate_series(1, 40)",
+    );
+    await sqlOn(cluster, primary, 'CHECKPOINT');
+    await assert.rejects(
+      cluster.operator.members.remove(cluster.id, primary, context),
+      /needs 3 current copies on other nodes, and has 2/,
+    );
+    await Promise.all([a, b].map((node) => shell(node, withholdLog('-D'))));
+  });
+
+  step('keep all data when Replace Node takes the primary', async (primary) => {
+    await cluster.operator.members.replace(cluster.id, primary, context);
+    await eventually(async () => assert.equal((await waitForDatabase(cluster)).mayFail, 2));
+  });
+
+  step('follow Remove Node of a dead node, and Add Node', async (primary, a) => {
+    const waitsFor = (pattern: RegExp) =>
+      eventually(async () => assert.match(await sqlOn(cluster, primary, 'SHOW synchronous_standby_names'), pattern));
+    await cause('kill', a);
+    await eventually(() => cluster.operator.members.remove(cluster.id, a, context));
+    await waitsFor(/^ANY 1/);
+    await cluster.operator.members.add(cluster.id, context);
+    await waitsFor(/^ANY 2/);
+  });
+
+  step('get a lost copy back from Repair Cluster', async (_primary, a) => {
+    await shell(
+      a,
+      `systemctl stop deis-agent deis-patroni deis-etcd deis-database-proxy; rm -r ${DATABASE_FOLDER}/*; systemctl start deis-agent`,
+    );
+    const missing = [`a copy of the database on ${a}`];
+    await eventually(async () =>
+      assert.deepEqual((await cluster.operator.repairs.find(cluster.id, context)).missing, missing),
+    );
+    await cluster.operator.repairs.restore(cluster.id, context);
+  });
+
+  step(
+    'recover from the newer of two copies, and the three that return move their data aside',
+    async (primary, a, b, c) => {
+      // With only two standbys left, each commit waits for both. So the last standby has every row, and `a` has not.
+      await Promise.all([a, b].map((node) => shell(node, withholdLog('-I'))));
+      await waitForDatabase(cluster, 3);
+      writers.commits.length = 0;
+      await writers.waitForCommit();
+      const end = await cause('kill', primary, b, c);
+      await shell(a, withholdLog('-D'));
+      await eventually(() => cluster.operator.recovery.forecast(cluster.id, context.signal));
+
+      await cluster.operator.recovery.recover(cluster.id, context, { force: true });
+
+      await writers.check(2);
+      await end();
+      await waitForDatabase(cluster);
+      for (const node of [primary, b, c])
+        assert.equal(await shell(node, `cat ${DATABASE_FOLDER}/aside/*/PG_VERSION | uniq`), '17');
+    },
+  );
+
+  it('do lose commits in a split if synchronous mode is off, and the check notices', async (t) => {
+    await turnSynchronousModeOff(cluster);
+    const { primary } = await waitForDatabase(cluster);
+    await writers.waitForCommit();
+    const { timeline = 0 } = writers.commits.at(-1) ?? {};
+    const end = await cause('split', primary);
+    await eventually(() => Promise.resolve(assert.ok(writers.commits.some((each) => each.timeline > timeline))));
+    await end();
+    const verdict = await writers.check().then(() => 'Nothing is lost.', String);
+    t.diagnostic(verdict);
+    assert.match(verdict, /acknowledged rows are lost/);
+  });
+});

@@ -1,0 +1,103 @@
+/** Clusters with a database. Their nodes install Debian's packages from the rig's mirror, as the product asks for them. */
+import assert from 'node:assert/strict';
+import {
+  DATABASE_PORTS,
+  POSTGRES_PROGRAMS,
+  POSTGRES_SOCKETS,
+  type DatabaseStatus,
+} from '../../../src/agent/databaseProtocol';
+import type { CallName, Input, Result } from '../../../src/agent/protocol';
+import { callAgent } from '../../../src/platforms/swarm/client';
+import { eventually } from './eventually';
+import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from './window';
+
+export async function askAgent<Name extends CallName>(
+  { operator, id }: OpenCluster,
+  node: string,
+  name: Name,
+  input: Input<Name>,
+): Promise<Result<Name>> {
+  const connection = await operator.nodes.connect(id, node);
+  try {
+    return await callAgent(connection, name, input);
+  } finally {
+    connection.dispose();
+  }
+}
+
+/** Waits until so many nodes have a current copy, by default all. Gives the status with the names of nodes. */
+export const waitForDatabase = (
+  cluster: OpenCluster,
+  copies?: number,
+): Promise<DatabaseStatus & { primary: string; standbys: string[] }> =>
+  eventually(
+    async () => {
+      const { nodes } = await cluster.look();
+      const running = nodes.filter(({ state }) => state !== 'off');
+      const { database } = await askAgent(cluster, running[0]?.name ?? '', 'status', {});
+      const current = running.filter(({ privateAddress = '' }) => database?.copies.includes(privateAddress));
+      const primary = current.find(({ privateAddress }) => privateAddress === database?.primary)?.name;
+      assert.ok(
+        database?.isSetUp === true && primary !== undefined && current.length === (copies ?? nodes.length),
+        JSON.stringify(database),
+      );
+      return { ...database, primary, standbys: current.flatMap(({ name }) => (name === primary ? [] : name)) };
+    },
+    300_000,
+    1_000,
+  );
+
+/** Runs SQL on a node as the superuser. */
+export const sqlOn = (cluster: OpenCluster, node: string, sql: string, database = 'postgres'): Promise<string> =>
+  cluster.onNode(
+    node,
+    'sudo',
+    `${POSTGRES_PROGRAMS}/psql`,
+    '-XqAt',
+    `-h${POSTGRES_SOCKETS}`,
+    `-p${DATABASE_PORTS.postgres}`,
+    '-Upostgres',
+    '-c',
+    sql,
+    database,
+  );
+
+/** Sets up the server without any app's database. */
+export async function setUpDatabaseServer(cluster: OpenCluster): Promise<void> {
+  const names = (await cluster.look()).nodes.map(({ name }) => name);
+  await Promise.all(names.map((name) => askAgent(cluster, name, 'installDatabase', {})));
+  await askAgent(cluster, names[0] ?? '', 'startDatabase', { nodeMb: 1024 });
+  await waitForDatabase(cluster);
+}
+
+/** A cluster with the server and this build's agent. A second call in the same rig finds it again. Dispose the operator. */
+export async function databaseCluster(prefix = 'data', instances = 5): Promise<OpenCluster> {
+  const operator = await openOperator(prefix);
+  try {
+    const [known] = operator.snapshots();
+    if (known !== undefined) await operator.clusters.resume(known.id, context);
+    const { id } = known ?? (await operator.clusters.create(swarmSpec(prefix, { instances }), context));
+    const cluster = openCluster(operator, id);
+    await setUpDatabaseServer(cluster);
+    return cluster;
+  } catch (error) {
+    operator.dispose();
+    throw error;
+  }
+}
+
+/** Run it with `node -e` as root on a node. Afterwards commits wait for no standby, which no command of the product allows. */
+export const TURN_SYNCHRONOUS_MODE_OFF = `const [{ ID, Version, Spec }] = JSON.parse(child_process.execSync("docker config inspect deis.databaseServer"));
+Spec.Labels["deis.record"] = JSON.stringify({ ...JSON.parse(Spec.Labels["deis.record"]), isAsynchronous: true });
+const target = { socketPath: "/run/docker.sock", path: "/configs/" + ID + "/update?version=" + Version.Index };
+http.request({ ...target, method: "POST", headers: { "content-type": "application/json" } }, (reply) => process.exit(reply.statusCode === 200 ? 0 : 1))
+  .end(JSON.stringify(Spec));`;
+
+export async function turnSynchronousModeOff(cluster: OpenCluster): Promise<void> {
+  const { primary } = await waitForDatabase(cluster);
+  await cluster.onNode(primary, 'sudo', 'node', '-e', TURN_SYNCHRONOUS_MODE_OFF);
+  await eventually(async () => assert.equal(await sqlOn(cluster, primary, 'SHOW synchronous_standby_names'), ''));
+}
+
+/** For Destroy Cluster. */
+export const deletingData = { ...context, deleteDatabases: true };

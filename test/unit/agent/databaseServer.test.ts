@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { DatabaseServerRecord } from '../../../src/agent/cluster/databaseServerRecord';
+import { parseRequest } from '../../../src/agent/daemon/requests';
+import { planMembers } from '../../../src/agent/database/server/members';
+import { peerUrl } from '../../../src/agent/database/server/settings';
+import { chooseAccess, commonRoom } from '../../../src/agent/database/server/sizing';
+import { describeServer, type Copy } from '../../../src/agent/database/server/status';
+import { findCopyShortage } from '../../../src/agent/databaseCopies';
+import { MB, planBudget } from '../../../src/agent/limits/budget';
+import { CALLS, encodeRequest } from '../../../src/agent/protocol';
+import { findRivals } from '../../faults/cluster/commits';
+
+/** Each letter is a node, and serves as its name and its address. */
+const lettersOf = (nodes: string): string[] => nodes.split('');
+
+const serverOf = (nodes: string): DatabaseServerRecord => ({
+  ...{
+    kind: 'databaseServer',
+    generation: 2,
+    firstSeat: 'a',
+    heirs: [],
+    nodes: nodes.length,
+    nodeMb: 1024,
+    isSetUp: true,
+  },
+  members: lettersOf(nodes).map((name) => ({ name, address: name, seat: name })),
+  passwords: { etcd: 'x', patroni: 'x', replication: 'x', rewind: 'x' },
+  authority: '',
+});
+
+/** The primary is `a`. */
+const copiesOf = (answering: string, standbys = answering.slice(1), awaited = 2): Copy[] =>
+  lettersOf(answering).map((name) => ({
+    ...{ name, address: name, hostname: name, generation: 2, votes: true },
+    ...(name === 'a' && {
+      primary: { timeline: 1, standbys: lettersOf(standbys), awaited, sizes: {}, isReadOnly: false },
+    }),
+  }));
+
+const etcdOf = (nodes: string, learner = '') =>
+  lettersOf(nodes).map((ID) => ({ ID, peerURLs: [peerUrl(ID)], isLearner: ID === learner }));
+
+describe('The database server', () => {
+  const five = serverOf('abcde');
+
+  it('counts copies, votes and awaited standbys for the number that may fail', () => {
+    const cases = [
+      copiesOf('abcde'),
+      copiesOf('abcde', 'bc'),
+      copiesOf('abcde', 'bcde', 1),
+      copiesOf('abc'),
+      copiesOf('bcde'),
+    ];
+    assert.deepEqual(
+      cases.map((copies) => describeServer(five, copies).mayFail),
+      [2, 1, 1, 0, 0],
+    );
+  });
+
+  it('does not believe a primary from before a recovery', () => {
+    assert.equal(describeServer({ ...five, generation: 3 }, copiesOf('abcde')).primary, undefined);
+  });
+
+  it('spares a node only if most nodes keep a current copy', () => {
+    const shortage = (copies: Copy[], node: string) => findCopyShortage(describeServer(five, copies), node, false);
+    assert.equal(shortage(copiesOf('abcd'), 'b'), undefined);
+    assert.match(shortage(copiesOf('abcde', 'bc'), 'b') ?? '', /needs 3 current copies/);
+    assert.equal(shortage(copiesOf('abc'), 'e'), undefined);
+    assert.match(shortage(copiesOf('bcd'), 'a') ?? '', /no primary/);
+  });
+
+  it('keeps members that are down, but not one that went down while it joined', () => {
+    assert.equal(planMembers(five, etcdOf('abcde'), copiesOf('abc')), undefined);
+    assert.deepEqual(planMembers(five, etcdOf('abcde', 'e'), copiesOf('abc')), {
+      verb: 'forget',
+      address: 'e',
+      name: 'e',
+    });
+  });
+
+  it('admits no node before the first member is primary, nor one with data from before a recovery', () => {
+    assert.equal(planMembers(serverOf('a'), etcdOf('a'), copiesOf('ab'))?.verb, 'admit');
+    assert.equal(planMembers(serverOf('b'), etcdOf('b'), copiesOf('bc')), undefined);
+    const old = copiesOf('b').map((copy) => ({ ...copy, generation: 1 }));
+    assert.equal(planMembers(serverOf('a'), etcdOf('a'), [...copiesOf('a'), ...old]), undefined);
+  });
+
+  it('stops writes when most disks are nearly full, until there is clearly room again', () => {
+    assert.equal(chooseAccess(commonRoom([0, 0, 5e9, 5e9, 5e9]), 'open'), 'open');
+    assert.equal(chooseAccess(commonRoom([1e9, 1e9, 1e9, 5e9, 5e9]), 'open'), 'readOnly');
+    assert.deepEqual([chooseAccess(1300 * MB, 'open'), chooseAccess(1300 * MB, 'readOnly')], ['open', 'readOnly']);
+  });
+
+  it('takes its memory from the share of the apps', () => {
+    const node = {
+      kind: 'droplet',
+      members: 5,
+      memory: 960 * MB,
+      available: 0,
+      availableSwap: 0,
+      tasks: 1000,
+    } as const;
+    assert.equal(planBudget(node).memory - planBudget({ ...node, database: five }).memory, 356 * MB);
+  });
+
+  it('refuses node changes from an extension that does not know databases', () => {
+    const old = (name: string) => JSON.stringify({ version: 1, oldestAgent: 1, name, input: {} });
+    for (const name of ['invite', 'removeMember', 'leave', 'recover', 'takeTurn'])
+      assert.throws(() => parseRequest(old(name), CALLS, true), /has a database.*Update the extension/);
+    assert.equal(parseRequest(old('leave'), CALLS, false).name, 'leave');
+    assert.equal(parseRequest(old('apps'), CALLS, true).name, 'apps');
+    assert.equal(parseRequest(encodeRequest('leave', {}), CALLS, true).name, 'leave');
+  });
+
+  it('has a fault test that notices a second primary', () => {
+    const commit = (server: string, timeline: number, sentAt: number) => ({
+      row: sentAt,
+      server,
+      timeline,
+      sentAt,
+      at: sentAt + 1,
+    });
+    const orderly = [commit('a', 1, 10), commit('b', 2, 20)];
+    const rivals = [commit('a', 1, 30), commit('c', 2, 40)];
+    assert.deepEqual(findRivals([...orderly, ...rivals]), rivals);
+  });
+});

@@ -17,6 +17,7 @@ import { Target } from '../../src/ui/target';
 import { answerBoxes } from './window';
 import { partOf } from './partOf';
 import { DEIS } from '../software';
+import type { DataAtRisk } from '../../src/core/model/databases';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -35,6 +36,7 @@ const cluster: ClusterSnapshot = {
 /** An operator that records the calls. */
 class FakeCore {
   readonly done: string[] = [];
+  dataAtRisk: DataAtRisk | undefined;
   clusters: readonly ClusterSnapshot[] = [cluster];
   readonly secrets = new Map([['digitalocean/token', 'dop_v1_x']]);
   billed: Billed[] | Error = [];
@@ -88,7 +90,11 @@ class FakeCore {
         unknownClusters: () => this.unknown,
         listBilled: () => (this.billed instanceof Error ? Promise.reject(this.billed) : Promise.resolve(this.billed)),
       }),
-      clusters: partOf<Operator['clusters']>({ destroy: (id) => this.#note(`destroy ${id}`) }),
+      clusters: partOf<Operator['clusters']>({
+        destroy: (id, { deleteDatabases }) =>
+          this.#note(`destroy ${id}${deleteDatabases === true ? ' with databases' : ''}`),
+      }),
+      databases: partOf<Operator['databases']>({ findDataAtRisk: async () => this.dataAtRisk }),
       dns: { changedRecords: () => [], danglingRecords: () => [] } as Partial<Operator['dns']> as Operator['dns'],
       recovery: {
         forecast: () => Promise.resolve(this.recovery),
@@ -248,6 +254,21 @@ describe('Confirmation dialogs', () => {
     await destroyCluster(core.services, { by: 'user', target: new Target('deis-aaaaa') });
     assert.deepEqual(core.done, ['destroy deis-aaaaa']);
     assert.match(boxes.shown[0]?.complaints?.[0] ?? '', /^Type deis-aaaaa exactly/);
+  });
+
+  it('Destroy Cluster names the databases and the last backup, also without a record of the cluster', async () => {
+    core.dataAtRisk = { databases: [{ app: 'shop' }], lastBackupAt: Date.now() - 3 * 3_600_000, isCurrent: true };
+    const ids = ['deis-aaaaa', 'deis-zzzzz'];
+    for (const id of ids) {
+      answer(id);
+      await destroyCluster(core.services, { by: 'user', target: new Target(id) });
+      assert.match(boxes.shown[0]?.text ?? '', /database of shop will be permanently deleted.*3 h ago/);
+      boxes.restore();
+    }
+    assert.deepEqual(
+      core.done,
+      ids.map((id) => `destroy ${id} with databases`),
+    );
   });
 
   it('Destroy Cluster says that a practice cluster is free', async () => {

@@ -51,6 +51,7 @@ describe('Another server for a cluster', () => {
     refresh: () => Promise.resolve(),
     onDidChange: () => ({ dispose: () => undefined }),
     dns: partOf<Operator['dns']>({ changedRecords: () => [], danglingRecords: () => [] }),
+    databases: partOf<Operator['databases']>({ findDataAtRisk: async () => undefined }),
     clusters: partOf<Operator['clusters']>({
       async destroy(_, { onNotUndone }) {
         do done.push(String(await onNotUndone?.(['web2 does not answer.'])));

@@ -18,6 +18,7 @@ import { swarmRecovery } from './members/recovery';
 import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
 import { swarmReservedIpMover } from './members/reservedIpMover';
+import { swarmDatabases } from './database/swarmDatabases';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -49,6 +50,7 @@ export const swarmPlatform: Platform = {
   git: swarmGit,
   routing: swarmRouting,
   https: swarmHttps,
+  databases: swarmDatabases,
 
   // Manage the platform itself
   settings: {

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import http from 'node:http';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import ssh2 from 'ssh2';
@@ -11,6 +13,7 @@ import { createNodeGateway } from '../../../src/adapters/ssh/gateway';
 import type { NodeConnection, NodeEndpoint, NodeGateway } from '../../../src/core/ports/nodeConnection';
 import { startOpenSsh, whyNot, type OpenSsh } from './openssh';
 import { makeEd25519Pair } from '../../../practice/src/daemons/sshd/ed25519';
+import { listenOnLoopback } from '../../../src/adapters/net/listenOnLoopback';
 
 const reason = whyNot();
 if (reason !== undefined) {
@@ -95,6 +98,35 @@ describe('the SSH adapter on OpenSSH’s own server', { skip: reason ?? false },
       stdin: 'größe',
     });
     assert.deepEqual(result, { exitCode: 4, signal: null, stdout: 'größe', stderr: 'it’s "$HOME" \\ *\n' });
+  });
+
+  it('Twenty tunnels leave room for commands, deliver all data, and close from either side', async (t) => {
+    const accepted: Socket[] = [];
+    const server = createServer((socket) => {
+      accepted.push(socket.on('error', () => undefined));
+      socket.on('data', () => socket.end('x'.repeat(3_000_000))).write('hello');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const target = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+    const end = new AbortController();
+    t.after(() => end.abort());
+    t.after(() => server.close());
+    const port = await listenOnLoopback(0, end.signal, (client) => node.tunnel(target, client, end.signal));
+    const clients: Socket[] = [];
+    while (clients.length < 20) {
+      const client = connect(port, '127.0.0.1');
+      await once(client, 'data');
+      clients.push(client);
+    }
+    assert.equal((await node.exec(['echo', 'free'])).stdout, 'free\n');
+
+    const [asking, leaving, ...others] = clients as [Socket, Socket, ...Socket[]];
+    asking.write('?');
+    assert.equal((await text(asking)).length, 3_000_000);
+    leaving.resetAndDestroy();
+    await once(accepted[1] ?? assert.fail(), 'close');
+    end.abort();
+    await Promise.all([...others, ...accepted.slice(2)].map((socket) => once(socket, 'close')));
   });
 
   it('A command that was killed reports its signal', async () => {

@@ -25,7 +25,7 @@ import type { Job } from '../../job';
 import type { Input } from '../../protocol';
 import { appNameProblem } from '../../rules';
 import { requirePrimary } from '../primary';
-import { DATABASE_MEMORY } from '../../databaseProtocol';
+import { appConnections } from '../server/sizing';
 import { runSql } from '../sql';
 import { createRoleScript, dropRoleScript } from './roles';
 
@@ -77,7 +77,7 @@ export async function addDatabase(agent: Agent, job: Job, input: Input<'addDatab
     await edit((record) => ({ ...record, database: record.database ?? {} }));
     await createRecord(databaseRecordName(name), { kind: 'database', app: name, password: newId() + newId() });
     const login = await readDatabaseLogin(agent, name);
-    const connections = connectionsOfApp(DATABASE_MEMORY.connections);
+    const connections = connectionsOfApp(appConnections(state.databaseServer));
     await runSql(createRoleScript(databaseNameOf(name), login.password, connections), { signal: job.signal });
 
     const url = databaseUrlOf(login);

@@ -1,0 +1,84 @@
+import { databaseUrlOf } from '../../../agent/appDatabaseProtocol';
+import { DATABASE_MEMORY, DATABASE_PROXY } from '../../../agent/databaseProtocol';
+import { psqlCommand, type NodeStatus } from '../../../agent/protocol';
+import { runInTerminal } from '../../../core/apps/runInTerminal';
+import { failureTolerance } from '../../../core/model/quorum';
+import type { DatabaseReading, Databases } from '../../../core/ports/databases';
+import type { Run } from '../../../core/ports/step';
+import { nodesToAsk, withNode } from '../../../core/ssh/nodes';
+import { runChange, withQuorum } from '../apps/agentApps';
+import { callAgent, callCluster, readStatus, runJob, type Progress } from '../client';
+import { describeDatabase } from './describeDatabase';
+import { onPrimary } from './onPrimary';
+import { databaseServerSteps } from './serverSteps';
+
+const READ_MS = 10_000;
+const SCRIPT_MS = 30 * 60_000;
+
+export const swarmDatabases: Databases = {
+  nodeMb: DATABASE_MEMORY.nodeMb,
+  setupSteps: databaseServerSteps,
+  describeSetup: (nodes) => [
+    `Each of the ${nodes} nodes keeps a copy of the data. Any ${failureTolerance(nodes)} of them may fail: no acknowledged commit is lost, and writes resume within about a minute.`,
+    "Every node installs PostgreSQL 17, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.",
+    'The database takes about 100 MB of memory on each node, and about 4 MB for each connection. Apps get that much less.',
+  ],
+  read,
+
+  async add(run, app, choices) {
+    const onEvent = (event: Progress): void => {
+      if (event.event === 'step') run.report(event.text);
+    };
+    await withQuorum(run, () =>
+      onPrimary(run, (node) =>
+        runChange(run, onEvent, (options) => runJob(node, 'addDatabase', { app, ...choices }, options)),
+      ),
+    );
+  },
+  destroy: async (run, app) => void (await withQuorum(run, () => callCluster(run, 'destroyDatabase', { app }))),
+  enableVector: async (run, app) => void (await callCluster(run, 'enableVector', { app })),
+
+  runPsql: (run, app, input) =>
+    onPrimary(run, async (node) => {
+      const { signal } = run;
+      if (typeof input !== 'string') return await runInTerminal(node, psqlCommand(app), input, signal);
+      const { exitCode, stdout, stderr } = await node.exec(psqlCommand(app), {
+        stdin: input,
+        signal,
+        timeoutMs: SCRIPT_MS,
+      });
+      return { exitCode: exitCode ?? 128, output: stdout + stderr };
+    }),
+  readUrl: async (run, app) => databaseUrlOf(await callCluster(run, 'databaseLogin', { app })),
+  tunnel: (run, client) => onPrimary(run, (node) => node.tunnel(DATABASE_PROXY, client, run.signal)),
+
+  drillRows: {
+    begin: async (run) => void (await callCluster(run, 'beginDrillRows', {})),
+    write: async ({ signal }, node, number) =>
+      (await callAgent(node, 'writeDrillRow', { number }, signal)).isAcknowledged,
+    read: async (run) => (await callCluster(run, 'readDrillRows', {})).numbers,
+    end: async (run) => void (await callCluster(run, 'endDrillRows', {})),
+  },
+};
+
+/** Asks all nodes at once and takes the first answer with quorum, so that a dead node causes no wait. */
+async function read(run: Run): Promise<DatabaseReading | undefined> {
+  const deadline = run.provider.clock.deadline(READ_MS, run.signal);
+  const { signal } = deadline;
+  const answers: NodeStatus[] = [];
+  const asked = nodesToAsk(run).map((name) =>
+    withNode({ ...run, signal }, name, async (node) => {
+      const status = await readStatus(node, signal);
+      answers.push(status);
+      if (!status.hasQuorum) throw new Error(`${name} has no quorum.`);
+      if (status.database === undefined) return status;
+      return { ...status, appDatabases: (await callAgent(node, 'appDatabases', {}, signal)).databases };
+    }),
+  );
+  void Promise.allSettled(asked).then(() => deadline.dispose());
+  const current = await Promise.any(asked).catch(() => undefined);
+  run.signal.throwIfAborted();
+  if (answers.length === 0) return undefined;
+  const database = describeDatabase(current === undefined ? answers : [current], run.journal.data.nodes);
+  return { database, hasQuorum: current !== undefined };
+}

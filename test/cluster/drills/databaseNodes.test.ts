@@ -102,9 +102,9 @@ describe('The nodes of a cluster with a database', () => {
     assert.notEqual((await waitForDatabase(cluster)).primary, primary);
   });
 
-  step('refuse Remove Node while two copies are behind, and rebuild those copies', async (primary, a, b) => {
-    await Promise.all([a, b].map((node) => shell(node, withholdLog('-I'))));
-    await waitForDatabase(cluster, 3);
+  step('rebuild a standby that needs a part of the log which is gone', async (primary, a) => {
+    await shell(a, withholdLog('-I'));
+    await waitForDatabase(cluster, 4);
     // 40 files are more than the primary keeps.
     await sqlOn(
       cluster,
@@ -112,6 +112,14 @@ describe('The nodes of a cluster with a database', () => {
       "SELECT pg_logical_emit_message(false, 'test', ''), pg_switch_wal() FROM generate_series(1, 40)",
     );
     await sqlOn(cluster, primary, 'CHECKPOINT');
+    await shell(a, withholdLog('-D'));
+    await waitForDatabase(cluster);
+    assert.match(await shell(a, 'journalctl -u deis-patroni -n 1 -g "already been removed|no longer"'), /WAL|slot/);
+  });
+
+  step('refuse Remove Node while two copies are behind', async (primary, a, b) => {
+    await Promise.all([a, b].map((node) => shell(node, withholdLog('-I'))));
+    await waitForDatabase(cluster, 3);
     await assert.rejects(
       cluster.operator.members.remove(cluster.id, primary, context),
       /needs 3 current copies on other nodes, and has 2/,
@@ -152,7 +160,6 @@ describe('The nodes of a cluster with a database', () => {
       // With only two standbys left, each commit waits for both. So the last standby has every row, and `a` has not.
       await Promise.all([a, b].map((node) => shell(node, withholdLog('-I'))));
       await waitForDatabase(cluster, 3);
-      writers.commits.length = 0;
       await writers.waitForCommit();
       const end = await cause('kill', primary, b, c);
       await shell(a, withholdLog('-D'));

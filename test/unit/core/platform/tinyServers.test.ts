@@ -108,7 +108,11 @@ it("Core changes the nodes of a cluster on the user's servers", async (story) =>
       notes.join(),
       /still on ada@192\.0\.2\.1 \(tiny-1\)\. To undo them, run "sudo deis-server undo" there/,
     );
-    assert.match(cluster.problem ?? '', /host firewall .* on tiny-2, which did not answer\. Run Repair Cluster/);
+    // Released versions store and recognize the problem by its first words.
+    assert.match(
+      cluster.problem ?? '',
+      /The host firewall may not admit the cluster's present nodes on tiny-2, which did not answer\. Run Repair Cluster/,
+    );
     assert.deepEqual([servers.claimed.get('web2'), servers.claimed.get('web3')], ['1,2,3,4,5', '2,3,4,5,6']);
   });
 

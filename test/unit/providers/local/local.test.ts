@@ -153,7 +153,10 @@ describe('Nodes as containers', () => {
       return container === 'c1'
         ? Promise.resolve(['c1'])
         : Promise.reject(
-            new ClusterError('docker start failed.', { code: 'cloudRefused', output: 'port is allocated' }),
+            new ClusterError('docker start failed: port is allocated', {
+              code: 'cloudRefused',
+              output: 'port is allocated',
+            }),
           );
     };
     const machines = createMachines(containersOf(docker));

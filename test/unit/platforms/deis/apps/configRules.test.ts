@@ -29,6 +29,6 @@ describe("An app's configuration as a whole", () => {
       assert.equal(changeProblem('shop', broken, changes), undefined);
     }
     assert.match(changeProblem('shop', broken, { A: null, C: '1' }) ?? '', /DAY/);
-    assert.match(changeProblem('shop', {}, { A: text(32_769) }) ?? '', /at most 32768/);
+    assert.match(changeProblem('shop', {}, { A: text(32_769) }) ?? '', /the limit is 32768/);
   });
 });

@@ -153,6 +153,24 @@ describe('One unit of a cluster', () => {
     nodes.connect = connect;
   });
 
+  it('The button of an error follows from its remedy, whatever its message says', async (t) => {
+    const { nodes } = harness.world.provider;
+    const connect = nodes.connect.bind(nodes);
+    t.after(() => void (nodes.connect = connect));
+    showRouter();
+    for (const [message, remedy, button] of [
+      ['Finish the setup first.', 'resumeSetup', 'resumeSetup'],
+      ['Resume Setup would not help.', 'tryAgain', 'refresh'],
+    ] as const) {
+      nodes.connect = async (endpoint, signal) => ({
+        ...(await connect(endpoint, signal)),
+        exec: () => Promise.reject(new ClusterError(message, { code: 'unitFailed', remedy })),
+      });
+
+      await assert.rejects(operator.units.run(id, ROUTER, 'restart', context()), { message, remedy: button });
+    }
+  });
+
   it('Without quorum, a unit that still serves is not restarted', async () => {
     const { cloud, cluster } = harness.world;
     showRouter();

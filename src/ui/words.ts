@@ -36,7 +36,7 @@ export const NODE_STATES: Record<NodeState, string> = {
 
 export const READING = 'reading…';
 
-export const NO_MEMBER = 'no member';
+export const NO_MEMBER = 'not a member';
 
 export const ROLES: Record<Vote, string> = {
   leader: 'leader',
@@ -79,7 +79,7 @@ function describeVotes(cluster: Stated): string {
   if (up < needed) {
     return `${up} of ${members} reachable · has quorum`; // From here. Other members still reach each other.
   }
-  const tolerance = describeTolerance(members, up);
+  const tolerance = describeTolerance(members, up, quorum.mayFail);
   if (state === 'healthy') return `healthy · ${tolerance}`;
   const trouble = up === members ? describeTrouble(cluster) : undefined;
   if (trouble !== undefined) return `${tolerance} · ${trouble}`;
@@ -102,7 +102,7 @@ export function describeNoMember({ nodes }: Pick<ClusterSnapshot, 'nodes'>): str
   return node && `${node.name} is ${NO_MEMBER}`;
 }
 
-/** A node that is not ready although every member is up is no member. */
+/** A node that is not ready although every member is up is not a member. */
 export function describeIdleNode({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string | undefined {
   const node = nodes.find(({ state }) => state !== 'ready');
   return node && `${node.name} ${NODE_STATES[node.state]}`;

@@ -44,7 +44,20 @@ function fleetOf(world: FakeWorld, nodes: readonly Node[]): FleetSeen {
   };
 }
 
-function swarmOf({ machines }: FakeWorld, nodes: readonly Node[]): SwarmSeen {
+function swarmOf({ machines }: FakeWorld, nodes: readonly Node[], copies: number): SwarmSeen {
+  const members = machines.map(({ primaryIp }) => primaryIp);
+  const database = {
+    isSetUp: true,
+    primary: '10.0.0.1',
+    members,
+    copies: members.slice(0, copies),
+    mayFail: Math.max(0, copies - 3),
+    connections: 50,
+    nodeMb: 1000,
+    sizes: {},
+    isReadOnly: false,
+    warnings: [],
+  };
   const reports = nodes.map(({ down }, i): [number, Report] => [
     i + 1,
     {
@@ -53,6 +66,7 @@ function swarmOf({ machines }: FakeWorld, nodes: readonly Node[]): SwarmSeen {
       down,
       isLongDown: false,
       missingImages: 0,
+      ...(copies > 0 && { database: { address: `10.0.0.${i + 1}`, database } }),
       processes: i === 0 ? [{ id: PROCESS, state: 'up' }] : [],
     },
   ]);
@@ -72,11 +86,12 @@ export const randomClusters = fc
       { unhealthyLooks: 1 },
       { unhealthyLooks: 2 },
     ),
+    copies: fc.constantFrom(0, 3, 4, 5),
     isRemembered: mostly(false, true),
     ageMs: mostly(0, 180_000),
     missedLooks: mostly(0, 2),
   })
-  .map(({ isSwarm, size, nodes: drawn, onAll, ageMs, ...rest }): ClusterSnapshot => {
+  .map(({ isSwarm, size, nodes: drawn, onAll, ageMs, copies, ...rest }): ClusterSnapshot => {
     const world = new FakeWorld(size);
     const nodes = drawn.slice(0, size).map((each) => ({ ...each, ...onAll }));
     const at = Date.now() - ageMs;
@@ -110,7 +125,7 @@ export const randomClusters = fc
       })),
       nodes: Object.fromEntries(nodes.map(seenOf)),
       members: world.members.map(toMember),
-      units: isSwarm ? swarmOf(world, nodes) : fleetOf(world, nodes),
+      units: isSwarm ? swarmOf(world, nodes, copies) : fleetOf(world, nodes),
       unitsAt: at,
       cloudSeenAt: at,
     };

@@ -96,13 +96,13 @@ describe('The tree', () => {
     assert.equal(nodesText(), '0 of 5 ready');
   });
 
-  it('A droplet that is no member says so, and a click on the problem replaces the node', () => {
-    const problem = 'deis-3 is no member of etcd.';
+  it('A droplet that is not a member says so, and a click on the problem replaces the node', () => {
+    const problem = 'deis-3 is not a member of etcd.';
     const nodes = NUMBERS.map((n) => node(n, n === 3 ? { vote: 'proxy', isNoMember: true, problem } : {}));
     const root = clusterRow({ ...healthy, state: 'degraded', nodes, problem });
     const { command } = find(root, problem).facts;
 
-    assert.match(find(root, 'deis-3').facts.description ?? '', /^no member · 203/);
+    assert.match(find(root, 'deis-3').facts.description ?? '', /^not a member · 203/);
     assert.equal(find(root, 'Nodes').facts.description, '4 of 5 ready');
     assert.deepEqual([command?.command, command?.arguments], ['deis.node.replace', [new Target(healthy.id, 'deis-3')]]);
   });

@@ -48,7 +48,7 @@ describe('The dashboard', { timeout: 900_000 }, () => {
   });
 
   it('The dashboard names the node that is closest to a limit once, with a remedy', async () => {
-    await dashboard().getByText('Closest to a limit is deis-3: disk').waitFor();
+    await dashboard().getByText('The node closest to a limit is deis-3: disk').waitFor();
     assert.equal(await dashboard().getByRole('button', { name: 'Open SSH Terminal' }).count(), 1);
   });
 

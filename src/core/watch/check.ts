@@ -5,7 +5,7 @@ import type { Observation } from './observation';
 import type { UserTime } from './pollInterval';
 import type { TrackedCluster } from './tracked';
 
-/** Everything that one look at a cluster works with. */
+/** Everything that one check of a cluster needs. */
 export interface Check {
   readonly cluster: TrackedCluster;
   readonly provider: Provider;
@@ -40,7 +40,7 @@ export async function withDeadline<T>(
   } catch (error) {
     signal.throwIfAborted();
     if (deadline.hasPassed) {
-      throw new ClusterError('No answer within the time limit.', { code: 'timedOut', remedy: 'refresh', cause: error });
+      throw new ClusterError('The request timed out.', { code: 'timedOut', remedy: 'refresh', cause: error });
     }
     throw error;
   } finally {

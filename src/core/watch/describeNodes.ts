@@ -119,11 +119,11 @@ function problemOf(node: {
     return `The ${machineWord(spec)} was deleted${isBilled(spec) ? ' and is not billed' : ''}.`;
   }
   if (state === 'off') {
-    if (!canPowerOn(spec)) return `A fault drill has stopped it. ${DRILL_TIMER}`;
+    if (!canPowerOn(spec)) return `A fault drill has stopped this node. ${DRILL_TIMER}`;
     return isBilled(spec) ? 'Powered off, but still billed.' : 'Powered off.';
   }
   if (state === 'unreachable') {
-    return seen?.failure ?? 'It does not answer over SSH.';
+    return seen?.failure ?? 'The node does not answer over SSH.';
   }
   if (machine?.hasTag === false && state !== 'missing') {
     return `The ${machineWord(spec)} has lost the cluster's tag, which the cloud firewall needs. Run Repair Cluster to restore it.`;
@@ -159,11 +159,11 @@ export function unexpectedMachineRemedy(
   members: readonly Member[] = [],
 ): string {
   if (cluster.nodes.length < cluster.spec.instances) {
-    return 'Run Resume Setup to use the ones that the cluster needs, or Destroy Cluster to delete all.';
+    return 'Run Resume Setup to use the ones that the cluster needs, or Destroy Cluster to delete all of them.';
   }
   return machines.some(({ privateAddress }) => memberOf(members, { privateAddress }) !== undefined)
     ? OUTDATED_RECORDS
-    : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete extra ones${hasAccount(cluster.spec) ? ' in the account' : ''}, or run Destroy Cluster to delete all.`;
+    : `The cluster needs no more ${machineWord(cluster.spec)}s. Delete the extra ones${hasAccount(cluster.spec) ? ' in the account' : ''}, or run Destroy Cluster to delete all of them.`;
 }
 
 function describeUnexpected(cluster: TrackedCluster, machine: MachineSeen, members: readonly Member[]): NodeSnapshot {

@@ -23,7 +23,7 @@ export async function readUntaggedNamesakes(
 }
 
 /**
- * A machine that was made again by hand has the name of a node, but is no member. A running operation may be about to make it one.
+ * A machine that was made again by hand has the name of a node, but is not a member. A running operation may be about to make it one.
  */
 export function markNamesakes(
   cluster: TrackedCluster,
@@ -49,7 +49,7 @@ export function markNamesakes(
 
 const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined => memberOf(members, node)?.id;
 
-/** A new machine may get the address of the deleted one. Then only the machines tell whether the member with that address lives. */
+/** A new machine may get the address of the deleted one. Then only the machines tell whether the member with that address is still up. */
 function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapshot, seen: Observation): boolean {
   const member = memberOf(seen.members, { privateAddress });
   if (member === undefined) return false;
@@ -60,4 +60,4 @@ function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapsho
 
 /** Replace Node deletes only a machine with the cluster's tag. */
 const describeNoMember = ({ name, state }: NodeSnapshot, consensus: string): string =>
-  `${name} is no member of ${consensus}: run Replace Node. Its machine was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;
+  `${name} is not a member of ${consensus}: run Replace Node. Its machine was deleted, and another one has its name.${state === 'gone' ? ' Delete that one in the account.' : ''}`;

@@ -54,7 +54,7 @@ const node = v.object({
   isAnswering: v.boolean(),
   seenAt: someNumber,
   seenOn: someNumber,
-  /** Why it does not answer, in one sentence. Absent: it is silent. */
+  /** Why it does not answer, in one sentence. Absent: the request timed out. */
   failure: someText,
   /** It answers with another host key, as a rebuilt machine does. */
   hasOtherHostKey: v.exactOptional(v.boolean()),

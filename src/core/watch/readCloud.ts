@@ -50,7 +50,7 @@ export async function readCloud(
   return [...found.values(), ...settled];
 }
 
-/** The ids that should be listed. A 404 is final, except during a create, where it can mean "not yet". */
+/** The ids that should be listed. A 404 is final, except while the cluster is being created, where it can mean "not yet". */
 function absentIds(cluster: TrackedCluster, before: readonly MachineSeen[]): number[] {
   const ids = new Set([...cluster.nodes.map((node) => node.dropletId), ...before.map((machine) => machine.id)]);
   if (cluster.activity !== 'creating') {

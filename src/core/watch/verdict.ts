@@ -118,7 +118,10 @@ function evaluateState({ cluster, database, nodes, quorum, firewall, unitTrouble
   if (!quorum.isProven) {
     const isElecting = quorum.up >= needed;
     return isElecting
-      ? { state: quorum.up === needed ? 'atRisk' : 'degraded', summary: `${membersUp}; electing a leader` }
+      ? {
+          state: limitByCopies(quorum.up - needed, database) <= 0 ? 'atRisk' : 'degraded',
+          summary: `${membersUp}; electing a leader`,
+        }
       : {
           state: quorum.isImpossible ? 'noQuorum' : 'unreachable',
           summary: `${consensus} does not answer on any of the ${ready} reachable nodes`,
@@ -150,7 +153,7 @@ function describeNoMembers(nodes: readonly NodeSnapshot[]): string | undefined {
   const names = [...new Set(nodes.filter(({ isNoMember }) => isNoMember === true).map(({ name }) => name))];
   return names.length === 0
     ? undefined
-    : `${names.join(', ')} ${names.length === 1 ? 'is no member' : 'are no members'}`;
+    : `${names.join(', ')} ${names.length === 1 ? 'is not a member' : 'are not members'}`;
 }
 
 function describeCutOff(nodes: readonly NodeSnapshot[]): string | undefined {

@@ -27,7 +27,7 @@ export function describeAvailability(targets: readonly TargetHistory[], range: R
   const measured = all.filter(({ share }) => share !== undefined);
   if (measured.length === 0) {
     return [
-      element('p', {}, 'Nothing was measured in this time. A router or app is measured from its first answer on.'),
+      element('p', {}, 'Nothing was measured in this period. Measuring starts when a router or app first answers.'),
     ];
   }
   const rows = measured.map(({ name, periods, share = 0, outages }) =>
@@ -61,8 +61,8 @@ export const header = (...names: readonly string[]): HTMLElement =>
   element('tr', {}, ...names.map((name) => element('th', { scope: 'col' }, name)));
 
 const describeCoverage = (share: number): string =>
-  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)} % of this time. Nothing is measured while VS Code is closed; ` +
-  'that time is blank and counts as no outage.';
+  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)} % of this period. Nothing is measured while VS Code is closed; ` +
+  'those times are left blank and do not count as outages.';
 
 /** Outages are taller than the measured time, so that colour is not needed to see them. */
 function drawPeriods(periods: readonly Period[], { from, to }: Range, label: string): SVGElement {

@@ -11,7 +11,7 @@ const NOTES: Readonly<Record<number, string>> = {
   2: 'Worse than 1: now either of two failures stops all changes.',
   3: 'While one is down, no other may fail.',
   4: 'No gain over 3: one more vote is needed, and one more node can break.',
-  5: 'While one is down for repair, another may fail. So the cheap cluster has five.',
+  5: 'While one is down for repair, another may fail. That is why the cheap cluster has five.',
   6: 'No gain over 5.',
   7: 'Each change waits for one more vote than with 5.',
   8: 'No gain over 7.',

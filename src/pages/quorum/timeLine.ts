@@ -22,7 +22,7 @@ export class TimeLine {
     const region = { class: 'lines', role: 'region', 'aria-labelledby': 'news', tabindex: '0' };
     this.root.append(
       element('h2', { id: 'news' }, 'Timeline'),
-      element('p', { class: 'note' }, 'In the time of the cluster (UTC)'),
+      element('p', { class: 'note' }, 'Times are in UTC, by the clock of the cluster'),
       element('div', region, this.#empty, this.#list),
       this.#spoken,
     );

@@ -57,7 +57,7 @@ export interface DashboardData {
     readonly text: string;
     readonly isHigh: boolean;
     readonly action?: Action;
-    /** Some nodes have not reported their values, so the text is no good news. */
+    /** Some nodes have not reported their values, so the text must not be shown in green. */
     readonly isStale?: true;
     readonly node?: string;
   };
@@ -114,7 +114,7 @@ function costSoFar({ provider, cost }: ClusterSnapshot): string {
   if (isSimulated({ provider })) {
     return `Free, because the ${machineWord({ provider })}s are simulated.${price === undefined ? '' : ` Real ${machineWord({ provider })}s would cost ${price}.`}`;
   }
-  if (isOnServers({ provider })) return 'What your servers cost at their vendor.';
+  if (isOnServers({ provider })) return 'Your servers are billed by your hosting provider.';
   if (!isBilled({ provider })) return 'Free.';
   if (cost.isUnknown === true) {
     return `The price is unknown until the account has been read. The ${machineWord({ provider })}s are billed.`;
@@ -186,7 +186,7 @@ function describeLimits(
     return {
       node,
       isHigh: true,
-      text: `Closest to a limit is ${use} The nodes share this computer: free some there, or run fewer apps.`,
+      text: `The node closest to a limit is ${use} The nodes share the memory and disk of this computer. Free some up, or run fewer apps.`,
     };
   }
   // Nodes that run all parts themselves also remove their old images.
@@ -195,7 +195,7 @@ function describeLimits(
   return {
     node,
     isHigh: true,
-    text: `Closest to a limit is ${use} ${help.text(machineWord(cluster))}`,
+    text: `The node closest to a limit is ${use} ${help.text(machineWord(cluster))}`,
     ...(canResize ? { action: help.action } : {}),
   };
 }
@@ -208,10 +208,10 @@ const REMEDIES: Record<
     text: () => `To remove unused images of apps, run this on the node: ${REMOVE_APP_IMAGES}`,
     action: 'openTerminal',
   },
-  registerSwap: { text: () => 'It has no swap. Register swapon.service to add it.', action: 'registerSwap' },
+  registerSwap: { text: () => 'The node has no swap. Register swapon.service to add it.', action: 'registerSwap' },
   largerSize: {
     text: (machine) =>
-      `The apps need larger nodes: resize one ${machine} after the other, or create a cluster of a larger size.`,
+      `The apps need larger nodes: resize one ${machine} at a time, or create a cluster of a larger size.`,
     action: 'openControlPanel',
   },
 };

@@ -15,7 +15,7 @@ export const exportHistory: Command = async ({ operator }, call) => {
   const { id, name } = found.cluster;
   const samples = await (await operator.get()).history.read(id);
   if (samples.length === 0 && call.by === 'user') {
-    void showInfo(`${name} has no history yet. The first values come within a minute while the dashboard is open.`);
+    void showInfo(`${name} has no history yet. The first values appear within a minute while the dashboard is open.`);
     return;
   }
   const file = call.by === 'program' ? vscode.Uri.file(call.args.absolutePath('file')) : await askWhere(id);

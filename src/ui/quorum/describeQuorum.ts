@@ -81,7 +81,7 @@ function describeHeadline(cluster: ClusterSnapshot): string {
     harmfulOverload(cluster)?.fact ??
     describeNoMember(cluster) ??
     (up === members ? describeIdleNode(cluster) : undefined);
-  const verdict = isHeld ? describeTolerance(members, up) : `no quorum: ${needed} needed`;
+  const verdict = isHeld ? describeTolerance(members, up, quorum.mayFail) : `no quorum: ${needed} needed`;
   return `${known}${up} of ${members} up · ${verdict}${reason === undefined ? '' : ` · ${reason}`}`;
 }
 

@@ -18,7 +18,7 @@ export async function showNodeMenu(services: Services, cluster: ClusterSnapshot,
   const title = `${node.name}: ${NODE_STATES[node.state]}`;
   const items = itemsFor(services, cluster, node);
   if (items.length === 0) {
-    void showInfo(`Nothing can be done with ${node.name} now: ${NODE_STATES[node.state]}.`);
+    void showInfo(`No commands are available for ${node.name} in its current state (${NODE_STATES[node.state]}).`);
     return;
   }
   await (await choose(items, { title, placeHolder: 'What do you want to do?' }))?.run();

@@ -78,7 +78,7 @@ const loginRow = (cluster: ClusterSnapshot): Row =>
     icon: new vscode.ThemeIcon('key'),
     context: 'appsLogin',
     target: new Target(cluster.id),
-    tooltip: 'This computer does not know the administrator of the platform. Click to log in.',
+    tooltip: 'No administrator login for the platform is stored on this computer. Click to log in.',
     command: { command: 'deis.admin.logIn', title: 'Log In as Administrator', arguments: [new Target(cluster.id)] },
   });
 
@@ -187,7 +187,7 @@ function releasesRow(cluster: ClusterSnapshot, app: string, details: AppDetails 
     icon: new vscode.ThemeIcon('history'),
     context: 'appReleases',
     target: appTarget(cluster, { name: app }),
-    tooltip: 'Each deploy and each change of the configuration makes a release. Roll Back runs an earlier one again.',
+    tooltip: 'Every deploy and every configuration change creates a release. Roll Back runs an earlier one again.',
     ...(details === undefined || newest === undefined
       ? {}
       : {

@@ -180,7 +180,7 @@ function unknownClusterRow(cluster: UnknownCluster): Row {
   const { clusterId, machines, foundIn, isWithinReach } = cluster;
   const price = `${shortHourly(cluster.hourly, cluster)} · ${formatMoney(cluster.monthly, cluster)}/month`;
   const advice = isWithinReach
-    ? 'To use it here, run Export Access on the other computer and Import Access here. To stop the cost, run Destroy Cluster.'
+    ? 'To use it here, run Export Access on the other computer and Import Access here. To stop paying for it, run Destroy Cluster.'
     : `The stored token has no access to it. To import or destroy it, set a token of ${foundIn}.`;
   return new Row({
     id: `unknown/${clusterId}`,

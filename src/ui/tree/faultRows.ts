@@ -17,7 +17,7 @@ export function faultsRow(faults: readonly SimulatedFailure[], clusters: readonl
     description: `${faults.length} active`,
     icon: FAULTS_ICON,
     context: 'faults',
-    tooltip: 'Failures that you, another window or a program has started on purpose. End them here.',
+    tooltip: 'These failures were started on purpose by you, another window or a program. You can end them here.',
     isExpanded: true,
     children: () => faults.map((active) => faultRow(active, clusters)),
   });

@@ -41,10 +41,10 @@ export function reservedIpRow({ id, nodes, reservedIp, software, provider }: Clu
         ['Price', `free while assigned, otherwise ${unassignedCost({ provider })}`],
       ],
       movesByItself
-        ? 'When its node dies, the cluster moves it to a living one, also while this computer is off.'
-        : 'When its node dies, the extension moves it to a living one. While VS Code is closed, it stays at the dead node.',
-      tokenProblem && `The cluster can't move it: ${tokenProblem}.`,
-      needsToken ? 'Run Give Reserved IP Token, so that the cluster moves it by itself.' : undefined,
+        ? 'If its node fails, the cluster moves the reserved IP to a healthy node, even while this computer is off.'
+        : 'If its node fails, the extension moves the reserved IP to a healthy node. While VS Code is closed, the IP stays on the failed node.',
+      tokenProblem && `The cluster can't move the reserved IP: ${tokenProblem}.`,
+      needsToken ? 'Run Give Reserved IP Token to let the cluster move the IP by itself.' : undefined,
       trouble === undefined ? undefined : 'Click to run Repair Cluster.',
     ),
     command:

@@ -105,7 +105,7 @@ const HOST_FIREWALL: Fact = {
   text: 'checked by Repair Cluster',
   state: 'unknown',
   explanation:
-    "It closes the cluster's ports and those that Docker publishes to all but the nodes. It leaves your own services open.",
+    "The firewall allows only the nodes to reach the cluster's internal ports and the ports that Docker publishes. Your own services stay open.",
   remedy: REPAIR,
 };
 
@@ -258,7 +258,7 @@ function registrationFact(seen: SecuritySeen | undefined): Fact {
 
 function hostKeyFact({ nodes }: ClusterSnapshot, seen: SecuritySeen | undefined): Fact {
   const row = { id: 'hostKeys', label: 'Host keys' };
-  const explanation = 'Each login checks that the node shows the key that it had during the setup.';
+  const explanation = 'Every SSH login checks that the node presents the same host key as during the setup.';
   const changed = seen?.changedHostKeys ?? [];
   if (changed.length > 0) {
     return {
@@ -287,7 +287,7 @@ const STATES: Readonly<Record<DnsReport['state'], { readonly text: string; reado
 const CHOICES: Readonly<Record<DnsChoice['kind'], string>> = {
   automatic: 'An sslip.io name, which points to one node. Apps are unreachable while that node is down.',
   managed: 'The DNS records in your account follow the routers while this view is open.',
-  own: 'Copy DNS Records has the records to create at your DNS provider.',
+  own: 'Run Copy DNS Records to get the records to create at your DNS provider.',
 };
 
 /** The domain of the platform, as a row of the Security section. Empty before the platform has a domain. */

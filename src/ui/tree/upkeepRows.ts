@@ -12,10 +12,12 @@ interface Notice {
 }
 
 const DRAINS: Record<NonNullable<NodeUpkeep['drainedFor']>, string> = {
-  updates: 'Drained while it installs updates. It takes processes again afterwards.',
-  reboot: 'Drained by Update Nodes. If that has stopped, the drain ends within 3 minutes.',
-  leave: 'Drained for its removal. If that has stopped, the drain ends within 3 minutes.',
-  owner: 'Drained or paused by hand. To end that, run docker node update --availability active on a node.',
+  updates: 'The node is drained while it installs updates. It accepts processes again afterwards.',
+  reboot: 'Update Nodes has drained the node. If that command was interrupted, the drain ends within 3 minutes.',
+  leave:
+    'The node was drained so that it can be removed. If the removal was interrupted, the drain ends within 3 minutes.',
+  owner:
+    'The node was drained or paused manually. To undo that, run docker node update --availability active on a node.',
 };
 
 function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {

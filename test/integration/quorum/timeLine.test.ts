@@ -182,7 +182,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     }
   });
 
-  it('A droplet that was made again by hand is no member, and the timeline tells that the node is back after Replace Node', async () => {
+  it('A droplet that was made again by hand is not a member, and the timeline tells that the node is back after Replace Node', async () => {
     const { name, dropletId } = snapshot().nodes.findLast(({ vote }) => vote === 'follower') ?? assert.fail();
     const droplet = at(await askCloud(`/v2/droplets/${dropletId}`), 'droplet');
     await askCloud(`/v2/droplets/${dropletId}`, 'DELETE');
@@ -195,7 +195,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
       ssh_keys: listAt(await askCloud('/v2/account/keys'), 'ssh_keys').map((key) => at(key, 'id')),
     });
     await ready.operator.refresh(ready.id);
-    await until(() => snapshot().summary.includes(`${name} is no member`));
+    await until(() => snapshot().summary.includes(`${name} is not a member`));
     assert.match(snapshot().problem ?? '', /run Replace Node/);
 
     await ready.operator.speeds.change('practice', 'max');

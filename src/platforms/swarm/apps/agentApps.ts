@@ -1,4 +1,4 @@
-/** What the files for apps share on their way to the agent. */
+/** Helpers for the calls and jobs that concern apps. */
 import type { App } from '../../../agent/protocol';
 import { ensureQuorum } from '../../../core/provision/explain';
 import { ClusterError } from '../../../core/model/errors';
@@ -7,7 +7,7 @@ import { splitLines } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
 import { callCluster, failedWith, type JobOptions, type Progress } from '../client';
 
-/** A notification has room for a few. */
+/** A notification has room for only a few lines. */
 const SHOWN_LINES = 5;
 
 export const readApps = async (run: Run): Promise<App[]> => (await callCluster(run, 'apps', {})).apps;
@@ -15,7 +15,7 @@ export const readApps = async (run: Run): Promise<App[]> => (await callCluster(r
 export async function readApp(run: Run, name: string): Promise<App> {
   const app = (await readApps(run)).find((one) => one.name === name);
   if (app !== undefined) return app;
-  throw new ClusterError(`Cluster ${run.clusterId} has no app "${name}".`, { code: 'notFound', remedy: 'refresh' });
+  throw new ClusterError(`The cluster has no app "${name}".`, { code: 'notFound', remedy: 'refresh' });
 }
 
 /** Waits out an election. A change that has lost its leader is undone, so it can be repeated. @throws ClusterError quorumLost */
@@ -29,7 +29,7 @@ export async function withQuorum<T>(run: Run, work: () => Promise<T>): Promise<T
   }
 }
 
-/** Runs a job that changes an app. Once the routers take the change up it is made, and a cancel no longer ends the job. */
+/** Runs a job that changes an app. Once the routers start to apply the change, the job can no longer be cancelled. */
 export async function runChange<T>(
   run: Run,
   onEvent: (event: Progress) => void,

@@ -161,7 +161,7 @@ async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal)
 
 function explain(error: unknown, app: string, node: NodeConnection): unknown {
   if (ClusterError.is(error, 'sshClosed')) {
-    const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless that was complete, ${app} keeps its last release. A release command that has started runs to its end. Deploy again.`;
+    const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless the deploy had already finished, ${app} keeps its last release. A release command that has already started will run to completion. Deploy again.`;
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
   }
   if (!failedWith(error, 'buildFailed')) return error;

@@ -61,7 +61,7 @@ export async function withLogins<T>(
       }
     }
   } finally {
-    // Also if the release has failed. After Destroy Cluster, nothing would delete it.
+    // The login is stored even if the release has failed, but not after Destroy Cluster, because nothing would delete it then.
     if (accepted.length > 0 && run.destroyed?.aborted !== true)
       await run.secrets.store(
         registryLoginsSecret(run.clusterId),

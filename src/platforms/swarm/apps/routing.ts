@@ -9,7 +9,7 @@ export const swarmRouting: Routing = {
 
   async readRunning(node, signal) {
     const [{ members }, { apps }] = await Promise.all([readStatus(node, signal), callAgent(node, 'apps', {}, signal)]);
-    // A router also serves while its node's agent or Docker is down, so each is asked itself.
+    // A router also serves while its node's agent or Docker is down, so each router is asked directly.
     const ask = (address: string): Promise<string[]> =>
       node
         .request({

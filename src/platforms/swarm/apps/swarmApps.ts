@@ -18,7 +18,7 @@ import type { Run } from '../../../core/ports/step';
 import { callAgent, callCluster, failedWith, onOneAgent, runJob, type Progress } from '../client';
 import { readApp, readApps, runChange, withQuorum } from './agentApps';
 
-/** Of a command without a terminal. Its end is kept. */
+/** Limits the output of a command without a terminal. The end of the output is kept. */
 const MAX_OUTPUT = 2 ** 22;
 
 /** Apps through the agent of any node. */

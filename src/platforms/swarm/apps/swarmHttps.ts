@@ -21,7 +21,7 @@ async function enableOn(node: NodeConnection, authority: Authority, signal: Abor
   const { directory, replaceCertificates = false } = authority;
   if (!replaceCertificates && isStaging(directory) && (await hasUnguardedCertificates(node, signal)))
     throw wouldReplace(
-      `The cluster has certificates, and ${new URL(directory).host} would replace all that it has not issued.`,
+      `The cluster has certificates, and ${new URL(directory).host} would replace every certificate that it did not issue.`,
     );
   await callAgent(node, 'enableHttps', authority, signal).catch((error: unknown) => {
     throw failedWith(error, 'taken') ? wouldReplace(error.message) : error;

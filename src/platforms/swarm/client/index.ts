@@ -1,4 +1,4 @@
-/** The way to the agent of a node. `src/agent/protocol.ts` is the contract. */
+/** The client for the agent on a node. `src/agent/protocol.ts` is the contract. */
 import { Readable } from 'node:stream';
 import * as v from 'valibot';
 import {
@@ -55,7 +55,7 @@ const FACTS: Readonly<Record<Reason, ErrorFacts>> = {
   failed: { code: 'commandFailed' },
 };
 
-/** `lines` are the last of the build, the command or the processes that failed. */
+/** `lines` are the last output lines of the build, the command or the processes that failed. */
 export class AgentFailure extends ClusterError {
   constructor(
     readonly reason: Reason,
@@ -70,7 +70,7 @@ export const failedWith = (error: unknown, ...reasons: Reason[]): error is Agent
   error instanceof AgentFailure && reasons.includes(error.reason);
 
 const MEMBERSHIP_MS = 130_000;
-/** The agent's own limits and some more. A short one for `status` lets another node be asked soon. */
+/** The agent's own timeouts plus a margin. A short one for `status` lets another node be asked soon. */
 const TIMEOUTS_MS: Partial<Record<CallName, number>> = {
   status: 10_000,
   apps: 15_000,
@@ -133,7 +133,10 @@ export const callCluster = <Name extends CallName>(run: Run, name: Name, input: 
 export async function readStatusInQuorum(node: NodeConnection, signal?: AbortSignal): Promise<NodeStatus> {
   const status = await readStatus(node, signal);
   if (status.hasQuorum) return status;
-  throw new AgentFailure('noQuorum', `${node.endpoint.name} reaches no leader. Check the nodes, then try again.`);
+  throw new AgentFailure(
+    'noQuorum',
+    `${node.endpoint.name} can't reach a Swarm leader. Check the nodes, then try again.`,
+  );
 }
 
 /** False for a node that has no room for a build, or is about to go down. */
@@ -152,7 +155,7 @@ export async function onOneAgent<T>(
       const status = await read(node, run.signal);
       if (!isChoosy || isFit(status)) return { name, status };
       hasUnfit = true;
-      throw new AgentFailure('agentDown', `${name} takes no job now.`);
+      throw new AgentFailure('agentDown', `${name} is not accepting jobs right now.`);
     });
   let hasUnfit = false as boolean;
   const { name, status } = await find(true).catch((error: unknown) => {

@@ -20,7 +20,7 @@ export const swarmDrill: DrillSupport = {
     { id: 'swarm', title: 'Swarm', maxWaiting: 3, isUp: (run, node) => run.platform.votes.hasQuorum(node, run.signal) },
   ],
   method:
-    'Swarm and the processes were asked over SSH, through the agents of nodes that stayed on. An agent notices a change up to 4 s late.',
+    'The state of Swarm and of the processes was read over SSH from the agents on the surviving nodes. An agent can take up to 4 s to notice a change.',
 
   /** The power-on has checked the parts of each node, so a manager that answers stands for them. */
   async listRunning({ signal }, node) {

@@ -75,7 +75,7 @@ async function removeMembers(run: Run, name: string): Promise<void> {
     await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
 }
 
-/** A living node is drained first. The processes of a dead one run elsewhere already. */
+/** A reachable node is drained first. The processes of a failed node are already running elsewhere. */
 const leaveStep = (name: string): Step => ({
   id: `${name}.leaveSwarm`,
   title: `Remove ${name} from the swarm`,
@@ -94,7 +94,9 @@ const leaveStep = (name: string): Step => ({
       // An app that does not start elsewhere must not keep the node from leaving.
       await drain().catch((error: unknown) => {
         if (!ClusterError.is(error, 'timedOut')) throw error;
-        run.log.warn(`${run.clusterId}: The processes of ${name} did not move in time. Removing it all the same.`);
+        run.log.warn(
+          `${run.clusterId}: The processes of ${name} did not move in time. The node is being removed anyway.`,
+        );
       });
       await removeMembers(run, name);
     });
@@ -117,7 +119,7 @@ const servingStep = (name: string): Step => ({
   apply: (run) =>
     waitFor(run, () => isServing(run, name), {
       timeoutMs: IMAGES_MS,
-      message: `${name} does not have all images after 15 minutes. Check the journal of deis-agent there, then run Resume Setup.`,
+      message: `${name} is still missing some images after 15 minutes. Check the journal of deis-agent there, then run Resume Setup.`,
       remedy: 'resumeSetup',
     }),
 });
@@ -177,7 +179,7 @@ const processesStep: Step = {
         );
       return waiting.length === 0;
     };
-    const message = 'Not all processes of the apps run after 2 minutes.';
+    const message = 'Some app processes are still not running after 2 minutes.';
     await waitFor(run, areUp, { timeoutMs: PROCESSES_MS, message }).catch((error: unknown) => {
       if (!ClusterError.is(error, 'timedOut')) throw error;
       run.log.warn(`${run.clusterId}: ${message}`);

@@ -81,7 +81,7 @@ export const swarmRecovery: Recovery = {
     if (hasQuorum || nodeId === undefined) return { is: hasQuorum ? 'healthy' : 'empty' };
     const failure = status.upkeep?.swarmFailure;
     if (failure?.isExpired === false) return { is: 'mayReturn' };
-    // Swarm tells no index without a leader. The node that has last seen a change has the newest copy.
+    // Without a leader, Swarm does not report its Raft index. The node that has last seen a change has the newest copy.
     const copy = { raftIndex: changedAt, writtenAt: changedAt, ...(failure && { isExpired: true }) };
     return {
       is: 'survivor',

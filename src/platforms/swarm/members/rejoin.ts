@@ -15,7 +15,8 @@ export const readNodeStatus = (run: Run, name: string): Promise<NodeStatus> =>
 /** The swarm as a node with quorum sees it, other than `except`. */
 export const readClusterStatus = (run: Run, except?: string): Promise<NodeStatus> =>
   onAnyNode(run, async (node, name) => {
-    if (name === except) throw new AgentFailure('noQuorum', `No node but ${name} reaches a leader. ${tryAgain(run)}`);
+    if (name === except)
+      throw new AgentFailure('noQuorum', `No node other than ${name} can reach a Swarm leader. ${tryAgain(run)}`);
     return await readStatusInQuorum(node, run.signal);
   });
 
@@ -46,6 +47,6 @@ export async function rejoin(run: Run, name: string): Promise<void> {
   };
   await waitFor(run, hasJoined, {
     timeoutMs: REJOIN_MS,
-    message: `${name} did not join the swarm within 5 minutes. Check the journal of deis-agent there, or power it off and replace it later. ${tryAgain(run)}`,
+    message: `${name} did not join the swarm within 5 minutes. Check the journal of deis-agent on that node, or power the node off and replace it later. ${tryAgain(run)}`,
   });
 }

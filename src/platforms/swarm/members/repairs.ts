@@ -9,7 +9,7 @@ import { isOutdated } from '../setup/chooseAgent';
 import { isManagerIn, readClusterStatus, rejoin } from './rejoin';
 import { machinesPart } from './reservedIpMover';
 
-/** Leaves out the node of an unfinished change, which is Resume Setup's. */
+/** Leaves out the node of an unfinished change, because Resume Setup handles that node. */
 async function readNodes(run: Run) {
   const outcomes = await onEachNode(run, (node) => readStatus(node, run.signal));
   return outcomes.filter(({ name }) => name !== run.journal.data.nodeChange?.node);
@@ -46,7 +46,7 @@ async function describeStranded(run: Run): Promise<string[]> {
   });
   return hasQuorum || causes.length === 0
     ? causes
-    : [...causes, 'Power on all nodes. If that brings no quorum, run Recover Quorum.'];
+    : [...causes, 'Power on all nodes. If that does not restore quorum, run Recover Quorum.'];
 }
 
 /** Needs no quorum: a Docker that was stopped may be the reason why there is none. */

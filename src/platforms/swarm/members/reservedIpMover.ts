@@ -7,7 +7,7 @@ import type { Run, Step } from '../../../core/ports/step';
 import { AgentFailure, callCluster, readStatus } from '../client';
 import { readClusterStatus } from './rejoin';
 
-/** The agents ask no metadata service which machines they are. */
+/** The agents need this list because they do not ask a metadata service for their machine ids. */
 const machinesOf = ({ journal: { data } }: Run) => ({
   ip: data.reservedIp?.address ?? '',
   droplets: Object.fromEntries(
@@ -34,7 +34,7 @@ export const swarmReservedIpMover: ReservedIpMover = {
       const { members, mover } = await readStatus(node, run.signal);
       // An election is no reason to take over: the new leader moves the address.
       if (members.filter(({ answers }) => answers).length < quorumSize(members.length))
-        throw new AgentFailure('noQuorum', `${name} reaches too few other nodes.`);
+        throw new AgentFailure('noQuorum', `${name} can't reach enough of the other nodes.`);
       if (mover === undefined) return { hasToken: false };
       const isOurs = mover.ip === machinesOf(run).ip;
       return { hasToken: true, problem: isOurs ? mover.problem : `The token was given for ${mover.ip}` };

@@ -29,7 +29,7 @@ export async function inTurn(
   const wait = (timeoutMs: number) => ({
     timeoutMs,
     maxWaitMs: 1_000,
-    message: () => `${name} was not drained in ${timeoutMs / 60_000} minutes: ${reason}. ${tryAgain(run)}`,
+    message: () => `${name} was not drained within ${timeoutMs / 60_000} minutes: ${reason}. ${tryAgain(run)}`,
   });
   const drain = (): Promise<void> => waitFor(run, async () => (await ask()).waitsFor === undefined, wait(TURN.drainMs));
 

@@ -37,7 +37,7 @@ export const swarmPlanning: Planning = {
 
 function checkSize({ diskGb }: Size, { swapSizeMb }: ClusterSpec): Obstacle[] {
   const maxSwapMb = (diskGb - RESERVED_DISK_GB) * 1024;
-  const message = `${swapSizeMb} MB of swap do not fit on a disk of ${diskGb} GB: the system and the images need ${RESERVED_DISK_GB} GB. Use at most ${maxSwapMb} MB.`;
+  const message = `${swapSizeMb} MB of swap does not fit on a disk of ${diskGb} GB: the system and the images need ${RESERVED_DISK_GB} GB. Use at most ${maxSwapMb} MB.`;
   return swapSizeMb > maxSwapMb ? [obstacle(message)] : [];
 }
 
@@ -58,8 +58,8 @@ function describe(spec: ClusterSpec): PlanTexts {
     ],
     voters: 'managers',
     failures: [
-      'Every node has a router and the images of all apps. A new app has three processes, each on another node.',
-      'Swarm starts the processes of a dead node on other nodes, usually within a minute. Until then the others serve.',
+      'Every node has a router and the images of all apps. A new app has three processes, each on a different node.',
+      'If a node fails, Swarm restarts its processes on other nodes, usually within a minute. Meanwhile the remaining processes serve all requests.',
     ],
     calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
     portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only keys that you add can push.' },

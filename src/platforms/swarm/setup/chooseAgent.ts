@@ -18,7 +18,7 @@ const readOwnAgent = (): Promise<string> => readFile(path.join(__dirname, 'agent
 
 let ownSha256: string | undefined;
 
-/** Whether a node runs another agent than this extension's. That of a newer extension stays. */
+/** Whether the node's agent differs from the one in this extension. An agent from a newer extension does not count as outdated. */
 export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
   agent.version <= VERSION &&
   agent.sha256 !==
@@ -28,7 +28,7 @@ export const isOutdated = async ({ agent }: NodeStatus): Promise<boolean> =>
 
 /** On a server of the user, the login's own scripts may print before this line. */
 const MARK = 'A newer agent follows.\n';
-/** The file is asked, because the service may be stopped. Version 1 and a damaged file state no version. */
+/** The version is read from the installed file, because the service may be stopped. Version 1 and a damaged file state no version. */
 const PRINT_IF_NEWER = `if test -e "$1" && test "$(node "$1" version)" -gt "$2"; then printf %s "$3"; cat "$1"; fi`;
 
 /** The agent that is installed on a node, if it is newer than this extension's. */

@@ -36,9 +36,9 @@ export const SERVER_SOFTWARE: ServerSoftware = {
   changes: [
     "Docker, HAProxy and the registry are configured and started, by drop-ins named `deis.conf` and Docker's `/etc/docker/daemon.json`. Docker turns on IP forwarding and adds its bridges and firewall rules.",
     'The agent is installed, with units named `deis-*`, and with firewall rules that keep apps away from the server.',
-    "The user `deis-git` and a second SSH server are added for `git push`. They don't use the configuration or the keys of yours.",
-    'Apps and builds get only the memory that your other programs leave free. Your own containers are not limited. The kernel may track at least 65,536 connections.',
+    "The user `deis-git` and a second SSH server are added for `git push`. They don't use the configuration or the keys of your own SSH server.",
+    'Apps and builds get only the memory that your other programs leave free. Your own containers are not limited. The connection tracking limit of the kernel is raised to at least 65,536.',
     "The system's journal is limited to 100 MB, which drops its older entries.",
-    "apt's own timers are turned off. Instead the nodes take turns to install all updates that apt offers, and remove old kernels. Only Update Nodes reboots.",
+    "apt's own timers are turned off. Instead the nodes take turns to install all updates that apt offers, and remove old kernels. Updates reboot a server only when you run Update Nodes.",
   ],
 };

@@ -21,7 +21,7 @@ const areManagers = (run: Run): Promise<boolean> =>
   holdsOnAll(run, async (node) => isManager(run, await readStatus(node, run.signal)));
 
 async function waitForManagers(run: Run): Promise<void> {
-  const message = `Not every node is a manager of the swarm after 3 minutes. Power on the nodes that are off, or run Repair Cluster. ${tryAgain(run)}`;
+  const message = `Some nodes have not become Swarm managers after 3 minutes. Power on the nodes that are off, or run Repair Cluster. ${tryAgain(run)}`;
   const look = noticeLostQuorum(run, () => areManagers(run));
   await waitFor(run, look, { timeoutMs: TIMEOUT_MS, firstWaitMs: 100, maxWaitMs: 500, message });
 }
@@ -43,7 +43,7 @@ async function joinFounder(run: Run, founder: string, names: readonly string[]):
       await Promise.race([Promise.all(joins), invite(nodeNamed(run, name).privateAddress)]);
     }
   } finally {
-    // The next attempt must not begin beside these, and a failed join tells more than a vote that never came.
+    // Wait for these joins, so that the next attempt does not overlap them. A join's own error is also more useful than a timeout.
     await Promise.allSettled(joins);
     await Promise.all(joins);
   }

@@ -14,7 +14,7 @@ interface Reported {
   readonly isCurrent: boolean;
 }
 
-/** Each node reports its own units, also without quorum. So only those of a silent node are old. */
+/** Each node reports its own parts and processes, even without quorum, so only those of an unreachable node are stale. */
 export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, isRemembered }: UnitView): Units {
   const { reports, wanted } = seen ?? NOTHING_SEEN;
   const reported = nodes.flatMap((node): Reported[] => {
@@ -101,5 +101,5 @@ function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[])
   );
   if (unconfirmed !== undefined) return `${unconfirmed.name} has not reported its state`;
   const behind = current.filter(({ report }) => report.missingImages > 0).map(({ node }) => node.name);
-  return behind.length === 0 ? undefined : `images of apps are not yet on ${behind.join(', ')}`;
+  return behind.length === 0 ? undefined : `app images are not yet on ${behind.join(', ')}`;
 }

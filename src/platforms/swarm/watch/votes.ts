@@ -13,7 +13,7 @@ async function readManager(node: NodeConnection, signal?: AbortSignal): Promise<
   const { name } = node.endpoint;
   if (!status.parts.docker)
     throw new AgentFailure('agentDown', `Docker on ${name} does not answer. Run Repair Cluster.`);
-  if (nodeId === undefined) throw new AgentFailure('notMember', `${name} is in no swarm. Run Replace Node.`);
+  if (nodeId === undefined) throw new AgentFailure('notMember', `${name} is not part of a swarm. Run Replace Node.`);
   return { ...status, nodeId, members: status.members.filter(({ isManager }) => isManager) };
 }
 

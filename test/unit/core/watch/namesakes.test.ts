@@ -18,22 +18,22 @@ async function makeAgain(change: Partial<Machine> = {}): Promise<Machine> {
 }
 
 function assertNoMember(): void {
-  assert.equal(describeState(bench.cluster), '4 of 5 up · 1 more may fail · deis-3 is no member');
-  assert.match(bench.cluster.summary, /; deis-3 is no member/);
-  assert.match(bench.cluster.problem ?? '', /^deis-3 is no member of etcd: run Replace Node\. /);
+  assert.equal(describeState(bench.cluster), '4 of 5 up · 1 more may fail · deis-3 is not a member');
+  assert.match(bench.cluster.summary, /; deis-3 is not a member/);
+  assert.match(bench.cluster.problem ?? '', /^deis-3 is not a member of etcd: run Replace Node\. /);
   assert.doesNotMatch(bench.cluster.problem ?? '', /Unexpected|Deleted droplets/);
 }
 
 describe("A droplet that was made again by hand under a node's name", () => {
   for (const privateAddress of ['10.0.0.9', '10.0.0.3']) {
-    it(`is no member with the cluster's tag and the address ${privateAddress}`, async () => {
+    it(`is not a member with the cluster's tag and the address ${privateAddress}`, async () => {
       const again = await makeAgain({ privateAddress });
       bench.world.droplets.push(again);
       await bench.nextLook();
       assertNoMember();
     });
 
-    it(`is no member when it is in the records and answers at ${privateAddress}`, async () => {
+    it(`is not a member when it is in the records and answers at ${privateAddress}`, async () => {
       const again = await makeAgain({ privateAddress });
       bench.world.droplets.push(again);
       bench.world.machines.push({ id: machineId(9), primaryIp: privateAddress, metadata: {} });
@@ -42,11 +42,11 @@ describe("A droplet that was made again by hand under a node's name", () => {
       assertNoMember();
 
       bench.observer.track(bench.world.cluster({ isBusy: true }));
-      assert.doesNotMatch(bench.cluster.summary, /no member/, 'Replace Node is making it one');
+      assert.doesNotMatch(bench.cluster.summary, /not a member/, 'Replace Node is making it one');
     });
   }
 
-  it('is no member without the tag, and is looked for twice a minute', async () => {
+  it('is not a member without the tag, and is looked for twice a minute', async () => {
     bench.world.untagged = [await makeAgain({ tags: [] })];
     await bench.world.time.advance(60_000);
     assertNoMember();

@@ -136,7 +136,7 @@ describe('The observer', () => {
   it('each check reads all droplets with one list call by tag', async () => {
     await bench.watch();
     assert.deepEqual(
-      bench.world.calls.filter((call) => call.includes('roplet')),
+      bench.world.calls.filter((call) => call.includes('Machine')),
       ['listMachinesByTag deis-cluster:deis-ab12c'],
     );
   });

@@ -137,6 +137,17 @@ describe('One unit of a cluster', () => {
     observer.snapshots = () => snapshots().map((snapshot) => ({ ...snapshot, units }));
   };
 
+  it('When the nodes are too busy for a read, neither the text nor the button is Resume Setup', async (t) => {
+    t.mock.method(harness.world.platform.clients.fleet, 'getUnit', () =>
+      Promise.reject(new ClusterError('No answer in time.', { code: 'timedOut' })),
+    );
+
+    await assert.rejects(operator.units.readFile(id, ROUTER, context().signal), {
+      message: /too busy to answer.* Run the same command/,
+      remedy: 'refresh',
+    });
+  });
+
   it('When a node is too busy to restart a unit, the error names the same command, not Resume Setup', async () => {
     const { nodes } = harness.world.provider;
     const connect = nodes.connect.bind(nodes);
@@ -180,17 +191,6 @@ describe('One unit of a cluster', () => {
 
     const commands = cluster.running().flatMap((node) => node.commands);
     assert.ok(!commands.some((command) => command.includes('systemctl restart')));
-  });
-
-  it('When the nodes are too busy for a read, neither the text nor the button is Resume Setup', async (t) => {
-    t.mock.method(harness.world.platform.clients.fleet, 'getUnit', () =>
-      Promise.reject(new ClusterError('No answer in time.', { code: 'timedOut' })),
-    );
-
-    await assert.rejects(operator.units.readFile(id, ROUTER, context().signal), {
-      message: /too busy to answer.* Run the same command/,
-      remedy: 'refresh',
-    });
   });
 });
 

@@ -17,6 +17,7 @@ export const DATABASE_UNITS = {
 
 /** Holds a node's copy of the data, and the copies that it has moved aside. */
 export const DATABASE_FOLDER = '/var/lib/deis-database';
+export const ASIDE_FOLDER = `${DATABASE_FOLDER}/aside`;
 /** Exists once the agent has configured the server after a boot. */
 export const DATABASE_SETTINGS = '/run/deis-database-settings';
 export const POSTGRES_PROGRAMS = '/usr/lib/postgresql/17/bin';
@@ -39,6 +40,8 @@ export const DatabaseStatus = v.object({
   members: v.array(Address),
   /** The primary, and the standbys that stream from it and could take its place. */
   copies: v.array(Address),
+  /** The nodes with an older copy in `ASIDE_FOLDER`. */
+  withOldCopy: v.optional(v.array(Address)),
   /** How many more nodes may fail at once, without losing a commit or ending writes. */
   mayFail: v.number(),
   /** For all apps together. */

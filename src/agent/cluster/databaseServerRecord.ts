@@ -47,6 +47,7 @@ export const CopyReport = v.object({
   name: v.optional(Word),
   generation: v.optional(v.number()),
   freeBytes: v.optional(v.number()),
+  hasOldCopy: v.optional(v.boolean()),
   /** Its etcd has a vote and a leader. */
   votes: v.optional(v.boolean()),
   /** The seat whose etcd keeps failing. */

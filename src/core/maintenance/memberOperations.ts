@@ -144,9 +144,10 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       const { refusal, sentence } = forecastVotes(consensus, verb, votes);
       const size = (await run.provider.cloud.listSizes?.(signal))?.find(({ slug }) => slug === data.spec.sizeSlug);
       const namesakeIds = recorded === undefined ? [] : await findNamesakes(run, recorded);
+      const loss = recorded && (await members.warnOfLoss?.(run, node));
       return {
         node,
-        sentence,
+        sentence: loss === undefined ? sentence : `${sentence} ${loss}`,
         ...(namesakeIds.length === 0 ? {} : { namesakeIds }),
         routersLost,
         // An interrupted change was checked when it began.

@@ -45,6 +45,8 @@ export interface Membership {
     change: WantedChange,
     node: JournalNode,
   ): Promise<{ memberId?: string | undefined; maxRouters?: number | undefined }>;
+  /** Sentences for the confirmation, if the node that leaves has data that no other has. */
+  readonly warnOfLoss?: (run: Run, name: string) => Promise<string | undefined>;
   steps(change: WantedChange, spec: Journal['spec']): ChangeSteps;
   /** Called if there is a member that the journal lacks. True: it has changed the journal. */
   readonly correctRecords?: (run: Run) => Promise<boolean>;

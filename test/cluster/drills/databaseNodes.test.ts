@@ -172,6 +172,10 @@ describe('The nodes of a cluster with a database', () => {
       await waitForDatabase(cluster);
       for (const node of [primary, b, c])
         assert.equal(await shell(node, `cat ${DATABASE_FOLDER}/aside/*/PG_VERSION | uniq`), '17');
+      assert.match(
+        (await cluster.operator.members.forecast(cluster.id, 'replace', primary)).sentence,
+        /keeps an older copy/,
+      );
     },
   );
 

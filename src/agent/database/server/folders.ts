@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../databaseProtocol';
+import { ASIDE_FOLDER, DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../databaseProtocol';
 import { readNodeKind } from '../../limits/budget';
 import { readIfPresent, replaceFile } from '../../system/files';
 import { mustRun, runProgram } from '../../system/program';
@@ -12,7 +12,6 @@ import { log } from '../../system/timing';
 export const DATABASE_USER = 'deis-database';
 export const DATA = `${DATABASE_FOLDER}/postgres/17`;
 export const ETCD_DATA = `${DATABASE_FOLDER}/etcd`;
-const ASIDE = `${DATABASE_FOLDER}/aside`;
 const IDENTITY = `${DATABASE_FOLDER}/copy.json`;
 /** A node on this computer has one volume, and a container can't be given another. */
 const IN_VOLUME = '/var/lib/docker/deis-database';
@@ -41,11 +40,14 @@ export const storeIdentity = (identity: Identity): Promise<void> => replaceFile(
 /** PostgreSQL must be stopped. Only root can read the data afterwards. */
 export async function moveDataAside(): Promise<void> {
   if (!existsSync(DATA)) return;
-  const target = `${ASIDE}/${new Date().toISOString().replaceAll(':', '-')}`;
-  await mkdir(ASIDE, { recursive: true, mode: 0o700 });
+  const target = `${ASIDE_FOLDER}/${new Date().toISOString().replaceAll(':', '-')}`;
+  await mkdir(ASIDE_FOLDER, { recursive: true, mode: 0o700 });
   await rename(DATA, target);
   log(`This node's copy of the database was moved to ${target}.`);
 }
+
+export const hasOldCopy = async (): Promise<boolean> =>
+  existsSync(ASIDE_FOLDER) && (await readdir(ASIDE_FOLDER)).length > 0;
 
 /** etcd holds only Patroni's locks and settings. */
 export const findOldSeats = async (seat: string): Promise<string[]> =>

@@ -10,7 +10,15 @@ import { readDisk } from '../../system/files';
 import { Durations, log, MINUTE, repeat, SECOND, type Changes } from '../../system/timing';
 import { isPrimary } from '../primary';
 import { readEtcd, readPatroni, requireEtcdLogin, tellPatroni, type PatroniStatus } from './clients';
-import { findOldSeats, moveDataAside, openFolders, readIdentity, storeIdentity, type Identity } from './folders';
+import {
+  findOldSeats,
+  hasOldCopy,
+  moveDataAside,
+  openFolders,
+  readIdentity,
+  storeIdentity,
+  type Identity,
+} from './folders';
 import { keepMembers } from './members';
 import { PrimaryWork } from './primaryWork';
 import { etcdSettings, isFounding, patroniSettings, proxySettings } from './settings';
@@ -49,7 +57,12 @@ class OwnCopy {
     }
     if (!(await this.#enterGeneration(server, identity))) return undefined;
     const { freeBytes } = await readDisk(DATABASE_FOLDER);
-    Object.assign(database, { name: identity.name, generation: server.generation, freeBytes });
+    Object.assign(database, {
+      name: identity.name,
+      generation: server.generation,
+      freeBytes,
+      hasOldCopy: await hasOldCopy(),
+    });
     const room = commonRoom(readCopies(this.agent).flatMap((copy) => copy.freeBytes ?? []));
     this.#access = chooseAccess(Math.min(freeBytes, room), this.#access);
     // If the others are full too, apps have stopped writing, and deleting rows needs this standby.

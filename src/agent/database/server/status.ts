@@ -3,7 +3,7 @@ import { remainingTolerance } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { findCopyShortage } from '../../databaseCopies';
-import type { DatabaseStatus } from '../../databaseProtocol';
+import { ASIDE_FOLDER, type DatabaseStatus } from '../../databaseProtocol';
 import { megabytes } from '../../system/files';
 import { appConnections, ROOM } from './sizing';
 
@@ -39,12 +39,14 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
   const leader = findPrimary(server, present);
   const { standbys = [], awaited = 0, sizes = {}, isReadOnly = false } = leader?.primary ?? {};
   const current = present.filter((copy) => copy === leader || standbys.includes(copy.name ?? ''));
+  const keepers = all.filter(({ hasOldCopy }) => hasOldCopy === true);
   const spareVotes = remainingTolerance(server.members.length, present.filter(({ votes }) => votes === true).length);
   return {
     isSetUp: server.isSetUp,
     primary: leader?.address,
     members: server.members.map(({ address }) => address),
     copies: current.map(({ address }) => address),
+    withOldCopy: keepers.map(({ address }) => address),
     // Writes need a primary and one standby.
     mayFail: Math.max(0, Math.min(spareVotes, awaited, current.length - 2)),
     connections: appConnections(server),
@@ -55,6 +57,10 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
       ...(server.isSetUp && current.length === 1
         ? ['Only the primary has a current copy, so writes wait. Power on or replace the other nodes.']
         : []),
+      ...keepers.map(
+        ({ hostname }) =>
+          `${hostname} keeps an older copy in ${ASIDE_FOLDER}, which may have commits that a recovery lost. Save what you need, then delete that folder.`,
+      ),
       ...warnOfDisks(all, isReadOnly),
       ...all.flatMap(({ hostname, problem }) =>
         problem === undefined ? [] : `The database does not run on ${hostname}: ${problem}`,

@@ -1,6 +1,6 @@
 /** The database's part in Remove Node, Replace Node, Repair Cluster and Recover Quorum. */
 import { findCopyShortage } from '../../../agent/databaseCopies';
-import { DATABASE_FOLDER } from '../../../agent/databaseProtocol';
+import { ASIDE_FOLDER } from '../../../agent/databaseProtocol';
 import { findGone } from '../../../core/maintenance/quorumLoss';
 import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
@@ -18,7 +18,13 @@ const SETTLE_MS = 90_000;
 
 export const RECOVERY_ADVICE =
   'If the cluster has databases, they continue from the newest remaining copy, and commits that only the lost nodes had are lost. ' +
-  `A node that returns moves its own copy to ${DATABASE_FOLDER}/aside.`;
+  `A node that returns moves its own copy to ${ASIDE_FOLDER}.`;
+
+export async function warnOfOldCopy(run: Run, name: string): Promise<string | undefined> {
+  const { withOldCopy = [] } = (await readDatabase(run).catch(() => undefined)) ?? {};
+  if (!withOldCopy.includes(nodeNamed(run, name).privateAddress ?? '')) return undefined;
+  return `${name} keeps an older copy of the databases in ${ASIDE_FOLDER}, which may have commits that no other node has. Save it first if you need it.`;
+}
 
 /** @throws ClusterError timedOut unless the database can do without the node's copy. `isLast`: the primary must have moved too. */
 export async function ensureSpareCopy(run: Run, name: string, isLast: boolean): Promise<void> {

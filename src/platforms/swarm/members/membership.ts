@@ -9,7 +9,7 @@ import { waitFor } from '../../../core/plan/poll';
 import type { ChangeVotes, Membership } from '../../../core/ports/maintenance';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster } from '../client';
-import { ensureSpareCopy } from '../database/nodeChanges';
+import { ensureSpareCopy, warnOfOldCopy } from '../database/nodeChanges';
 import { addCopies } from '../database/serverSteps';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
@@ -23,6 +23,7 @@ const PROCESSES_MS = 2 * 60_000;
 export const swarmMembership: Membership = {
   minimumRule: 'Swarm needs 3 nodes to survive the loss of one',
   countVotes: async (run, node) => toVotes(await readMemberStatus(run), node),
+  warnOfLoss: warnOfOldCopy,
   async check(run, { verb, node }) {
     if (verb !== 'add') await ensureSpareCopy(run, node, false);
     return {};

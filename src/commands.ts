@@ -103,6 +103,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deployFolder': deployFolder,
   ...appCommands,
   ...databaseCommands,
+  ...backupCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
   'deis.git.removeKey': removeGitKey,
@@ -118,6 +119,7 @@ export const commands: Readonly<Record<string, Command>> = {
 
 export { offerToRepeat } from './ui/deploy/deploy';
 import { databaseCommands } from './ui/database/commands';
+import { backupCommands } from './ui/database/backupCommands';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
 export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {

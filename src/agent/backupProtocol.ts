@@ -39,28 +39,26 @@ const Source = v.variant('kind', [
   v.object({ kind: v.literal('file'), bytes: v.number() }),
   v.object({
     kind: v.literal('backup'),
-    id: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
+    id: v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/)),
     bucket: v.optional(Bucket),
   }),
   /** The data that the last restore has replaced. */
   v.object({ kind: v.literal('undo') }),
 ]);
 
-/** Where `bucket` is optional, the default is the cluster's own. */
+/** Where `bucket` is optional, the default is the cluster's own. `loginRejected` means a wrong passphrase. */
 export const BACKUP_JOBS = {
   /** The settings are stored only after a first backup. */
   setUpBackups: { input: v.object({ bucket: Bucket, cluster }), result: Nothing },
   backUpNow: { input: Nothing, result: Nothing },
   /** Leaves the bucket as it is. */
   stopBackups: { input: Nothing, result: Nothing },
-  /** Newest first. Without `backups`, the passphrase is wrong. */
+  /** Newest first. */
   listBackups: {
     input: v.object({ bucket: v.optional(Bucket) }),
     result: v.object({
-      backups: v.optional(
-        v.array(
-          v.object({ id: v.string(), app: v.string(), cluster: v.string(), takenAt: v.number(), bytes: v.number() }),
-        ),
+      backups: v.array(
+        v.object({ id: v.string(), app: v.string(), cluster: v.string(), takenAt: v.number(), bytes: v.number() }),
       ),
     }),
   },

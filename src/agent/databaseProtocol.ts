@@ -1,5 +1,6 @@
 /** The part of `protocol.ts` for the PostgreSQL server that all nodes run together. Nodes are named by their private address. */
 import * as v from 'valibot';
+import { DATABASE_NODE_MB } from '../core/model/databases';
 
 /** The first agent that knows databases. */
 export const DATABASE_VERSION = 2;
@@ -26,7 +27,7 @@ export const POSTGRES_SOCKETS = '/run/deis-database';
 export const APPS_ROLE = 'apps';
 
 /** The smallest node, and the connections that the server allows for each such amount of memory. */
-export const DATABASE_MEMORY = { nodeMb: 1024, connections: 60 } as const;
+export const DATABASE_MEMORY = { nodeMb: DATABASE_NODE_MB, connections: 60 } as const;
 
 const Address = v.pipe(v.string(), v.ipv4());
 const Nothing = v.object({});

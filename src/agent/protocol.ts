@@ -27,6 +27,7 @@ import {
 } from './rules';
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 import { APP_DATABASE_CALLS, APP_DATABASE_JOBS, AppDatabases } from './appDatabaseProtocol';
+import { BACKUP_JOBS, BackupStatus } from './backupProtocol';
 
 /** Raise it with every released change of the agent. */
 export const VERSION = 2;
@@ -254,6 +255,7 @@ export const NodeStatus = v.object({
   /** Present once the setup of the database server has begun. */
   database: v.optional(DatabaseStatus),
   appDatabases: v.optional(AppDatabases),
+  backups: v.optional(BackupStatus),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 
@@ -384,6 +386,7 @@ export const JOBS = {
     result: Released,
   },
   ...APP_DATABASE_JOBS,
+  ...BACKUP_JOBS,
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: { input: v.object({ ...change, values: ConfigChanges }), result: Released },
   /** Settings that are not named keep their value. No release is made. */

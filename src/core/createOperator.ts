@@ -37,6 +37,7 @@ import { createUpdateOperations } from './maintenance/updateOperations';
 import { createResizeOperations } from './maintenance/resizeOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
+import { createBackupOperations } from './database/backupOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -144,6 +145,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
 
     apps,
     databases,
+    backups: createBackupOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
     dns,

@@ -27,6 +27,7 @@ import type { UpdateOperations } from './maintenance/updateOperations';
 import type { ResizeOperations } from './maintenance/resizeOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
+import type { BackupOperations } from './database/backupOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -65,6 +66,7 @@ export interface Operator extends Disposable {
   readonly apps: AppOperations;
   readonly deploys: DeployOperations;
   readonly databases: DatabaseOperations;
+  readonly backups: BackupOperations;
   readonly git: GitOperations;
   readonly dns: DnsOperations;
 

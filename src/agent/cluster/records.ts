@@ -12,6 +12,7 @@ import { DatabaseServerRecord } from './databaseServerRecord';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
 import { MoverSettings, Purpose } from '../upkeepProtocol';
 import { DatabaseLogin } from '../appDatabaseProtocol';
+import { BackupsRecord } from '../backupProtocol';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 const RECORD = 'deis.record';
@@ -123,6 +124,7 @@ export const State = v.object({
   domains: v.array(DomainRecord),
   databases: v.optional(v.array(DatabaseRecord)),
   databaseServer: v.optional(DatabaseServerRecord),
+  backups: v.optional(BackupsRecord),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
   /** The names of the records that are damaged, or that only a newer agent understands. */
@@ -134,6 +136,7 @@ type AnyRecord =
   | TurnRecord
   | MoverRecord
   | DatabaseServerRecord
+  | BackupsRecord
   | HttpsRecord
   | CertificateRecord
   | AppRecord
@@ -250,6 +253,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
     databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
+    backups: records.find((record) => v.is(BackupsRecord, record)),
     databases: records.filter((record) => v.is(DatabaseRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),

@@ -36,6 +36,8 @@ import {
   readDatabaseLogin,
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
+import { dumpDatabase, listBackups, restoreDatabase } from '../database/backups/restoreJobs';
+import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -90,6 +92,13 @@ const HANDLERS: Handlers = {
   removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
   leave: (agent) => changeMembers(agent.view, leaveSwarm),
   recover: (agent, _, { at }) => changeMembers(agent.view, () => recoverQuorum(agent.view, agent.address, at)),
+
+  setUpBackups,
+  backUpNow,
+  stopBackups,
+  listBackups,
+  dumpDatabase,
+  restoreDatabase,
 
   deployArchive,
   deployImage,

@@ -35,6 +35,8 @@ import { HealthWatch } from '../health/healthWatch';
 import { Incidents } from '../cluster/incidents';
 import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
+import { tidyAfterRestores } from '../database/backups/restoreJobs';
+import { backUpWhenDue } from '../database/backups/schedule';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -139,6 +141,8 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
   keepFirewall(view);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
+  repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
+  repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));
   serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });

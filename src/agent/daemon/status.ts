@@ -23,6 +23,7 @@ import { SECOND } from '../system/timing';
 import { readChangedAt } from '../cluster/clusterView';
 import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
+import { describeBackups } from '../database/backups/settings';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -55,6 +56,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     disk,
     upkeep,
     database: readDatabaseStatus(agent),
+    backups: describeBackups(known.state),
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
     unreadableRecords: known.state.unreadable,
     trustedProxies: known.state.cluster?.trustedProxies ?? [],

@@ -24,7 +24,7 @@ const describeSize = (bytes: number): string =>
   bytes < BYTES_PER_MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
 
 /** Reports each whole megabyte. */
-function counted(source: Readable, onSent: (bytes: number) => void): Readable {
+export function counted(source: Readable, onSent: (bytes: number) => void): Readable {
   let sent = 0;
   const counter = new Transform({
     transform(chunk: Buffer, _encoding, done) {

@@ -43,7 +43,10 @@ export function createResizeOperations(parts: OperatorParts): ResizeOperations {
     checkUpdate(run.journal.data, run.platform);
     const machines = await Promise.all(nodes.map(async ({ name }) => ({ ...(await machineOf(run, name)), name })));
     const diskGb = Math.max(run.platform.planning.minDiskGb, ...machines.map((machine) => machine.diskGb ?? 0));
+    const { nodeMb = 0 } = parts.snapshotOf(run.clusterId).database ?? {};
     const findRefusal = (size: Size): string | undefined => {
+      if (size.memoryMb < nodeMb)
+        return `${size.slug} is too small: the cluster's databases need nodes with ${nodeMb} MB of memory.`;
       if (size.diskGb < diskGb)
         return `${size.slug} has a disk of ${size.diskGb} GB, and a node's disk of ${diskGb} GB can't shrink.`;
       return run.platform.planning.checkSize(size, spec).find(({ isWarning }) => !isWarning)?.message;

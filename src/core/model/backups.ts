@@ -77,6 +77,3 @@ export const bucketProblem = ({ url, accessKeyId, secretAccessKey, region, passp
   bucketValueProblem('secret key', secretAccessKey) ??
   bucketValueProblem('passphrase', passphrase) ??
   (region === undefined ? undefined : bucketValueProblem('region', region));
-
-export const wrongPassphraseFor = (url: string): string =>
-  `The backups at ${url} have another passphrase. Use the one that you saved when they were set up.`;

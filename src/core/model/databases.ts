@@ -1,7 +1,10 @@
 /** The databases of apps. They share one PostgreSQL server, of which every node has a copy. */
 import { formatAge, formatSize, joinNames } from './format';
+import type { BackupStatus } from './backups';
 
 export const DATABASE_VARIABLE = 'DATABASE_URL';
+/** The smallest node that can run the server. */
+export const DATABASE_NODE_MB = 1024;
 
 export interface AppDatabase {
   readonly app: string;
@@ -30,7 +33,9 @@ export interface DatabaseSnapshot {
   readonly warnings: readonly string[];
   readonly databases: readonly AppDatabase[];
   /** Absent: backups are not set up. `lastAt` is in milliseconds since the epoch. */
-  readonly backups?: { readonly url: string; readonly lastAt?: number; readonly problem?: string };
+  readonly backups?: BackupStatus;
+  /** The memory that each node must have. */
+  readonly nodeMb?: number;
 }
 
 /** Enough for three pools of ten on the smallest nodes, and the other apps can still connect. */

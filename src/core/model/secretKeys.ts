@@ -29,6 +29,9 @@ export const registryLoginsSecret = (clusterId: string): string => `cluster/${cl
 /** Passphrases of the user's own SSH keys, by file. Export Access leaves them out. */
 export const keyPassphrasesSecret = (clusterId: string): string => `cluster/${clusterId}/key-passphrases`;
 
+/** Encrypts the backups in the bucket. The user keeps a copy of it. */
+export const backupPassphraseSecret = (clusterId: string): string => `cluster/${clusterId}/backup-passphrase`;
+
 /** All secrets of a cluster, which are deleted with it. */
 export const clusterSecrets = (clusterId: string): string[] => [
   privateKeySecret(clusterId),
@@ -38,6 +41,7 @@ export const clusterSecrets = (clusterId: string): string[] => [
   pushKeySecret(clusterId),
   registryLoginsSecret(clusterId),
   keyPassphrasesSecret(clusterId),
+  backupPassphraseSecret(clusterId),
 ];
 
 /** `what` is the subject of a sentence. Practice and local clusters have no access file. */

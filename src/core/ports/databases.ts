@@ -3,6 +3,7 @@ import type { AddDatabaseChoices, DatabaseSnapshot } from '../model/databases';
 import type { CommandOutput, CommandTerminal } from './apps';
 import type { NodeConnection } from './nodeConnection';
 import type { Run, Step } from './step';
+import type { Backups } from './backups';
 
 export interface DatabaseReading {
   /** Absent: the setup of the server has not begun. */
@@ -40,4 +41,5 @@ export interface Databases {
   /** Connects a client to the primary, until either side closes the connection. */
   tunnel(run: Run, client: Duplex): Promise<void>;
   readonly drillRows: DrillRows;
+  readonly backups: Backups;
 }

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { formatMoney } from '../../core/model/cost';
+import { DATABASE_NODE_MB } from '../../core/model/databases';
 import type { Size } from '../../core/model/cloud';
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
@@ -48,8 +49,6 @@ export function describeCapacity({ memoryMb, vcpus }: Size): string {
   const memory = memoryMb < 1024 ? `${memoryMb} MB` : `${memoryMb / 1024} GB`;
   return `${memory} of memory · ${count(vcpus, 'vCPU')}`;
 }
-
-const DATABASE_NODE_MB = 1024;
 
 /** The end of a size's description. */
 export const databaseNote = ({ memoryMb }: Size, place: Pick<ClusterSpec, 'platform'> = {}): string =>

@@ -10,6 +10,7 @@ import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { appTarget, Target } from '../target';
+import { backupsRow } from './backupsRow';
 import { groupIcon, PROBLEM_ICON } from './icons';
 import { Row, type RowFacts } from './row';
 import { tooltip } from './tooltip';
@@ -52,6 +53,7 @@ export function databasesRow(cluster: ClusterSnapshot, operator: Operator): Row 
       ),
       ...server.databases.map((database) => new Row(databaseFacts(cluster, server, database, operator))),
       primaryRow(cluster, server),
+      backupsRow(id, server),
     ],
   });
 }

@@ -1,12 +1,6 @@
 /** A restic repository in the user's bucket. Each snapshot holds the dump of one database, as /APP.dump. */
 import * as v from 'valibot';
-import {
-  KEPT_BACKUPS,
-  newPassphraseProblem,
-  wrongPassphraseFor,
-  type Backup,
-  type Bucket,
-} from '../../../core/model/backups';
+import { KEPT_BACKUPS, newPassphraseProblem, type Backup, type Bucket } from '../../../core/model/backups';
 import { AgentError, hasCode } from '../../errors';
 import { readJson } from '../../system/http';
 import { outputOf, type RunOptions } from '../../system/program';
@@ -134,7 +128,11 @@ export class Repository {
     const { url } = this.bucket;
     if (code === EXIT.noRepository)
       return new AgentError('notFound', `There are no backups at ${url}. Check the address.`);
-    if (code === EXIT.wrongPassword) return new AgentError('loginRejected', wrongPassphraseFor(url));
+    if (code === EXIT.wrongPassword)
+      return new AgentError(
+        'loginRejected',
+        `The backups at ${url} have another passphrase. Use the one that you saved when they were set up.`,
+      );
     if (code === EXIT.locked)
       return new AgentError('busy', `Another or an interrupted backup has locked ${url}. Try again in 30 minutes.`);
     const [ofDump] = lines.flatMap((line) => /pg_dump: error: (.*)/.exec(line)?.[1] ?? []);

@@ -6,6 +6,7 @@ import { ClusterError, ignoring, invalidInput } from '../../model/errors';
 import { journalSchema, type Journal } from '../../model/journal';
 import {
   adminSecret,
+  backupPassphraseSecret,
   clusterSecrets,
   keyPassphrasesSecret,
   privateKeySecret,
@@ -36,7 +37,12 @@ export interface AccessOperations {
   import(text: string, passphrase: string, signal?: AbortSignal): Promise<ClusterSnapshot>;
 }
 
-const contentSchema = v.object({ journal: journalSchema, secrets: v.record(v.string(), v.string()) });
+const contentSchema = v.object({
+  journal: journalSchema,
+  secrets: v.record(v.string(), v.string()),
+  /** It is not in `secrets`, because version 0.2.0 refuses a file with an unknown one. */
+  backupPassphrase: v.optional(v.string()),
+});
 
 /** The id is used as a file name. */
 const CLUSTER_ID = /^[a-z0-9-]{1,100}$/;
@@ -68,7 +74,8 @@ export function createAccess(
         { code: 'secretMissing' },
       );
     }
-    return { journal, secrets };
+    const { [backupPassphraseSecret(clusterId)]: backupPassphrase, ...others } = secrets;
+    return { journal, secrets: others, backupPassphrase };
   };
 
   return {
@@ -112,9 +119,9 @@ export function createAccess(
     },
   };
 
-  /** The administrator's login and push key can change after the file was saved. The other secrets never change. */
+  /** The administrator's login, the push key and the backup passphrase can change after the file was saved. The other secrets never change. */
   async function isNewerHere(key: string, clusterId: string): Promise<boolean> {
-    const mayChange = key === adminSecret(clusterId) || key === pushKeySecret(clusterId);
+    const mayChange = [adminSecret, pushKeySecret, backupPassphraseSecret].some((keyOf) => key === keyOf(clusterId));
     return mayChange && (await deps.secrets.get(key)) !== undefined;
   }
 
@@ -182,7 +189,8 @@ function readContent(text: string): v.InferOutput<typeof contentSchema> {
   if (!content.success) {
     throw damaged();
   }
-  const { journal, secrets } = content.output;
+  const { journal, secrets, backupPassphrase } = content.output;
+  if (backupPassphrase !== undefined) secrets[backupPassphraseSecret(journal.id)] = backupPassphrase;
   const known = clusterSecrets(journal.id);
   if (
     !CLUSTER_ID.test(journal.id) ||

@@ -170,7 +170,7 @@ export type Progress = Exclude<JobEvent, { event: 'alive' | 'done' | 'error' }>;
 export interface JobOptions {
   /** Cancels the job. */
   readonly signal: AbortSignal;
-  /** For `deployArchive`. */
+  /** For `deployArchive` and `restoreDatabase`. */
   readonly archive?: Readable;
   readonly onEvent?: (event: Progress) => void;
 }

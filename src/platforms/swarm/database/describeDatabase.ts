@@ -4,7 +4,7 @@ import { NodeStatus } from '../../../agent/protocol';
 import type { DatabaseSnapshot } from '../../../core/model/databases';
 
 /** What one node says about the database. */
-export const DatabaseSeen = v.pick(NodeStatus, ['address', 'database', 'appDatabases']);
+export const DatabaseSeen = v.pick(NodeStatus, ['address', 'database', 'appDatabases', 'backups']);
 export type DatabaseSeen = v.InferOutput<typeof DatabaseSeen>;
 
 interface Node {
@@ -25,7 +25,7 @@ export function describeDatabase(
 ): DatabaseSnapshot | undefined {
   const [seen] = reports.toSorted((a, b) => weightOf(b) - weightOf(a));
   if (seen?.database === undefined) return undefined;
-  const { database, appDatabases = [] } = seen;
+  const { database, appDatabases = [], backups } = seen;
   const { isSetUp, connections, isReadOnly, warnings } = database;
   // The provider knows of a power-off before the other nodes notice it.
   const nameIfOn = (address: string): string[] => {
@@ -44,6 +44,8 @@ export function describeDatabase(
     connections,
     isReadOnly,
     warnings,
+    nodeMb: database.nodeMb,
+    ...(backups !== undefined && { backups }),
     databases: appDatabases.map(({ app, state }) => {
       const sizeBytes = database.sizes[databaseNameOf(app)];
       return { app, state, ...(sizeBytes !== undefined && { sizeBytes }) };

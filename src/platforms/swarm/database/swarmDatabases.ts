@@ -11,6 +11,7 @@ import { callAgent, callCluster, readStatus, runJob, type Progress } from '../cl
 import { describeDatabase } from './describeDatabase';
 import { onPrimary } from './onPrimary';
 import { databaseServerSteps } from './serverSteps';
+import { swarmBackups } from './swarmBackups';
 
 const READ_MS = 10_000;
 const SCRIPT_MS = 30 * 60_000;
@@ -52,6 +53,7 @@ export const swarmDatabases: Databases = {
   readUrl: async (run, app) => databaseUrlOf(await callCluster(run, 'databaseLogin', { app })),
   tunnel: (run, client) => onPrimary(run, (node) => node.tunnel(DATABASE_PROXY, client, run.signal)),
 
+  backups: swarmBackups,
   drillRows: {
     begin: async (run) => void (await callCluster(run, 'beginDrillRows', {})),
     write: async ({ signal }, node, number) =>

@@ -3,7 +3,13 @@ import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../../src/core/operator';
 import { acquireLock } from '../../../../../src/core/plan/lock';
-import { adminSecret, clusterSecrets, privateKeySecret, tokenSecret } from '../../../../../src/core/model/secretKeys';
+import {
+  adminSecret,
+  backupPassphraseSecret,
+  clusterSecrets,
+  privateKeySecret,
+  tokenSecret,
+} from '../../../../../src/core/model/secretKeys';
 import { PRACTICE_SPEC, SPEC } from '../../../../samples';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { FakeSecrets } from '../../../fakes/fakeWorld';
@@ -26,6 +32,7 @@ describe('Access to a cluster', () => {
     here = (await first.open()).operator;
     there = (await second.open(secrets)).operator;
     ({ id } = await here.clusters.create(BARE, context(), OWN_KEY));
+    await first.world.secrets.store(backupPassphraseSecret(id), 'for the backups');
     file = await here.access.export(id, PASSPHRASE);
   });
   afterEach(async () => {

@@ -1,0 +1,121 @@
+/** The jobs that get data out of a database and back into it. */
+import type { Bucket } from '../../../core/model/backups';
+import { databaseNameOf } from '../../appDatabaseProtocol';
+import type { Agent } from '../../apps/agent';
+import { withLock } from '../../apps/change';
+import { readState } from '../../cluster/records';
+import { AgentError, hasCode } from '../../errors';
+import type { Job } from '../../job';
+import type { Input, Result } from '../../protocol';
+import { Queue, SECOND } from '../../system/timing';
+import { readDatabaseLogin } from '../apps/appDatabases';
+import { isPrimary, requirePrimary } from '../primary';
+import { commonRoom, ROOM } from '../server/sizing';
+import { readCopies } from '../server/status';
+import { SUPERUSER_ENV } from '../sql';
+import { PG_DUMP, runInBackground } from './programs';
+import { Repository } from './repository';
+import { dropLeftovers, restore, undoRestore } from './restore';
+import { readSettings } from './settings';
+
+/** The reports of the nodes are some seconds old. */
+const LEAST_FREE_BYTES = ROOM.readOnly + 2 ** 28;
+
+const oneAtATime = new Queue();
+
+async function openRepository(bucket: Bucket | undefined, signal: AbortSignal): Promise<Repository> {
+  const repository = new Repository(bucket ?? (await readSettings()).bucket, signal);
+  await repository.open();
+  return repository;
+}
+
+export async function listBackups(
+  _: Agent,
+  { signal }: Job,
+  { bucket }: Input<'listBackups'>,
+): Promise<Result<'listBackups'>> {
+  try {
+    return { backups: await (await openRepository(bucket, signal)).list() };
+  } catch (error) {
+    if (bucket !== undefined && hasCode(error, 'notFound')) return { backups: [] };
+    throw error;
+  }
+}
+
+export async function dumpDatabase(agent: Agent, job: Job, { app }: Input<'dumpDatabase'>): Promise<void> {
+  await readDatabaseLogin(agent, app);
+  const onData = async (chunk: Buffer): Promise<void> => {
+    job.send({ event: 'output', text: chunk.toString('base64') });
+    await job.drained();
+  };
+  const options = { env: { ...SUPERUSER_ENV, PGDATABASE: databaseNameOf(app) }, signal: job.signal, onData };
+  await runInBackground(PG_DUMP, options, ([line]) => new AgentError('failed', `The dump failed. ${line}`));
+}
+
+/** A connection that is cut can look like the end of the file. */
+async function* receive({ body }: Job, bytes: number): AsyncGenerator<Buffer> {
+  let received = 0;
+  for await (const chunk of body) {
+    received += chunk.length;
+    yield chunk;
+  }
+  if (received !== bytes)
+    throw new AgentError('interrupted', 'The upload was interrupted, or the file changed during it.');
+}
+
+async function* download(id: string, bucket: Bucket | undefined, signal: AbortSignal): AsyncGenerator<Buffer> {
+  const repository = await openRepository(bucket, signal);
+  const [backup] = await repository.list(id);
+  if (backup === undefined) throw new AgentError('notFound', `The bucket has no backup ${id}. It may have expired.`);
+  yield* repository.readDump(backup);
+}
+
+/** Stops `work` before it fills the disks so far that the apps can't write. */
+async function whileDisksHaveRoom<T>(agent: Agent, job: Job, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const ended = new AbortController();
+  const check = (): void => {
+    if (job.signal.aborted) ended.abort(job.signal.reason);
+    if (commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])) < LEAST_FREE_BYTES)
+      ended.abort(
+        new AgentError('diskFull', "The nodes' disks have no room for the restored data beside the present data."),
+      );
+  };
+  job.signal.addEventListener('abort', check);
+  const timer = setInterval(check, SECOND);
+  try {
+    check();
+    return await work(ended.signal);
+  } finally {
+    clearInterval(timer);
+    ended.abort();
+  }
+}
+
+export async function restoreDatabase(
+  agent: Agent,
+  job: Job,
+  { app, source }: Input<'restoreDatabase'>,
+): Promise<Result<'restoreDatabase'>> {
+  await requirePrimary(agent.address);
+  const login = { name: databaseNameOf(app), password: (await readDatabaseLogin(agent, app)).password };
+  const replace = async (): Promise<string[]> => {
+    if (source.kind === 'undo') return await undoRestore(login.name).then(() => []);
+    return await whileDisksHaveRoom(agent, job, (signal) =>
+      restore(
+        login,
+        source.kind === 'file' ? receive(job, source.bytes) : download(source.id, source.bucket, signal),
+        signal,
+      ),
+    );
+  };
+  const inTurn = (): Promise<string[]> => oneAtATime.run(replace, job.signal);
+  // The lock keeps a release from migrating the data that is about to be replaced.
+  const hasApp = (await readState()).apps.some(({ name }) => name === app);
+  return { notes: await (hasApp ? withLock(agent, { app, what: 'restore', signal: job.signal }, inTurn) : inTurn()) };
+}
+
+/** Removes what a restore left when its node died, and replaced data that has expired. */
+export async function tidyAfterRestores({ view, address }: Agent): Promise<void> {
+  if (view.known.state.databaseServer?.isSetUp === true && (await isPrimary(address)))
+    await oneAtATime.run(() => dropLeftovers());
+}

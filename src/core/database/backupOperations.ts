@@ -1,0 +1,110 @@
+import { randomBytes } from 'node:crypto';
+import { appendFileSync, createReadStream } from 'node:fs';
+import { open, rename, rm, stat } from 'node:fs/promises';
+import { counted } from '../apps/upload';
+import type { OperatorParts } from '../jobs/operatorParts';
+import { required } from '../model/abilities';
+import { refuse } from '../model/appRules';
+import { bucketProblem, parseBucketUrl, type Backup, type Bucket } from '../model/backups';
+import { invalidInput, messageOf } from '../model/errors';
+import { formatSize } from '../model/format';
+import type { OperationContext } from '../model/requests';
+import { backupPassphraseSecret } from '../model/secretKeys';
+import type { Backups, StoredData } from '../ports/backups';
+import type { Run } from '../ports/step';
+
+export type RestoreSource = StoredData | { readonly kind: 'file'; readonly path: string };
+
+/** `Backups` says what the calls of the same names do. */
+export interface BackupOperations {
+  /** Undefined if this computer does not have it. */
+  readPassphrase(clusterId: string): Promise<string | undefined>;
+  /** The cluster's present passphrase, or a new one. */
+  suggestPassphrase(clusterId: string): Promise<string>;
+  setUp(clusterId: string, bucket: Bucket, context: OperationContext): Promise<void>;
+  backUpNow(clusterId: string, context: OperationContext): Promise<void>;
+  stop(clusterId: string, context: OperationContext): Promise<void>;
+  list(clusterId: string, context: OperationContext, bucket?: Bucket): Promise<readonly Backup[]>;
+  /** Saves a new dump, and resolves with its size. An existing file is replaced only by a complete dump. */
+  download(clusterId: string, app: string, file: string, context: OperationContext): Promise<number>;
+  restore(clusterId: string, app: string, source: RestoreSource, context: OperationContext): Promise<readonly string[]>;
+}
+
+function checked(bucket: Bucket): Bucket {
+  refuse(bucketProblem(bucket));
+  return { ...bucket, url: parseBucketUrl(bucket.url) ?? '' };
+}
+
+const cannot =
+  (verb: string, file: string) =>
+  (error: unknown): never => {
+    throw invalidInput(`Can't ${verb} ${file}: ${messageOf(error)}`);
+  };
+
+async function prepare(source: RestoreSource, context: OperationContext): Promise<Parameters<Backups['restore']>[2]> {
+  if (source.kind === 'undo') return source;
+  if (source.kind === 'backup') return { ...source, bucket: source.bucket && checked(source.bucket) };
+  const found = await stat(source.path).catch(cannot('read', source.path));
+  if (!found.isFile())
+    refuse(
+      `${source.path} is not a file. Convert a dump in the directory format with pg_restore --file=dump.sql FOLDER.`,
+    );
+  const onSent = (sent: number): void =>
+    context.report(`${formatSize(sent)} of ${formatSize(found.size)}`, (0.9 * sent) / found.size);
+  return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
+}
+
+export function createBackupOperations({ deps, jobs, operations }: OperatorParts): BackupOperations {
+  const use = <T>(
+    id: string,
+    context: OperationContext,
+    work: (backups: Backups, run: Run) => Promise<T>,
+  ): Promise<T> =>
+    operations.beside(id, context.signal, async (signal) => {
+      const run = await jobs.open(id, signal);
+      return await work(required(run.platform, 'databases').backups, run);
+    });
+  const change: typeof use = (id, context, work) => use(id, context, work).finally(() => deps.observer.refresh(id));
+  const readPassphrase = (id: string): Promise<string | undefined> => deps.secrets.get(backupPassphraseSecret(id));
+
+  return {
+    readPassphrase,
+    suggestPassphrase: async (id) =>
+      (await readPassphrase(id)) ??
+      randomBytes(15)
+        .toString('hex')
+        .replaceAll(/.{5}\B/g, '$&-'),
+
+    setUp: (id, bucket, context) =>
+      change(id, context, async (backups, run) => {
+        await backups.setUp(run, checked(bucket));
+        await deps.secrets.store(backupPassphraseSecret(id), bucket.passphrase);
+      }),
+    backUpNow: (id, context) => change(id, context, (backups, run) => backups.backUpNow(run)),
+    stop: (id, context) => change(id, context, (backups, run) => backups.stop(run)),
+    list: (id, context, bucket) => use(id, context, (backups, run) => backups.list(run, bucket && checked(bucket))),
+
+    async download(id, app, file, context) {
+      const part = `${file}.${randomBytes(4).toString('hex')}.part`;
+      const handle = await open(part, 'wx', 0o600).catch(cannot('write', file));
+      let bytes = 0;
+      // The write is synchronous, so that a slow disk slows the download instead of filling the memory.
+      const write = (chunk: Buffer): void => {
+        appendFileSync(handle.fd, chunk);
+        context.report(formatSize((bytes += chunk.length)));
+      };
+      try {
+        await use(id, context, (backups, run) => backups.dump(run, app, write))
+          .then(() => handle.sync())
+          .finally(() => handle.close());
+        await rename(part, file).catch(cannot('write', file));
+        return bytes;
+      } finally {
+        await rm(part, { force: true });
+      }
+    },
+
+    restore: (id, app, source, context) =>
+      change(id, context, async (backups, run) => await backups.restore(run, app, await prepare(source, context))),
+  };
+}

@@ -1,0 +1,87 @@
+import { bucketUrlProblem, bucketValueProblem, type Backup, type Bucket } from '../../core/model/backups';
+import { ignoring, invalidInput } from '../../core/model/errors';
+import type { Operator } from '../../core/operator';
+import type { Arguments } from '../arguments';
+import { askPassphrase } from '../commands/askPassphrase';
+import { showInputBox } from '../dialogs';
+import { withProgress } from '../progress';
+
+export const BUCKET_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'passphrase', 'region'];
+
+export function readBucket(args: Arguments): Bucket {
+  // The error of `args.string` would show the value.
+  const text = (name: string): string => {
+    const value = args.value(name);
+    if (typeof value !== 'string') throw invalidInput(`"${name}" must be a string.`);
+    return value.trim();
+  };
+  return {
+    ...{ url: text('url'), accessKeyId: text('accessKeyId'), secretAccessKey: text('secretAccessKey') },
+    ...{ passphrase: text('passphrase'), region: args.has('region') ? text('region') : undefined },
+  };
+}
+
+export const readOptionalBucket = (args: Arguments): Bucket | undefined =>
+  BUCKET_ARGUMENTS.some((name) => args.has(name)) ? readBucket(args) : undefined;
+
+export interface OpenedBucket {
+  readonly bucket: Bucket;
+  readonly backups: readonly Backup[];
+  /** The user has entered the passphrase, so they have a copy of it. */
+  readonly isPassphraseSaved: boolean;
+}
+
+/** The last address and key ID, so that a second attempt needs less typing. */
+const last = { url: '', accessKeyId: '' };
+
+/** Asks for the passphrase only if the bucket has backups that this computer can't open. Undefined: the user cancelled. */
+export async function askForBucket(
+  core: Operator,
+  clusterId: string,
+  title: string,
+  present = '',
+): Promise<OpenedBucket | undefined> {
+  const ask = async (step: number, options: Parameters<typeof showInputBox>[0]): Promise<string | undefined> =>
+    (await showInputBox({ title: `${title} (${step} of 3)`, ignoreFocusOut: true, ...options }))?.trim();
+  const url = await ask(1, {
+    prompt: 'Enter the address of an S3-compatible bucket. It may end with a folder.',
+    placeHolder: 'https://s3.example.com/my-bucket',
+    value: last.url || present,
+    validateInput: bucketUrlProblem,
+  });
+  if (url === undefined) return undefined;
+  last.url = url;
+  const accessKeyId = await ask(2, {
+    prompt: 'Enter the access key ID. The nodes get this key, so limit it to this bucket.',
+    value: last.accessKeyId,
+    validateInput: (text) => bucketValueProblem('access key ID', text.trim()),
+  });
+  if (accessKeyId === undefined) return undefined;
+  last.accessKeyId = accessKeyId;
+  const secretAccessKey = await ask(3, {
+    prompt: 'Enter the secret key.',
+    password: true,
+    validateInput: (text) => bucketValueProblem('secret key', text.trim()),
+  });
+  if (secretAccessKey === undefined) return undefined;
+
+  const open = async (passphrase: string, isPassphraseSaved: boolean, signal: AbortSignal) => {
+    const bucket = { url, accessKeyId, secretAccessKey, passphrase };
+    const backups = await core.backups
+      .list(clusterId, { signal, report: () => undefined }, bucket)
+      .catch(ignoring('wrongPassphrase'));
+    return backups && { bucket, backups, isPassphraseSaved };
+  };
+  const suggested = await core.backups.suggestPassphrase(clusterId);
+  let opened = await withProgress('Checking the bucket', ({ signal }) => open(suggested, false, signal));
+  if (opened !== undefined) return opened;
+  const entered = await askPassphrase({
+    title,
+    prompt: 'This bucket already has backups. Enter the passphrase that you saved when they were set up.',
+    async check(text, signal) {
+      opened = await open(text.trim(), true, signal);
+      return opened === undefined ? 'This passphrase does not open the backups.' : undefined;
+    },
+  });
+  return entered === undefined ? undefined : opened;
+}

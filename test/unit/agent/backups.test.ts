@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { describe, it } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { adaptSql } from '../../../src/agent/database/backups/adaptSql';
+import { readSql } from '../../../src/agent/database/backups/dumpFile';
+import { isBackupDue } from '../../../src/agent/database/backups/schedule';
+import { parseBucketUrl } from '../../../src/core/model/backups';
+
+function adapt(file: string | Buffer, chunkBytes = 65_536): Promise<string> {
+  const bytes = Buffer.from(file);
+  const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
+    bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
+  );
+  return text(adaptSql(readSql(Readable.from(chunks), new AbortController().signal), new Set()));
+}
+
+describe('A dump file', () => {
+  const KEPT = `-- ${'a long comment '.repeat(300)}
+CREATE TABLE "a;GRANT x" (owner text, price$a$ int); /* a /* nested */ ;GRANT x; */
+INSERT INTO t VALUES ('à;GRANT x;\\', E'\\';GRANT x;'';GRANT x;', $q$ $$;GRANT x; $q$) -- it's
+;
+ALTER TABLE t RENAME COLUMN owner TO author;
+COPY t (a) FROM stdin;
+GRANT x; it's
+\\\\.
+\\N
+\\.
+COPY empty FROM stdin;
+\\.
+DROP TABLE t;
+`;
+
+  it('loses only what belongs to the old server, however it is encoded and wherever its chunks end', async () => {
+    const file = `\\restrict key\nDROP TABLE t;\n${KEPT}alter table t\n  owner to "an ""owner";\nGRANT x;`;
+    const fromWindows = `\ufeff${file.replaceAll('\n', '\r\n')}`;
+    for (const form of [file, fromWindows, Buffer.from(fromWindows, 'utf16le'), gzipSync(file)])
+      for (const chunkBytes of [1, 3, 7, 65_536]) assert.equal(await adapt(form, chunkBytes), `\n\n${KEPT}\n\n\n`);
+  });
+
+  it('is refused with its cause', async () => {
+    for (const [file, message] of [
+      ['', /creates no tables/],
+      ['INSERT INTO t VALUES (1);', /creates no tables/],
+      ['PK\x03\x04', /not with gzip/],
+      ['-- MySQL dump 10.13\n', /not from PostgreSQL/],
+      ['--\n-- PostgreSQL database cluster dump\n', /pg_dumpall/],
+      ['\\connect a\n\\connect b\n', /several databases/],
+      [Buffer.from('\ufeffPGDMP', 'utf16le'), /saved as text/],
+      [`${KEPT}\\! date\n`, /psql command \\!/],
+      [`${KEPT}\0\0`, /zero bytes/],
+      [`${KEPT}DELETE FROM t`, /incomplete/],
+      [`SELECT '${'x'.repeat(17e6)}';`, /longer than 16 MB/],
+    ] as const)
+      await assert.rejects(adapt(file), { message });
+  });
+});
+
+describe('Backups', () => {
+  it('are due after an hour, ten minutes after a failed attempt, and after a wrong clock', () => {
+    const due = (last: number, tried: number) => isBackupDue({ lastAt: -last * 60_000, triedAt: -tried * 60_000 }, 0);
+    assert.deepEqual(
+      [due(59, 59), due(60, 60), due(69, 9), due(70, 10), due(-1e4, -1e4)],
+      [false, true, false, true, true],
+    );
+  });
+
+  it("take a bucket's address in its usual forms", () => {
+    for (const [given, url] of [
+      [' https://my-data.fra1.digitaloceanspaces.com/ ', 'https://fra1.digitaloceanspaces.com/my-data'],
+      ['my.data.s3.eu-west-1.amazonaws.com/shop', 'https://s3.eu-west-1.amazonaws.com/my.data/shop'],
+      ['s3://data/shop/', 'https://s3.amazonaws.com/data/shop'],
+      ['s3:http://192.0.2.1:9000/data', 'http://192.0.2.1:9000/data'],
+      ['https://fra1.digitaloceanspaces.com'],
+      ['https://key:secret@example.com/data'],
+      ['sftp://example.com/data'],
+      ['data'],
+    ] as const)
+      assert.equal(parseBucketUrl(given), url);
+  });
+});

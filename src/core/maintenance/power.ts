@@ -103,7 +103,7 @@ async function findLeaving(run: Run): Promise<string[]> {
   const actions = ((await run.provider.cloud.listActions?.(run.signal)) ?? []).sort((a, b) => b.id - a.id);
   return run.journal.data.nodes
     .filter(({ dropletId }) => {
-      const latest = actions.find((action) => action.dropletId !== undefined && action.dropletId === dropletId);
+      const latest = actions.find((action) => action.machineId !== undefined && action.machineId === dropletId);
       return latest !== undefined && isLeaving(latest);
     })
     .map(({ name }) => name);

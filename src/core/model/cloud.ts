@@ -100,7 +100,7 @@ export interface MachineAction {
   /** When it ended, by the provider's clock, in milliseconds since the epoch. */
   readonly completedAt?: number;
   /** Absent for actions on other resources, such as volumes. */
-  readonly dropletId?: number;
+  readonly machineId?: number;
 }
 
 /** An address that can move between the machines of a region. It has neither name nor tag. */
@@ -108,7 +108,7 @@ export interface ReservedIp {
   readonly address: string;
   readonly regionSlug: string;
   /** Absent: unassigned, and so billed, or its first assignment is still pending. */
-  readonly dropletId?: number;
+  readonly machineId?: number;
   /** An action is pending. Other actions and a delete are refused meanwhile. */
   readonly isLocked: boolean;
 }

@@ -80,7 +80,7 @@ async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undef
   for (let attempt = 1; ; attempt++) {
     const ip = await readSettled(run);
     if (ip === undefined) break;
-    if (ip.dropletId !== undefined && !(await findMachineIds(run)).includes(ip.dropletId)) return ip.address;
+    if (ip.machineId !== undefined && !(await findMachineIds(run)).includes(ip.machineId)) return ip.address;
     try {
       await deletions.effect(run, (signal) => partOf(run.provider, 'reservedIps').deleteReservedIp(ip.address, signal));
     } catch (error) {
@@ -132,7 +132,7 @@ export async function deleteWithoutJournal(
     const isSettled = async (): Promise<true | undefined> => {
       const ip = await cloud.getReservedIp(address, signal);
       if (ip === undefined) return true;
-      if (ip.dropletId !== undefined && !ids.includes(ip.dropletId)) {
+      if (ip.machineId !== undefined && !ids.includes(ip.machineId)) {
         tellGivenIp(teller, address);
         return true;
       }

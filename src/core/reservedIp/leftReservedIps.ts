@@ -43,7 +43,7 @@ export async function findAtMachines(
   try {
     const ips = await cloud.listReservedIps(signal);
     const ids = ips.length === 0 ? [] : await readIds();
-    return ips.flatMap(({ address, dropletId }) => (dropletId !== undefined && ids.includes(dropletId) ? address : []));
+    return ips.flatMap(({ address, machineId }) => (machineId !== undefined && ids.includes(machineId) ? address : []));
   } catch (error) {
     signal.throwIfAborted();
     log.info(`${clusterId}: can't look for reserved IPs at its machines: ${String(error)}`);
@@ -56,10 +56,10 @@ export async function findUnassigned(cloud: Cloud, addresses: readonly string[],
   if (addresses.length === 0) return [];
   try {
     const unassigned: string[] = [];
-    for (const { address, dropletId } of (await cloud.listReservedIps?.(signal)) ?? []) {
+    for (const { address, machineId } of (await cloud.listReservedIps?.(signal)) ?? []) {
       if (!addresses.includes(address)) continue;
       // The list may still name a machine that was just deleted.
-      if (dropletId === undefined || (await cloud.getMachine(dropletId, signal)) === undefined)
+      if (machineId === undefined || (await cloud.getMachine(machineId, signal)) === undefined)
         unassigned.push(address);
     }
     return unassigned;

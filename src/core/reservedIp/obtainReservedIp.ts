@@ -56,7 +56,7 @@ async function chooseMachine(run: Run): Promise<number> {
     const message = `No node can get a reserved IP: each is off or has one already. ${tryAgain(run)}`;
     throw new ClusterError(message, { code: 'cloudRefused', remedy: 'powerOnNode' });
   }
-  return target.dropletId;
+  return target.machineId;
 }
 
 async function create(run: Run, machineId: number): Promise<void> {
@@ -108,12 +108,12 @@ export async function findRequested(run: Run): Promise<void> {
     const fresh = (await partOf(run.provider, 'reservedIps').listReservedIps(run.signal)).filter(
       ({ address, regionSlug }) => regionSlug === spec.regionSlug && !request.others.includes(address),
     );
-    const found = fresh.find(({ dropletId }) => dropletId === request.dropletId);
+    const found = fresh.find(({ machineId }) => machineId === request.dropletId);
     if (found !== undefined && (await datesFrom(run, found.address, request.at))) {
       await run.journal.change((journal) => adopt(journal, found.address));
       return;
     }
-    const unassigned = fresh.filter(({ dropletId }) => dropletId === undefined);
+    const unassigned = fresh.filter(({ machineId }) => machineId === undefined);
     const mayAppear = Math.abs(clock.now() - request.at) < INVISIBLE_MS || unassigned.some(({ isLocked }) => isLocked);
     if (!mayAppear || stopwatch.elapsedMs >= PENDING_MS) {
       await ensureSameAccount(run); // Another team's token shows none of ours.

@@ -74,7 +74,7 @@ export class ReservedIpKeeper implements Disposable {
     const ip = await readReservedIp(run);
     if (ip === undefined || ip.isLocked) return;
     // While all machines exist, the user has unassigned it. Repair Cluster undoes that.
-    if (ip.dropletId === undefined && (await readMachines(run)).length === machineIds(run.journal.data).length) return;
+    if (ip.machineId === undefined && (await readMachines(run)).length === machineIds(run.journal.data).length) return;
     if (await moveIfLost(run, ip)) void this.parts.deps.observer.refresh(run.clusterId).catch(() => undefined);
   }
 

@@ -45,7 +45,9 @@ async function readAddress(check: Check): Promise<Partial<Observation>> {
   const { address } = check.cluster.journal?.reservedIp ?? {};
   if (address === undefined || !offers(cloud, 'reservedIps')) return {};
   const ip = await withDeadline(check, CLOUD_MS, (until) => cloud.getReservedIp(address, until));
-  return { reservedIp: ip === undefined ? { address, isDeleted: true } : without(ip, 'regionSlug') };
+  if (ip === undefined) return { reservedIp: { address, isDeleted: true } };
+  const { isLocked, machineId } = ip;
+  return { reservedIp: { address, isLocked, ...(machineId !== undefined && { dropletId: machineId }) } };
 }
 
 async function readFirewalls(

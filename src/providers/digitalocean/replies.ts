@@ -166,7 +166,7 @@ const action = v.pipe(
       type,
       status,
       ...(Number.isNaN(completedAt) ? {} : { completedAt }),
-      ...(resource_type === 'droplet' && resource_id != null ? { dropletId: resource_id } : {}),
+      ...(resource_type === 'droplet' && resource_id != null ? { machineId: resource_id } : {}),
     };
   }),
 );

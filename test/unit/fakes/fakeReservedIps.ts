@@ -5,8 +5,8 @@ import type { ReservedIps } from '../../../src/core/ports/cloud';
 type Call = <T>(method: keyof ReservedIps, effect: () => T) => Promise<T>;
 
 interface Entry {
-  dropletId?: number | undefined;
-  pending?: { readonly dropletId: number; readonly until: number } | undefined;
+  machineId?: number | undefined;
+  pending?: { readonly machineId: number; readonly until: number } | undefined;
 }
 
 const refuse = (message: string): never => {
@@ -32,18 +32,18 @@ export class FakeReservedIps {
   list(): ReservedIp[] {
     return [...this.entries].map(([address, entry]) => {
       if (entry.pending !== undefined && entry.pending.until <= this.now()) {
-        [entry.dropletId, entry.pending] = [entry.pending.dropletId, undefined];
+        [entry.machineId, entry.pending] = [entry.pending.machineId, undefined];
       }
-      const { dropletId, pending } = entry;
-      const holder = dropletId !== undefined && this.hasMachine(dropletId) ? { dropletId } : {};
+      const { machineId, pending } = entry;
+      const holder = machineId !== undefined && this.hasMachine(machineId) ? { machineId } : {};
       return { address, regionSlug: 'nyc3', isLocked: pending !== undefined, ...holder };
     });
   }
 
   /** As a user does in the control panel. */
-  add(dropletId?: number): string {
+  add(machineId?: number): string {
     const address = `192.0.2.${this.#next++}`;
-    this.entries.set(address, { dropletId });
+    this.entries.set(address, { machineId });
     this.#reservedAt.set(address, this.now());
     return address;
   }
@@ -52,11 +52,11 @@ export class FakeReservedIps {
     return this.list().find((ip) => ip.address === address);
   }
 
-  #begin(dropletId: number): Entry['pending'] {
-    if (!this.hasMachine(dropletId)) throw new ClusterError('No such droplet', { code: 'notFound' });
-    if (this.list().some((ip) => ip.dropletId === dropletId)) refuse('Droplet is already assigned to a reserved IP.');
+  #begin(machineId: number): Entry['pending'] {
+    if (!this.hasMachine(machineId)) throw new ClusterError('No such droplet', { code: 'notFound' });
+    if (this.list().some((ip) => ip.machineId === machineId)) refuse('Droplet is already assigned to a reserved IP.');
     if (this.now() < this.busyUntil) refuse('Droplet already has a pending event.');
-    return { dropletId, until: this.now() + this.moveMs };
+    return { machineId, until: this.now() + this.moveMs };
   }
 
   readonly api: ReservedIps = {
@@ -64,20 +64,20 @@ export class FakeReservedIps {
     listReservedIps: () => this.call('listReservedIps', () => this.list()),
     getReservedIp: (address) => this.call('getReservedIp', () => this.#find(address)),
     getReservationTime: (address) => this.call('getReservationTime', () => this.#reservedAt.get(address)),
-    createReservedIp: (dropletId) =>
+    createReservedIp: (machineId) =>
       this.call('createReservedIp', () => {
         if (this.entries.size >= this.limit) refuse('You have reached the maximum number of reserved IPs.');
-        const pending = this.#begin(dropletId);
+        const pending = this.#begin(machineId);
         const address = this.add();
         this.entries.set(address, { pending });
         return { address, regionSlug: 'nyc3', isLocked: true };
       }),
-    assignReservedIp: (address, dropletId) =>
+    assignReservedIp: (address, machineId) =>
       this.call('assignReservedIp', () => {
         const ip = this.#find(address);
         if (ip === undefined) throw new ClusterError('No such reserved IP', { code: 'notFound' });
         if (ip.isLocked) refuse('The reserved IP already has a pending event.');
-        this.entries.set(address, { dropletId: ip.dropletId, pending: this.#begin(dropletId) });
+        this.entries.set(address, { machineId: ip.machineId, pending: this.#begin(machineId) });
         return { id: this.#next++, type: 'assign_ip', status: 'in-progress' as const };
       }),
     deleteReservedIp: (address) =>

@@ -107,7 +107,7 @@ async function readAction(
 ): Promise<number | undefined> {
   const isPower = (type: string): boolean => [...POWER_OFF, ...POWER_ON].some((each) => each === type);
   const latest = ((await provider.cloud.listActions?.(signal)) ?? [])
-    .filter((action) => action.dropletId === machineId && isPower(action.type) && action.status === 'completed')
+    .filter((action) => action.machineId === machineId && isPower(action.type) && action.status === 'completed')
     .sort((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))
     .at(-1);
   return latest !== undefined && types.includes(latest.type) ? latest.completedAt : undefined;

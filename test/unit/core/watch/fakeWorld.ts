@@ -157,7 +157,7 @@ export class FakeWorld {
       getAccount: () => asked('getAccount', () => this.account),
       listMachinesByTag: (tag) => asked(`listMachinesByTag ${tag}`, () => this.droplets),
       listMachineActions: (id) =>
-        asked(`listMachineActions ${id}`, () => this.actions.filter(({ dropletId }) => dropletId === id)),
+        asked(`listMachineActions ${id}`, () => this.actions.filter(({ machineId }) => machineId === id)),
       listSizes: () => asked('listSizes', () => this.sizes),
       listMachinesByName: (name) =>
         asked(`listMachinesByName ${name}`, () =>

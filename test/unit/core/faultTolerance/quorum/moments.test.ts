@@ -14,8 +14,8 @@ const NOW = clock.now();
 
 /** Deis-2 was powered off 8 minutes ago and on again 6 minutes ago. The timeline has told both. */
 const actions: readonly MachineAction[] = [
-  { id: 2, type: 'power_on', status: 'completed', dropletId: 2, completedAt: NOW - 6 * MINUTE },
-  { id: 1, type: 'power_off', status: 'completed', dropletId: 2, completedAt: NOW - 8 * MINUTE },
+  { id: 2, type: 'power_on', status: 'completed', machineId: 2, completedAt: NOW - 6 * MINUTE },
+  { id: 1, type: 'power_off', status: 'completed', machineId: 2, completedAt: NOW - 8 * MINUTE },
 ];
 
 /** When deis-2 went off now, as far as the provider knows it. */

@@ -95,7 +95,7 @@ export default tseslint.config(
     ),
   },
   {
-    files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts'],
+    files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts', 'src/rows.ts'],
     rules: forbid(CLIENTS, [...BEHIND_PORTS, '!./providers/descriptors', ...PRACTICE_INSIDE]),
   },
   {

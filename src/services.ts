@@ -8,7 +8,7 @@ import { LazyOperator } from './ui/lazyOperator';
 import { PlanDocuments } from './ui/planDocument';
 import { redactingLog } from './ui/redactingLog';
 import { readEngineSettings } from './ui/settings';
-import { ClusterTree } from './ui/tree/clusterTree';
+import { ClusterTree, type Rows } from './ui/tree/clusterTree';
 import { UnitFiles } from './ui/unitFile';
 import { hasToken } from './ui/window/contextKeys';
 
@@ -19,9 +19,11 @@ export function createServices(context: vscode.ExtensionContext): Services {
   const log = createLog(channel, redactor);
   const secrets = createSecretStore(context.secrets, redactor);
   const storagePath = context.globalStorageUri.fsPath;
+  let rows: Rows | undefined;
   const operator = new LazyOperator(
     async () => {
-      // Relative to the bundle: dist/engine.js is next to dist/extension.js.
+      // Relative to the bundle: both files are next to dist/extension.js.
+      rows = await import('./rows.js');
       const { createEngine } = await import('./engine.js');
       return await createEngine({
         storagePath,
@@ -35,7 +37,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     async () => await hasJournals(path.join(storagePath, 'clusters')),
     () => hasToken(secrets),
   );
-  const tree = new ClusterTree(operator, log);
+  const tree = new ClusterTree(operator, log, () => rows);
   const documents = new PlanDocuments(context.workspaceState);
   const unitFiles = new UnitFiles();
   context.subscriptions.push(channel, operator, tree, documents, unitFiles);

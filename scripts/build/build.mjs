@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Bundles everything that runs.
- *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, engine.js, agent.cjs, the pages of webviews and practice/main.mjs
+ *   node scripts/build/build.mjs   the extension: dist/extension.js, commands.js, rows.js, engine.js, agent.cjs, the pages of webviews and practice/main.mjs
  *   import { buildTests }          test files, one bundle each, packages left outside
  */
 import { randomUUID } from 'node:crypto';
@@ -170,14 +170,19 @@ export async function buildExtension({ minify = true, sourcemap = true, outdir =
   await correctSample();
   const shared = { ...common, minify, sourcemap, sourcesContent: false };
   const [extension, practice, agent, pages] = await Promise.all([
-    // The first entry point registers and paints. The others are required when first used: the commands, and the engine (ssh2,
+    // The first entry point registers and paints. The others are required when first used: the commands, the rows, and the engine (ssh2,
     // API client, schemas).
     bundle({
       ...shared,
-      entryPoints: { extension: 'src/extension.ts', commands: 'src/commands.ts', engine: 'src/engine.ts' },
+      entryPoints: {
+        extension: 'src/extension.ts',
+        commands: 'src/commands.ts',
+        rows: 'src/rows.ts',
+        engine: 'src/engine.ts',
+      },
       outdir,
       format: 'cjs',
-      external: ['vscode', './engine.js', './commands.js'],
+      external: ['vscode', './engine.js', './commands.js', './rows.js'],
       plugins: [...common.plugins, noFileTypes, oneVscode],
     }),
     buildPractice({ minify, sourcemap, outdir: path.join(outdir, 'practice') }),

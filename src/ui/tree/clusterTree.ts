@@ -1,19 +1,16 @@
 import * as vscode from 'vscode';
-import { formatMoney, formatPrice } from '../../core/model/cost';
 import { messageOf } from '../../core/model/errors';
 import { joinNames, capitalize } from '../../core/model/format';
-import type { UnknownCluster, StepProgress } from '../../core/model/requests';
+import type { StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
-import { Target } from '../target';
-import { count, NO_MEMBER, NODE_STATES, shortHourly } from '../words';
+import { count, NO_MEMBER, NODE_STATES } from '../words';
 import { Clicks } from './clicks';
-import { clusterRow } from './clusterRow';
-import { faultsRow } from './faultRows';
-import { FAILURE_ICON, UNKNOWN_CLUSTER_ICON } from './icons';
+import type { clusterRow } from './clusterRow';
+import { FAILURE_ICON } from './icons';
+import type { rootRow } from './rootRow';
 import { Row } from './row';
-import { tooltip } from './tooltip';
 import { healthOf, healthOfProcess } from '../../core/model/units';
 import { findLacks } from '../needs';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
@@ -23,6 +20,12 @@ import { isSimulated, machineWord } from '../../core/model/providers';
 const DEBOUNCE_MS = 80;
 /** Updates ages such as "seen 3 min ago", which change without an event. */
 const AGE_UPDATE_MS = 20_000;
+
+/** What `dist/rows.js` exports. */
+export interface Rows {
+  readonly rootRow: typeof rootRow;
+  readonly clusterRow: typeof clusterRow;
+}
 
 /** The Clusters view. Polls only while it is visible. */
 export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposable {
@@ -42,6 +45,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
   constructor(
     private readonly operator: LazyOperator,
     private readonly log: Log,
+    /** Undefined until the operator is loaded. Until then there is nothing to show. */
+    private readonly rows: () => Rows | undefined,
   ) {
     this.#view = vscode.window.createTreeView('deis.clusters', { treeDataProvider: this });
     this.#owned.push(
@@ -83,17 +88,11 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
       return [failureRow(messageOf(error))];
     }
     this.#root = this.#createRoot();
-    return this.#root.showChildren();
+    return this.#root?.showChildren() ?? [];
   }
 
-  #createRoot(): Row {
-    const clusters = this.operator.snapshots();
-    const faults = faultsRow(this.operator.faults(), clusters);
-    const rows = [
-      ...clusters.map((cluster) => clusterRow(cluster, this.operator.loaded, this.#notes.get(cluster.id))),
-      ...this.operator.unknownClusters().map(unknownClusterRow),
-    ];
-    return new Row({ id: '', label: '', children: () => (faults === undefined ? rows : [faults, ...rows]) });
+  #createRoot(): Row | undefined {
+    return this.rows()?.rootRow(this.operator, this.#notes);
   }
 
   /** `reveal` is used for root rows only. */
@@ -103,7 +102,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
 
   async reveal(cluster: ClusterSnapshot): Promise<void> {
     await vscode.commands.executeCommand('deis.clusters.focus');
-    await this.#view.reveal(clusterRow(cluster, this.operator.loaded), { expand: true, select: true, focus: false });
+    const row = this.rows()?.clusterRow(cluster, this.operator.loaded);
+    if (row !== undefined) await this.#view.reveal(row, { expand: true, select: true, focus: false });
   }
 
   refreshIfVisible(): void {
@@ -138,7 +138,8 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
         : { value: failures.length, tooltip: `${count(failures.length, 'problem')}: ${joinNames(failures)}` };
     setMenuKeys(this.operator, this.#view.visible);
     // Without a root, VS Code asks for it when the view is visible. Until then nothing is read for open rows.
-    const changed = this.#view.visible ? this.#root?.update(this.#createRoot()) : undefined;
+    const next = this.#view.visible && this.#root !== undefined ? this.#createRoot() : undefined;
+    const changed = next && this.#root?.update(next);
     const isRootChanged = changed === undefined || changed.some((row) => row === this.#root);
     this.#treeChanged.fire(isRootChanged ? undefined : changed);
   }
@@ -172,34 +173,6 @@ function failureRow(message: string): Row {
     tooltip: `${message}\nClick to retry.`,
     context: 'failure',
     command: { command: 'deis.refresh', title: 'Refresh' },
-  });
-}
-
-/** A cluster from another computer, with its cost. It can be imported or destroyed. */
-function unknownClusterRow(cluster: UnknownCluster): Row {
-  const { clusterId, machines, foundIn, isWithinReach } = cluster;
-  const price = `${shortHourly(cluster.hourly, cluster)} · ${formatMoney(cluster.monthly, cluster)}/month`;
-  const advice = isWithinReach
-    ? 'To use it here, run Export Access on the other computer and Import Access here. To stop paying for it, run Destroy Cluster.'
-    : `The stored token has no access to it. To import or destroy it, set a token of ${foundIn}.`;
-  return new Row({
-    id: `unknown/${clusterId}`,
-    label: clusterId,
-    description: `${price} · created on another computer${isWithinReach ? '' : ` · in ${foundIn}`}`,
-    icon: UNKNOWN_CLUSTER_ICON,
-    context: isWithinReach ? 'unknownCluster' : 'unknownCluster.beyond',
-    target: new Target(clusterId),
-    tooltip: tooltip(
-      `Cluster ${clusterId}`,
-      [
-        [`${capitalize(machineWord(cluster))}s`, count(machines, machineWord(cluster))],
-        ['Cost', formatPrice(cluster, cluster)],
-        ['Found in', foundIn],
-      ],
-      'This cluster was created on another computer and is billed.',
-      advice,
-    ),
-    screenReaderText: advice,
   });
 }
 

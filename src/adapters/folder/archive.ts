@@ -73,4 +73,4 @@ async function add(archive: Pack, { name, type, file, target, content }: Archive
 }
 
 const changed = (name: string): ClusterError =>
-  invalidInput(`${name} changed or can't be read while it was sent. Deploy again.`);
+  invalidInput(`${name} changed or became unreadable during the upload. Deploy again.`);

@@ -19,7 +19,9 @@ type Share = readonly [name: string, amount: number];
  */
 export async function checkLimits(folder: string, names: readonly string[], ignoreFile: string): Promise<number> {
   const tooLarge = (limit: string, example: string): ClusterError =>
-    invalidInput(`The folder has more than ${limit}. Name what the app does not need in ${ignoreFile}${example}.`);
+    invalidInput(
+      `The folder has more than ${limit}. List the files that the app does not need in ${ignoreFile}${example}.`,
+    );
   if (names.length > MAX_FILES) {
     const [name, files] = findLargest(names.map((each) => [path.posix.dirname(each), 1]));
     const example = name === '.' ? `: ${files} files are in the folder itself` : `, such as ${name} (${files} files)`;

@@ -171,7 +171,7 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
   const bytes = await checkLimits(folder, names, ignoreName);
   if (entries.length > MAX_ENTRIES) {
     throw invalidInput(
-      `The folder has more than ${MAX_ENTRIES} files and folders. Name what the app does not need in ${ignoreName}.`,
+      `The folder has more than ${MAX_ENTRIES} files and folders. List the files that the app does not need in ${ignoreName}.`,
     );
   }
   const withDockerfile = (text: string): ArchiveEntry[] =>
@@ -207,7 +207,7 @@ async function readTarget(folder: string, name: string): Promise<string> {
   const linked = path.resolve(parent, target);
   if (isOutside(path.relative(folder, linked))) {
     throw invalidInput(
-      `The link ${name} leads out of the folder, to ${target}. Replace it with the file itself, or name it in .dockerignore.`,
+      `The link ${name} leads out of the folder, to ${target}. Replace it with the file itself, or add it to .dockerignore.`,
     );
   }
   // On Windows, a link to a folder always has its whole path.
@@ -222,5 +222,5 @@ const unreadable = (file: string, error: unknown): ClusterError =>
   ClusterError.is(error)
     ? error
     : invalidInput(
-        `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or name it in .dockerignore.`,
+        `Can't read ${file} (${codeOf(error) || 'unknown error'}). Check its permissions, or add it to .dockerignore.`,
       );

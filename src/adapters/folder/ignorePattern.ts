@@ -52,7 +52,8 @@ function partsOf(token: string, endsAnywhere: boolean): Part[] {
   if (token === '*') return [{ ...IN_NAME, repeats: true }];
   if (token === '?') return [IN_NAME];
   if (token === '\\') throw new SyntaxError('it ends with a backslash. Write / between folders');
-  if (/^\[\^?\]?$/.test(token)) throw new SyntaxError('a [ is empty or not closed. Write \\[ for the sign itself');
+  if (/^\[\^?\]?$/.test(token))
+    throw new SyntaxError('a [ is empty or not closed. Write \\[ to match a literal bracket');
   return [token.startsWith('[') ? classOf(token.slice(1, -1)) : just(unescape(token))];
 }
 
@@ -66,7 +67,7 @@ function classOf(text: string): Part {
     if (named !== undefined) return (character: string) => named.test(character);
     const [low, high] = [unescape(from), unescape(to)];
     if (name !== undefined || low > high) {
-      throw new SyntaxError(`${all} is no range of characters. Write \\[ for the sign [ itself`);
+      throw new SyntaxError(`${all} is not a valid character range. Write \\[ to match a literal bracket`);
     }
     return (character: string) => low <= character && character <= high;
   });

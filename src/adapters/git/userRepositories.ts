@@ -29,7 +29,7 @@ async function read(run: GitRun): Promise<Repository> {
   if (prefix === undefined) throw invalidInput(`${folder} is not a git repository. Run git init there, and commit.`);
   if (prefix !== '')
     throw invalidInput(
-      `${folder} is only a part of a repository, and git push sends all of it. Choose the repository's top, or use Deploy App.`,
+      `${folder} is only a part of a repository, but git push sends the whole repository. Choose the repository's root folder, or use Deploy App.`,
     );
   const branch = (await runGit(['symbolic-ref', '--short', '--quiet', 'HEAD'], run)).stdout.trim();
   const { stdout } = await runGit(['config', '-z', '--get-regexp', String.raw`^remote\..*\.(push)?url$`], run);

@@ -100,7 +100,7 @@ async function createKey(): Promise<OwnKey> {
   } catch (error) {
     throw invalidInput(
       hasCode(error, 'EEXIST')
-        ? `${file} or its .pub file exists, and stays as it is. To get its public key, run: ssh-keygen -y -f ${file}`
+        ? `${file} or its .pub file already exists and was not changed. To get its public key, run: ssh-keygen -y -f ${file}`
         : `Can't write ${file}: ${messageOf(error)}`,
     );
   }

@@ -14,7 +14,7 @@ const MAX_NAMED = 3;
 export interface AppName {
   readonly name: string;
   readonly addresses: readonly string[];
-  /** Of a name without an address: a record at the vendor that makes the name exist, so that no wildcard covers it (RFC 4592, 2.2). */
+  /** If the name has no address: the record at the vendor that makes the name exist, so that no wildcard covers it (RFC 4592, 2.2). */
   readonly hiddenBy?: DomainRecord;
 }
 

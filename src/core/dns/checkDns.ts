@@ -16,7 +16,7 @@ import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWor
 /** A server to which the platform's names point. */
 export interface DnsServer {
   readonly address: string;
-  /** Absent: the address is none of the cluster's. */
+  /** Absent: the address does not belong to the cluster. */
   readonly node?: string;
   /** A router answers on port 80. */
   readonly answers: boolean;

@@ -66,7 +66,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const open = async (clusterId: string, signal = new AbortController().signal): Promise<PlatformRun> => {
     const run = await jobs.open(clusterId, signal);
     if (needsDns(run.journal.data.spec)) return run;
-    const message = `${clusterId} runs on this computer and needs no DNS: browsers find APP.localhost by themselves. Run Open App in Browser.`;
+    const message = `${run.journal.data.name ?? clusterId} runs on this computer and needs no DNS: browsers resolve APP.localhost by themselves. Run Open App in Browser.`;
     throw invalidInput(message);
   };
 
@@ -164,10 +164,13 @@ async function findDomain(run: Run): Promise<string> {
   });
   const domain = known ?? data.domain ?? data.spec.domain;
   if (domain === undefined) {
-    throw new ClusterError(`The platform of ${run.clusterId} has no domain yet. Set one with Configure Platform.`, {
-      code: 'invalidInput',
-      remedy: 'configurePlatform',
-    });
+    throw new ClusterError(
+      `The platform of ${run.journal.data.name ?? run.clusterId} has no domain yet. Set one with Configure Platform.`,
+      {
+        code: 'invalidInput',
+        remedy: 'configurePlatform',
+      },
+    );
   }
   return domain;
 }
@@ -179,8 +182,11 @@ async function findAddresses(run: Run): Promise<string[]> {
     return run.journal.data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []);
   });
   if (addresses.length > 0) return addresses;
-  throw new ClusterError(`The nodes of ${run.clusterId} have no addresses yet. Run Resume Setup to create them.`, {
-    code: 'notFound',
-    remedy: 'resumeSetup',
-  });
+  throw new ClusterError(
+    `The nodes of ${run.journal.data.name ?? run.clusterId} have no addresses yet. Run Resume Setup to create them.`,
+    {
+      code: 'notFound',
+      remedy: 'resumeSetup',
+    },
+  );
 }

@@ -13,7 +13,7 @@ import { selfMovingAddress } from '../model/reservedIp';
 import { isRouter, isStarted } from '../model/routers';
 import { managedDomain } from '../provision/dnsRecords/syncRecords';
 
-/** A router that restarts is back sooner. In provider time, like the other pause. */
+/** Long enough for a router to restart. Both pauses are measured on the provider's clock. */
 const SETTLED_MS = 60_000;
 const AFTER_FAILURE_MS = 10 * 60_000;
 
@@ -83,7 +83,7 @@ export class RecordFollower {
         // Cancelled: the window closes, or the cluster is being destroyed.
         if (signal.aborted || isCancelled(error)) return;
         const isBusy = ClusterError.is(error, 'locked');
-        if (!isBusy) deps.log.error(`${id}: the DNS records could not follow the routers`, error);
+        if (!isBusy) deps.log.error(`${id}: the DNS records could not be updated to match the routers`, error);
         pauseMs = isBusy ? SETTLED_MS : AFTER_FAILURE_MS;
       }
     }

@@ -15,7 +15,7 @@ export function checkAccount(account: Account, spec: AtProvider): Obstacle[] {
   const reason = account.statusMessage === '' ? '' : ` (${account.statusMessage})`;
   const found: Obstacle[] = [];
   if (account.status !== 'active') {
-    const status = account.status === 'locked' ? 'locked' : 'under a warning';
+    const status = account.status === 'locked' ? 'locked' : 'flagged with a warning';
     found.push(obstacle(`The account ${account.email} is ${status}${reason} and can't create ${machineWord(spec)}s.`));
   }
   if (!account.isEmailVerified) {

@@ -32,7 +32,7 @@ export interface PlanFacts {
   readonly account: Account | undefined;
   /** Undefined when the size is unknown. */
   readonly size: Size | undefined;
-  /** What nodes on this computer mean for it. Undefined: the nodes are machines. */
+  /** How the nodes affect this computer. Undefined if they run elsewhere. */
   readonly onComputer: readonly string[] | undefined;
   /** Titles of the plan's steps, in order. */
   readonly steps: readonly string[];
@@ -87,12 +87,12 @@ function renderResources({ spec, account, size, texts, onComputer }: PlanFacts):
           ['Team', account === undefined ? 'unknown' : plain(describeTeam(account))],
           ...texts.resources,
           ...(spec.reservedIp === true
-            ? [['Reserved IP', 'one address that moves to a living node; free while it is assigned']]
+            ? [['Reserved IP', 'one address that moves to a healthy node; free while it is assigned']]
             : []),
           ...(spec.installPlatform ? [['Domain', describeDomain(spec)]] : []),
         ]
       : [
-          ['Nodes', `${names}, and a small container that passes requests to a living node`],
+          ['Nodes', `${names}, and a small container that passes requests to a healthy node`],
           ['Image', `${texts.baseTitle} with the packages of a node. It is built once, which needs the Internet`],
           ...texts.resources,
           ['Apps', `at ${plain('http://APP.localhost:PORT')}, with a port that never changes`],
@@ -125,11 +125,11 @@ function renderBilling({ spec }: PlanFacts): string {
   return [
     '## Billing',
     bullets([
-      `Billing starts when a ${machineWord(spec)} is created and ends when it is **destroyed**. Powered-off ${machineWord(spec)}s are still billed. A month costs at most ${billingOf(spec).hoursPerMonth} hours.`,
+      `Billing starts when a ${machineWord(spec)} is created and ends when it is **destroyed**. Powered-off ${machineWord(spec)}s are still billed. Each month is billed for at most ${billingOf(spec).hoursPerMonth} hours.`,
       'The tag, the firewall and the SSH key are free. A custom image is billed separately, and Destroy Cluster does not delete it.',
       ...(spec.reservedIp === true
         ? [
-            `The reserved IP is free while a ${machineWord(spec)} has it, and costs ${unassignedCost(spec)} without one, for example after you delete the ${machineWord(spec)}s by hand.`,
+            `The reserved IP is free while it is assigned to a ${machineWord(spec)}. Otherwise it costs ${unassignedCost(spec)}, for example after you delete the ${machineWord(spec)}s by hand.`,
           ]
         : []),
     ]),
@@ -155,7 +155,7 @@ export function renderFaultTolerance({ spec, texts }: PlanFacts): string {
   const failures = tolerance === 1 ? 'any one node fails' : `any ${tolerance} nodes fail at the same time`;
   const single =
     spec.reservedIp === true
-      ? 'The reserved IP moves to a living node when its node is down. At first it moves only while VS Code is open.'
+      ? 'The reserved IP moves to a healthy node when its node is down. At first it moves only while VS Code is open.'
       : 'An sslip.io name or a single DNS record points to one node. Apps are unreachable while that node is down.';
   const name =
     spec.dnsZone === undefined

@@ -5,11 +5,11 @@ import { evaluate } from './verdict';
 
 const subject = 'Reserved IP';
 
-/** Whether the cluster will have none, although it wants one. */
+/** Whether the cluster will get no reserved IP, although one was requested. */
 export const lacksReservedIp = (verdicts: readonly Verdict[]): boolean =>
   verdicts.some((verdict) => verdict.subject === subject && verdict.state === 'missing');
 
-/** Never an obstacle: the create goes on without a reserved IP. */
+/** This is only a warning, because the setup continues without a reserved IP. */
 export function evaluateReservedIps(answer: NonNullable<Survey['reservedIps']>): Verdict {
   if ('failure' in answer) {
     if (answer.failure.code !== 'tokenForbidden') {

@@ -10,7 +10,7 @@ import {
   type PlanFacts,
 } from './planDocument';
 
-const LEAVING = `**Remove Node** and **Destroy Cluster** undo these changes. They delete no server and none of your files. Without the extension, run \`${UNDO_COMMAND}\` on the server.`;
+const LEAVING = `**Remove Node** and **Destroy Cluster** undo these changes. They do not delete any server or any of your files. Without the extension, run \`${UNDO_COMMAND}\` on the server.`;
 
 const join = (parts: readonly string[]): string => `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 
@@ -21,7 +21,7 @@ const renderChanges = ({ changes }: ServerCheck): string =>
 export const renderServersPlan = (facts: PlanFacts, checked: ServerCheck): string =>
   join([
     `# Create a cluster on ${facts.spec.instances} servers`,
-    'Nothing has been changed yet. The extension creates no server and bills nothing.',
+    'Nothing has been changed yet. The extension does not create any servers, so there is no extra cost.',
     `> ${facts.texts.caveat}`,
     renderObstacles(facts.obstacles),
     `## Servers\n\n${checked.table}\n\nDomain: ${describeDomain(facts.spec)}.`,

@@ -29,7 +29,10 @@ export const activeStep = (spec: ClusterSpec): Step => ({
           const advice = `Run Resume Setup to keep waiting, or Destroy Cluster${billedNote(run.journal.data.spec)}.`;
           return names.length === 0
             ? undefined
-            : { message: `${names.join(', ')} did not become active for 10 minutes. ${advice}`, remedy: 'resumeSetup' };
+            : {
+                message: `${names.join(', ')} did not become active within 10 minutes. ${advice}`,
+                remedy: 'resumeSetup',
+              };
         },
       },
     ),
@@ -44,7 +47,7 @@ async function findInactive(run: Run): Promise<string[]> {
   const off = waiting.filter((name) => ['off', 'archive'].includes(found.get(name)?.status ?? ''));
   if (off.length > 0) {
     throw new ClusterError(
-      `${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} powered off. Power on, then run Resume Setup.`,
+      `${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} powered off. Power on every node, then run Resume Setup.`,
       { code: 'timedOut', remedy: 'powerOnNode' },
     );
   }

@@ -11,7 +11,7 @@ export function cloudConfigText(content: object): string {
   const text = `#cloud-config\n${new Document(content, { version: '1.1' }).toString({ lineWidth: 0 })}`;
   const bytes = Buffer.byteLength(text);
   if (bytes > MAX_BYTES) {
-    throw invalidInput(`The user data is too large: ${bytes} bytes, at most ${MAX_BYTES} allowed.`);
+    throw invalidInput(`The user data is too large: ${bytes} bytes, but the limit is ${MAX_BYTES}.`);
   }
   return text;
 }

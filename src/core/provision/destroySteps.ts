@@ -16,7 +16,7 @@ import { deleteDnsSteps } from './ownRecords';
 import { machineIds, readByTagAndIds } from './readMachines';
 
 const TIMEOUT_MS = 5 * 60_000;
-/** The API shows a delete or an earlier create after a moment. */
+/** The API takes a moment to show that a machine was created or deleted. */
 const RECHECK_MS = 3_000;
 
 /** Existing machines with the cluster's tag or with an id from the journal. */

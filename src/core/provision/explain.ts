@@ -73,7 +73,7 @@ async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError>
   }
   const canReturn = nodes.length - deleted.length >= needed;
   const sentences = [
-    `${consensus} has lost its quorum: ${answering.length} of ${members} members are up, ${needed} needed. The cluster can't be changed until then.`,
+    `${consensus} has lost its quorum: ${answering.length} of ${members} members are up, ${needed} needed. The cluster can't be changed until enough members are back.`,
     deleted.length > 0 ? `Deleted: ${deleted.join(', ')}.` : undefined,
     off.length > 0 ? `Powered off: ${off.join(', ')}.` : undefined,
     silent.length > 0 ? `No answer from ${silent.join(', ')}.` : undefined,

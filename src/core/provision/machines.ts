@@ -45,7 +45,7 @@ export async function findMachines(run: Run): Promise<Map<string, Machine>> {
 }
 
 /**
- * A machine that was made by hand under the name of a node. It is no member of the cluster, so the node's records must not follow it:
+ * A machine that was made by hand under the name of a node. It is not a member of the cluster, so the node's records must not follow it:
  * Replace Node needs the old address to remove the member.
  */
 function isNamesake({ journal }: Run, { id, name }: Machine): boolean {

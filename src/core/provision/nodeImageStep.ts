@@ -29,7 +29,7 @@ export const nodeImageStep: Step = {
     await built?.catch((error: unknown) => {
       if (complaint === undefined || !ClusterError.is(error, 'cloudRefused')) throw error;
       throw new ClusterError(
-        `The image of the nodes could not be built. apt says ${excerpt(complaint, 300)}. Check Docker's network and free disk. ${tryAgain(run)}`,
+        `The image of the nodes could not be built. apt says ${excerpt(complaint, 300)}. Check Docker's network and free disk space. ${tryAgain(run)}`,
         { code: 'cloudRefused', remedy: 'tryAgain', cause: error },
       );
     });

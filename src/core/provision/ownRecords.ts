@@ -70,7 +70,7 @@ export function noteChanged({ clusterId, log }: Run, changed: readonly ChangedRe
   const isNew = records.join() !== changedRecordsOf(clusterId).join();
   changedRecords.set(clusterId, records);
   if (isNew && records.length > 0)
-    log.warn(`${clusterId}: DNS records that were changed by hand stay: ${records.join(', ')}`);
+    log.warn(`${clusterId}: DNS records that were changed by hand were kept: ${records.join(', ')}`);
 }
 
 export async function keepRecords(run: Run, isKept: (record: JournalRecord) => boolean): Promise<void> {

@@ -79,7 +79,7 @@ export async function refusePartlyDeleted(run: Run): Promise<void> {
   const { data } = run.journal;
   const isUsable = async (): Promise<boolean> =>
     (await findMachines(run)).length >= quorumSize(run.journal.data.nodes.length);
-  // Servers of the user exist whatever was undone on them.
+  // The user's own servers always exist, so counting them does not show how much was undone.
   if (data.isDestroying && (!createsMachines(data.spec) || !(await isSeenTwice(run, isUsable)))) {
     throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
   }

@@ -52,7 +52,7 @@ function forecastCopies(
   const state =
     primary === undefined ? 'the database has no primary' : `the database has ${left} of ${wantedCopies} copies`;
   if (primary === undefined || tolerance < 0) {
-    const sentence = `${after}, but ${state}. It may take no writes until enough nodes are back.`;
+    const sentence = `${after}, but ${state}. It may not accept writes until enough nodes are back.`;
     return { remainingTolerance: tolerance, breaksQuorum: true, endangersData: true, sentence };
   }
   const pause = stays(primary) ? '' : ` ${primary} is the database's primary, so queries fail for up to a minute.`;

@@ -238,7 +238,7 @@ const waitStep = (
     await waitFor(run, canHaveQuorum === undefined ? probe : noticeLostQuorum(run, probe), {
       timeoutMs: RETURN_MS,
       message: (error) =>
-        `${title}: no success within 10 minutes${error instanceof Error ? ` (${error.message})` : ''}. Refresh to see its status.`,
+        `${title}: timed out after 10 minutes${error instanceof Error ? ` (${error.message})` : ''}. Refresh to see its status.`,
       remedy: 'refresh',
     });
   },

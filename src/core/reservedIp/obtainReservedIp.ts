@@ -46,7 +46,7 @@ async function ensureQuota({ provider, journal, signal }: Run, cause: unknown): 
   const cloud = partOf(provider, 'reservedIps');
   const [ips, limit] = await Promise.all([cloud.listReservedIps(signal), cloud.getReservedIpLimit(signal)]);
   if (limit === undefined || ips.length < limit) return;
-  const message = `${vendorWord(journal.data.spec)}'s limit of reserved IPs is reached (${ips.length} of ${limit}). Delete one, or ask for a higher limit.`;
+  const message = `${vendorWord(journal.data.spec)}'s limit on reserved IPs has been reached (${ips.length} of ${limit}). Delete one, or ask for a higher limit.`;
   throw new ClusterError(message, { code: 'cloudRefused', cause });
 }
 
@@ -133,5 +133,5 @@ const giveUpRequest = (run: Run, unclear: readonly string[]): Promise<void> =>
     delete journal.reservedIpRequest;
     if (unclear.length === 0) return;
     journal.otherReservedIps = [...(journal.otherReservedIps ?? []), ...unclear];
-    journal.reservedIpProblem = `The reply to creating a reserved IP was lost. ${describeOtherIps(unclear, run.journal.data.spec)}`;
+    journal.reservedIpProblem = `A reserved IP was requested, but the reply was lost. ${describeOtherIps(unclear, run.journal.data.spec)}`;
   });

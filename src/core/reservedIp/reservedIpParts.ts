@@ -34,7 +34,7 @@ async function findLoss(run: Run): Promise<Findings> {
     const now = holder === undefined ? 'it is unassigned' : `${holder.name} does not serve it`;
     return missing(`the reserved IP ${address} on a node with a router: ${now}`);
   }
-  return holder === undefined ? left(`The reserved IP ${address} is unassigned, and no node is on.`) : NOTHING;
+  return holder === undefined ? left(`The reserved IP ${address} is unassigned, and no node is powered on.`) : NOTHING;
 }
 
 export const reservedIpPart: Part = {

@@ -37,7 +37,7 @@ export const optionalReservedIpStep: Step = {
       if (run.journal.data.reservedIp !== undefined) return; // The tree says what is wrong with it.
       const cause = error.code === 'tokenForbidden' ? 'the token lacks the reserved_ip scopes.' : error.message;
       await record(run, {
-        reservedIpProblem: `The cluster has no reserved IP: ${cause} ${WITHOUT_RESERVED_IP} Run Configure Platform to get one, or to go on without.`,
+        reservedIpProblem: `The cluster has no reserved IP: ${cause} ${WITHOUT_RESERVED_IP} Run Configure Platform to get one, or to continue without one.`,
       });
     }
   },
@@ -69,7 +69,7 @@ export const isFormerName = ({ journal }: Run, domain: string | undefined): bool
 
 /** Gives the platform the sslip.io name of its reserved IP if its domain `isOutdated`, and corrects its DNS records. */
 export const renameStep = (settings: Settings | undefined, isOutdated = isFormerName): Step =>
-  addressStep('nameOfReservedIp', 'Make the domain from the reserved IP', async (run) => {
+  addressStep('nameOfReservedIp', 'Derive the domain from the reserved IP', async (run) => {
     const { reservedIp } = run.journal.data;
     if (reservedIp === undefined) return;
     const domain = wildcardDomain(reservedIp.address);

@@ -30,7 +30,7 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
   const refuse = (cause: string): ClusterError =>
     invalidInput(`${cause} Create one in the cluster's team with ${tokenRulesOf(spec).reservedIpScopes}.`);
   if (token === (await run.secrets.get(tokenSecret(spec.provider))))
-    throw refuse('This is your main token, and every node could read it.');
+    throw refuse('This is your main token. It is not safe to store it on the nodes.');
   const ip = await readSettled(run);
   if (ip?.machineId === undefined) {
     const message = 'The reserved IP is deleted or unassigned. Run Repair Cluster first.';
@@ -44,9 +44,9 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
   try {
     for (const [what, read] of Object.entries(forbidden))
       if ((await read()?.catch(ignoring('tokenForbidden'))) !== undefined)
-        throw refuse(`The token can read ${what}, and every node could read the token.`);
+        throw refuse(`The token can read ${what}, so it is not safe to store it on the nodes.`);
     if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
-      throw refuse(`The token is for another team: it does not show ${ip.address}.`);
+      throw refuse(`The token is for another team: it has no access to ${ip.address}.`);
     // To the machine that has it, which changes nothing. The scope is checked before the request is.
     await cloud.assignReservedIp(ip.address, ip.machineId, signal).catch(ignoring('cloudRefused'));
   } catch (error) {
@@ -90,7 +90,7 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
       steps({ data }, platform) {
         const mover = required(platform, 'reservedIpMover');
         if (data.reservedIp === undefined) {
-          const message = `Cluster ${clusterId} has no reserved IP. Run Configure Platform to get one.`;
+          const message = `Cluster ${data.name ?? clusterId} has no reserved IP. Run Configure Platform to get one.`;
           throw new ClusterError(message, { code: 'invalidInput', remedy: 'configurePlatform' });
         }
         const tell: Step = {
@@ -110,7 +110,7 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
     give: (clusterId, token, context) =>
       change(clusterId, context, true, async (run, mover) => {
         const access = deps.withToken?.(run.journal.data.spec.provider, token);
-        if (access === undefined) throw invalidInput('This provider has no tokens.');
+        if (access === undefined) throw invalidInput('This provider does not use tokens.');
         await checkToken(run, token, access);
         await mover.give(run, { token, apiUrl: access.apiUrl });
       }),

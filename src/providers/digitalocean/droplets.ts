@@ -36,7 +36,7 @@ export function droplets(access: Access): DropletCalls {
       const reply = await call(access, { what: 'counting the droplets', query: { per_page: '1' }, request, signal });
       const total = reply.parse(PageReply).meta?.total;
       if (total === undefined) {
-        throw new ClusterError('The reply of DigitalOcean has no number of droplets.', { code: 'badReply' });
+        throw new ClusterError("DigitalOcean's reply does not include the number of droplets.", { code: 'badReply' });
       }
       return total;
     },

@@ -40,10 +40,10 @@ export function timedOut(request: Request): Refusal {
 export function lost(request: Request, { code, hadStarted }: Lost): Refusal {
   const place = new URL(request.origin).host;
   if (request.isPost && !NEVER_SENT.test(code)) {
-    return outcomeUnknown(request, `the reply of ${place} was lost (${code})`);
+    return outcomeUnknown(request, `the reply from ${place} was lost (${code})`);
   }
   const failure = hadStarted
-    ? new ClusterError(`The reply of ${place} to ${request.what} is incomplete (${code}). Try again.`, {
+    ? new ClusterError(`The reply from ${place} to ${request.what} is incomplete (${code}). Try again.`, {
         code: 'badReply',
       })
     : new ClusterError(
@@ -56,14 +56,14 @@ export function lost(request: Request, { code, hadStarted }: Lost): Refusal {
 export function unreadable(request: Request, reply: RawReply, why: string, isTemporary = false): Refusal {
   const { host } = new URL(request.origin);
   if (request.isPost) {
-    return outcomeUnknown(request, `the reply of ${host} is invalid (${why})`);
+    return outcomeUnknown(request, `the reply from ${host} is invalid (${why})`);
   }
-  const message = `The reply of ${host} to ${request.what} (status ${reply.status}) is invalid: ${why}. Try again later.`;
+  const message = `The reply from ${host} to ${request.what} (status ${reply.status}) is invalid: ${why}. Try again later.`;
   return new Refusal(new ClusterError(message, { code: 'badReply' }), isTemporary);
 }
 
 function outcomeUnknown(request: Request, why: string): Refusal {
-  const message = `Can't tell whether ${request.what} succeeded: ${why}. Try again: what exists in the account is checked first.`;
+  const message = `Can't tell whether ${request.what} succeeded: ${why}. It is safe to try again, because the extension first checks what exists in the account.`;
   return new Refusal(new ClusterError(message, { code: 'outcomeUnknown', remedy: 'tryAgain' }), false);
 }
 
@@ -91,7 +91,7 @@ export function refused(request: Request, reply: RawReply, now: number): Refusal
     case 429: {
       const waitMs = retryAfterMs(reply, now);
       const until = waitMs === undefined ? 'a few minutes' : `${Math.ceil(waitMs / 1000)} seconds`;
-      const sentence = `DigitalOcean's rate limit is reached (${details}). Try again in ${until}.`;
+      const sentence = `DigitalOcean's rate limit has been reached (${details}). Try again in ${until}.`;
       return new Refusal(fail(sentence, 'rateLimited'), true, waitMs);
     }
     default:

@@ -20,7 +20,7 @@ export async function checkBoot(docker: Docker, node: Container, signal: AbortSi
   const log = await describeLog(docker, node, signal);
   await docker(['stop', '-t', '0', node.container], { signal }).catch(ignoring(/./));
   throw new ClusterError(
-    `${node.name} stopped while it booted, and is now powered off. ${log}\nWhen the cause is fixed, power it on and run Resume Setup.`,
+    `${node.name} stopped while booting and is now powered off. ${log}\nWhen the cause is fixed, power it on and run Resume Setup.`,
     { code: 'unitFailed', remedy: 'powerOnNode' },
   );
 }

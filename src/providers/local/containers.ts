@@ -87,7 +87,7 @@ export class Containers {
         },
       );
     }
-    // First, so that a cluster with a node has it, however the create ends.
+    // The front proxy is created first, so that it exists even if creating the nodes fails halfway.
     await ensureFront(this.docker, { tag, block, image: this.image.name }, signal);
     const createdAt = new Date().toISOString();
     const results = await Promise.allSettled([
@@ -104,7 +104,7 @@ export class Containers {
   }
 
   /**
-   * Starts a node whose create was cut off, as a cloud finishes one by itself. A node that can't start is off: a power-on then
+   * Starts a node whose creation was interrupted, as a cloud would. A node that can't start is off: a power-on then
    * gives the reason.
    */
   async finishCreate(node: Container, signal?: AbortSignal): Promise<Container> {
@@ -113,7 +113,7 @@ export class Containers {
     return { ...node, status: started.length > 0 ? 'active' : 'off' };
   }
 
-  /** Resolves when it is done. Power off is a kill: nothing is told to the node. */
+  /** Resolves when it is done. A power-off kills the container without warning. */
   async power(id: number, action: MachineActionType, signal?: AbortSignal): Promise<void> {
     const node = await this.get(id, signal);
     if (node === undefined)
@@ -158,7 +158,7 @@ export class Containers {
       ...['--init=false', '--tmpfs=/run:exec,mode=755'],
       // systemd writes its boot messages only to a terminal.
       '--tty',
-      // Docker's overlays can't stand on an overlay.
+      // Docker's overlay file systems can't be mounted on another overlay.
       `--mount=type=volume,destination=/var/lib/docker,volume-label=${LABELS.cluster}=${tag}`,
       // The address is fixed, because Raft remembers it.
       ...[`--network=${nameOf(tag)}`, `--ip=${facts.address}`, `--network-alias=${NODES_NAME}`],

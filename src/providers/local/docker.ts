@@ -88,7 +88,9 @@ function failure(command: string, said: string): ClusterError {
   // A failed build shows the output of its steps, which may have the same words.
   const first = command === 'build' ? '' : said;
   if (/permission denied while trying to connect/i.test(first)) {
-    return unusable('Your user may not use Docker. Run "sudo usermod -aG docker $USER", then log out and in again.');
+    return unusable(
+      'Your user does not have permission to use Docker. Run "sudo usermod -aG docker $USER", then log out and in again.',
+    );
   }
   if (/cannot connect to the docker daemon|error during connect|failed to connect to the docker API/i.test(first)) {
     return unusable('Docker is not running. Start Docker Desktop or the Docker service, then try again.');
@@ -119,7 +121,7 @@ export function parseLine<S extends v.GenericSchema>(schema: S, line: string | u
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), line);
   if (parsed.success) return parsed.output;
   throw new ClusterError(
-    `Docker gave an unexpected answer: ${line?.slice(0, 200) ?? 'nothing'}. Update Docker, then try again.`,
+    `Docker returned unexpected output: ${line?.slice(0, 200) ?? 'nothing'}. Update Docker, then try again.`,
     {
       code: 'badReply',
     },

@@ -35,7 +35,7 @@ export async function checkEngine(docker: Docker, signal?: AbortSignal): Promise
   const call = { signal, timeoutMs: CHECK_MS };
   const [client = ''] = await docker(['--version'], call);
   if (/podman/i.test(client))
-    throw unusable('The docker command of this computer is Podman. Install Docker Desktop or Docker Engine.');
+    throw unusable('The docker command on this computer is Podman. Install Docker Desktop or Docker Engine.');
 
   // Asks no engine, so one on another machine is never contacted.
   const [host = ''] = await docker(['context', 'inspect', '--format={{.Endpoints.docker.Host}}'], call);
@@ -86,7 +86,7 @@ function problemOf({ system, version, security }: v.InferOutput<typeof Info>): s
 export function memoryProblem({ memoryMb }: Engine, nodes: number): string | undefined {
   const needed = nodes * NEEDS.memoryMbOfNode;
   return needed > memoryMb
-    ? `Docker has too little memory: ${memoryMb} MB, ${needed} MB needed for ${nodes} nodes. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
+    ? `Docker has too little memory: it has ${memoryMb} MB, but ${nodes} nodes need ${needed} MB. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
     : undefined;
 }
 

@@ -13,7 +13,7 @@ export const NODES_NAME = 'nodes.invalid';
 
 const PORT = 8080;
 
-/** Long requests and WebSockets are the routers' to end. */
+/** The routers decide when long requests and WebSockets time out. */
 const COMMON = `global
   maxconn ${MOST_CONNECTIONS}
   ${BUFFER_SIZE}
@@ -68,7 +68,7 @@ interface Front {
 
 /**
  * A port belongs to one container, and any node may die. So the port of the apps belongs to a small container without privileges,
- * which passes each request to a living node.
+ * which passes each request to a healthy node.
  */
 export async function ensureFront(
   docker: Docker,

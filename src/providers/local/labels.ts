@@ -2,9 +2,9 @@
 export const LABELS = {
   /** On every container, volume and network of a cluster. The value is the cluster's tag. */
   cluster: 'deis.cluster',
-  /** On a node: what `Machine` has, as JSON. */
+  /** On a node: its id, name, address and creation time, as JSON. */
   node: 'deis.node',
-  /** On a container that passes requests to a living node: `1` for apps, `git` for git push. */
+  /** On a container that passes requests to a healthy node: `1` for apps, `git` for git push. */
   front: 'deis.front',
   /** On a network: the number of its block. */
   block: 'deis.block',
@@ -17,7 +17,7 @@ export const label = (name: keyof typeof LABELS, value: string | number): string
 
 /** Without `value`, whatever has the label. */
 export function withLabel(name: keyof typeof LABELS, value?: string): string {
-  if (value === '') throw new TypeError(`An empty ${LABELS[name]} could select the things of other clusters.`);
+  if (value === '') throw new TypeError(`An empty ${LABELS[name]} could select the resources of other clusters.`);
   return `--filter=label=${LABELS[name]}${value === undefined ? '' : `=${value}`}`;
 }
 

@@ -3,7 +3,7 @@ import { clusterTag } from '../../core/model/cluster';
 import type { MachineCreation, Machines } from '../../core/ports/cloud';
 import type { Container, Containers } from './containers';
 
-/** Containers as core knows machines. */
+/** Presents containers as machines. */
 export function createMachines(containers: Containers): Machines & MachineCreation {
   const show = async (node: Container, signal?: AbortSignal): Promise<Machine> =>
     asMachine(await containers.finishCreate(node, signal));

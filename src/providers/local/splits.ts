@@ -8,7 +8,7 @@ import { label, valueOf, withLabel } from './labels';
 
 /** A node runs it at each boot, so that a split outlasts a restart. */
 const SCRIPT = 'deis-network';
-/** No card has this address, so frames to it are lost without an answer. The node's own firewall stays as it is. */
+/** No network interface has this address, so frames to it are lost without an answer. The node's own firewall stays as it is. */
 const NOWHERE = '02:00:00:00:00:00';
 
 const Split = v.object({ since: v.number(), groups: v.array(v.array(v.number())) });
@@ -53,14 +53,16 @@ export function createSplits(docker: Docker, containers: Containers): FaultApi {
 
     async add(fault, signal) {
       if (fault.kind !== 'network-split')
-        throw invalid('On this computer, only the network can be split. To lose a node, power it off.');
+        throw invalid(
+          'On this computer, only the network can be split. To simulate a node failure, power the node off.',
+        );
       if (fault.forMs !== undefined)
         throw invalid('On this computer, a split lasts until you end it. Leave out the duration.');
       const ids = fault.groups.flat();
       const nodes = (await containers.list(undefined, signal)).filter(({ id }) => ids.includes(id));
       const [tag, ...otherTags] = new Set(nodes.map((node) => node.tag));
       if (tag === undefined || otherTags.length > 0 || nodes.length !== ids.length) {
-        throw invalid('The groups of a split must have nodes of one cluster, each node once.');
+        throw invalid('The groups of a split must contain nodes of one cluster, and no node may appear twice.');
       }
       const row = {
         id: `deis-split-${randomUUID()}`,

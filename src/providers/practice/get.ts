@@ -77,6 +77,6 @@ export async function getJson(address: PracticeAddress, path: string, signal: Ab
 }
 
 export function unexpected(path: string, status: number): ClusterError {
-  const message = `Unexpected reply of the practice cloud (${path}, status ${status}).`;
+  const message = `Unexpected reply from the practice cloud (${path}, status ${status}).`;
   return new ClusterError(message, { code: 'practiceUnavailable' });
 }

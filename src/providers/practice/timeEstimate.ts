@@ -4,7 +4,7 @@ import type { PracticeTime } from '../../../practice/src/protocol';
 const IDLE_SPEED_AT_MAX = 60;
 /** Announcements come each second. While one is late, the computer is busy, and the provider's time is taken to stand still. */
 const LATE_MS = 1_500;
-/** A provider that is silent for so long hangs. Its time is taken to run again, so that deadlines pass. */
+/** After this long without an answer, the provider counts as hung. Its clock then runs again, so that timeouts can expire. */
 const HUNG_MS = 30_000;
 /** Shorter intervals don't show how fast the provider's time really runs. */
 const MIN_MEASURED_MS = 500;

@@ -9,7 +9,7 @@ export const isPrivate = inNetworks(...PRIVATE_NETWORKS);
 const MAX_CANDIDATES = 8;
 const LEADS_NOWHERE = /^(?:docker|br-[0-9a-f]{12}$|virbr|lxcbr|cni|podman)/;
 
-/** The addresses at which the other servers may reach this one. A card of its own comes first. */
+/** The addresses at which the other servers may reach this one. Addresses on a dedicated interface come first. */
 export const privateCards = ({ cards }: Facts): Card[] =>
   cards
     .filter(({ address, name }) => isPrivate(address) && !LEADS_NOWHERE.test(name))

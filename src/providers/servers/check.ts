@@ -102,7 +102,7 @@ async function evaluate(
 
 const isGuarded = (peer: Peer): boolean => isNew(peer) && hasFirewall(peer.facts);
 
-/** A server's own firewall lets no call in before the setup, and the check must not change it. */
+/** A server's own firewall blocks incoming connections before the setup, and the check must not change it. */
 async function tryDatagrams(peers: readonly Reached[], signal: AbortSignal): Promise<LinkBetween> {
   const port = randomInt(20_000, 30_000);
   const indexOf = (peer: Peer): number => peers.findIndex((each) => each === peer);

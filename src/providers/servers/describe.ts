@@ -40,16 +40,16 @@ export function describeChanges(servers: readonly Placed[], software: ServerSoft
   );
   const { ports } = software;
   return [
-    `A record of how the server is now goes to \`/var/lib/deis-server\`, and the program that undoes all changes to \`${SERVER_TOOL}\`.`,
+    `The server's current state is recorded in \`/var/lib/deis-server\`, and the program that undoes all changes is installed as \`${SERVER_TOOL}\`.`,
     "apt's lists are updated, and its cache is emptied.",
     ...installs.map(
       ([list, some]) =>
         `Debian's packages ${list} are installed on ${namesOf(some)}, with the packages and system users that they need.`,
     ),
-    ...(withBusybox.length === 0 ? [] : [`busybox-static takes the place of busybox on ${namesOf(withBusybox)}.`]),
+    ...(withBusybox.length === 0 ? [] : [`busybox-static replaces busybox on ${namesOf(withBusybox)}.`]),
     `A host firewall (\`deis-firewall.service\`) closes ${listPorts(privateTcp(software))}, UDP ${listPorts(ports.privateUdp)}, and all ports that Docker publishes, to all but the nodes, on IPv4 and IPv6. It does not affect SSH or your other services. A timer undoes it after ${TRIAL_SECONDS} s unless a new login succeeds.`,
     `The cluster listens on ${listPorts(ports.public)}, at all addresses.`,
-    "A firewall of your own stays on, and its files are not changed. Rules named `DEIS-OPEN` let in visitors at these ports, unless you allow a port only for certain senders. They also let the nodes reach the cluster's ports, and containers connect out.",
+    "A firewall of your own stays on, and its files are not changed. Rules named `DEIS-OPEN` admit visitors on these ports, unless you allow a port only for certain source addresses. They also let the nodes reach the cluster's ports, and let containers make outgoing connections.",
     ...software.changes,
     `On a server that talks to addresses in 172.16.0.0/12, Docker takes its networks from ${SPARE_NETWORK}.`,
     ...(narrow.length === 0 ? [] : [`Docker's containers get the smaller MTU of the network on ${namesOf(narrow)}.`]),

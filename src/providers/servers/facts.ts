@@ -60,7 +60,10 @@ export async function readFacts(
     const facts = parseFacts(stdout, askedAt, Date.now());
     if (facts.one('complete') !== '') return facts;
   }
-  throw new ClusterError('The login runs no shell script. Use a Debian 13 server, and a user with a shell.', {
-    code: 'commandFailed',
-  });
+  throw new ClusterError(
+    'This user cannot run shell scripts on the server. Use a Debian 13 server, and a user with a shell.',
+    {
+      code: 'commandFailed',
+    },
+  );
 }

@@ -120,7 +120,7 @@ describe_kept() {
   [ ! -d "$DATABASE_FOLDER" ] ||
     echo "note This server's copy of the databases stays in $DATABASE_FOLDER, and PostgreSQL's packages stay installed. Delete the folder when you no longer need it."
   list=$(kept_packages)
-  [ -z "$list" ] || echo "note These packages stay, because you may use them by now: ${list//$'\n'/, }."
+  [ -z "$list" ] || echo "note These packages stay, because you may be using them: ${list//$'\n'/, }."
 }
 
 kept() {

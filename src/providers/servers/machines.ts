@@ -14,7 +14,7 @@ const TIMER_MS = DRILL_TIMER_MINUTES * 60_000;
 const COMMAND_MS = 3 * 60_000;
 
 /**
- * Servers as core knows machines. "Off" is a server whose services a drill has stopped. All windows know that by a file in `folder`,
+ * Presents servers as machines. "Off" is a server whose services a drill has stopped. All windows know that by a file in `folder`,
  * because a question to a dead server would take long.
  */
 export function createMachines(known: KnownServers, logins: Pick<ServerLogins, 'connect'>, folder: string): Machines {

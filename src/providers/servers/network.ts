@@ -53,7 +53,7 @@ export function chooseNetwork(peers: readonly Peer[], link: LinkBetween): Networ
   };
 }
 
-/** The network of one card: each server uses the address from which it reaches that card. */
+/** The network of one interface: each server uses the source address from which it reaches that interface. */
 function around(peers: readonly Peer[], hub: Peer, card: Card, link: LinkBetween) {
   const cards = new Map([[hub, card]]);
   const reaches = (from: Peer, to: Peer, all: ReadonlyMap<Peer, Card>): boolean =>
@@ -76,15 +76,17 @@ function checkMtu(peers: readonly Peer[], cards: Network['cards'], link: LinkBet
   const [mtu = 0] = sizes.keys();
   if (sizes.size > 1) {
     const list = [...sizes].map(([size, each]) => `${size}: ${namesOf(each)}`).join('; ');
-    return [obstacle(`The servers have different MTUs in the private network (${list}). Set the same on all of them.`)];
+    return [
+      obstacle(`The servers have different MTUs in the private network (${list}). Set the same MTU on all of them.`),
+    ];
   }
   if (cards.size === 0) return [];
   if (mtu < MIN_MTU) return [obstacle(`The private network has an MTU of ${mtu}. Use one with at least ${MIN_MTU}.`)];
   const stalls = (from: Peer, to: Peer): boolean =>
     link(from, to, cards.get(to)?.address ?? '')?.carriesFullPackets === false;
   const stalled = peers.filter((one) => peers.some((other) => stalls(one, other) || stalls(other, one)));
-  const advice = "Lower the MTU of their private cards to that of the vendor's network.";
+  const advice = "Lower the MTU of their private network interfaces to that of the vendor's network.";
   return stalled.length === 0
     ? []
-    : [obstacle(`The private network loses packets of the MTU ${mtu} between ${namesOf(stalled)}. ${advice}`)];
+    : [obstacle(`The private network drops full-size packets (MTU ${mtu}) between ${namesOf(stalled)}. ${advice}`)];
 }

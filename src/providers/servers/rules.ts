@@ -16,7 +16,7 @@ const ARCHITECTURES = ['amd64', 'arm64'];
 const MIN_MEMORY_MB = 420;
 const MIN_AVAILABLE_MB = 200;
 const MIN_DISK_MB = 4 * 1024;
-/** The nodes compare times in their records, and certificates begin at one. */
+/** Clocks matter because the nodes compare timestamps, and a certificate is not valid before its start time. */
 const MAX_AHEAD_SECONDS = 30;
 
 const when = (isSo: boolean, found: Obstacle): Obstacle[] => (isSo ? [found] : []);
@@ -63,19 +63,19 @@ const checkLogin = ({ login: { name, user, acceptedKey = '' }, facts }: Probed):
   ...when(
     facts.all('restricted').some((end) => acceptedKey.includes(end)),
     obstacle(
-      `Your key may not forward on ${name}, by which the extension reaches a node. Remove "restrict" and "no-port-forwarding" from its line in authorized_keys.`,
+      `Your key is not allowed to forward ports on ${name}, which the extension needs to reach the node. Remove "restrict" and "no-port-forwarding" from its line in authorized_keys.`,
     ),
   ),
   ...when(
     !facts.isRoot,
     obstacle(
-      `${user} has no sudo without a password on ${name}. Log in as root, or add "${user} ALL=(ALL) NOPASSWD:ALL" to a file in /etc/sudoers.d.`,
+      `${user} does not have passwordless sudo on ${name}. Log in as root, or add "${user} ALL=(ALL) NOPASSWD:ALL" to a file in /etc/sudoers.d.`,
     ),
   ),
   ...when(
     facts.all('sshd').length > 0,
     obstacle(
-      `sshd on ${name} forbids forwarding (${facts.all('sshd').join(', ')}), by which the extension reaches a node. Allow it for ${user} in sshd_config.`,
+      `sshd on ${name} forbids forwarding (${facts.all('sshd').join(', ')}), which the extension needs to reach the node. Allow it for ${user} in sshd_config.`,
     ),
   ),
 ];
@@ -101,7 +101,9 @@ function checkRoom({ login: { name }, facts }: Probed): Obstacle[] {
         )),
     ...when(
       Number(disk) < MIN_DISK_MB,
-      obstacle(`${name} has ${disk} MB of free disk in /var/lib, and a node needs ${MIN_DISK_MB} MB. Free some space.`),
+      obstacle(
+        `${name} has ${disk} MB of free disk space in /var/lib, and a node needs ${MIN_DISK_MB} MB. Free some space.`,
+      ),
     ),
   ];
 }
@@ -120,7 +122,7 @@ function checkPorts({ login, facts }: Probed, software: ServerSoftware): Obstacl
       const lost = ports.optional.find((each) => each.port === port)?.purpose;
       return lost === undefined
         ? obstacle(`${inUse}. Stop and disable it, or move it to another port.`)
-        : warning(`${inUse}, so this node takes no ${lost}. The other nodes do.`);
+        : warning(`${inUse}, so this node does not accept ${lost}. The other nodes do.`);
     }),
   );
 }
@@ -138,7 +140,7 @@ const checkStopped = ({ login: { name }, facts }: Probed): Obstacle[] =>
 function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
   const hasDocker = facts.one('dockerd') !== '';
   const isDebians = facts.all('package').includes('docker.io');
-  // A socket that waits has started nothing yet.
+  // A socket unit that is only listening has not started its service yet.
   const running = facts.all('active').filter((unit) => !unit.endsWith('.socket'));
   const data = facts.all('data');
   const others = facts
@@ -147,7 +149,7 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
   const problems = [
     ...when(
       (hasDocker && !isDebians) || others.length > 0,
-      obstacle(`${name} has a Docker that is not Debian's docker.io. Remove it, or use another server.`),
+      obstacle(`${name} has a Docker installation other than Debian's docker.io. Remove it, or use another server.`),
     ),
     ...when(
       running.length > 0,
@@ -158,7 +160,7 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
     ...when(
       data.length > 0,
       obstacle(
-        `${name} has data of Docker in ${data.join(', ')}, and the cluster needs an unused Docker. Move it away, or use another server.`,
+        `${name} has Docker data in ${data.join(', ')}, and the cluster needs an unused Docker installation. Move the data elsewhere, or use another server.`,
       ),
     ),
     ...when(
@@ -166,7 +168,7 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
       obstacle(`/etc/docker/daemon.json on ${name} sets ${facts.all('daemon').join(', ')}. Remove that setting.`),
     ),
   ];
-  const unused = `${name} has Docker installed, but unused. The cluster takes it over, and leaves it installed at the end.`;
+  const unused = `${name} has Docker installed, but unused. The cluster takes it over, and leaves it installed when the server is removed.`;
   return problems.length > 0 ? problems : when(isDebians, warning(unused));
 }
 
@@ -177,7 +179,7 @@ export function checkTogether(servers: readonly Probed[], members: readonly Prob
     const first = all.find((other) => isSameMachine(other, server));
     return first === undefined || first === server
       ? []
-      : obstacle(`${first.login.name} and ${server.login.name} are the same machine. Name each server once.`);
+      : obstacle(`${first.login.name} and ${server.login.name} are the same machine. List each server only once.`);
   });
   const kinds = groupBy(all, ({ facts }) => facts.one('architecture'));
   const list = [...kinds].map(([kind, each]) => `${kind}: ${each.map(({ login }) => login.name).join(', ')}`);

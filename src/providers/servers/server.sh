@@ -26,7 +26,7 @@ rules() { if has "$1-save"; then "$1-save" 2> /dev/null || true; fi; }
 nft_tables() { if has nft; then nft list tables 2> /dev/null || true; fi; }
 nft_chains() { { nft list chains 2> /dev/null || true; } | awk '$1 == "table" { table = $2 " " $3 } $1 == "chain" { print table, $2 }'; }
 # On a folder, so that no file stays.
-lock() { exec 9< "${TOOL%/*}"; flock -w 1200 9 || fail 'Another change of the cluster still runs on this server'; }
+lock() { exec 9< "${TOOL%/*}"; flock -w 1200 9 || fail 'Another change to the cluster is still running on this server'; }
 is_of() { [ "$(cat $RECORD/cluster 2> /dev/null)" = "$1" ]; }
 need_claim() { is_of "$1" || fail "This server does not belong to the cluster $1"; }
 main_pid() { systemctl show -P MainPID "$1"; }

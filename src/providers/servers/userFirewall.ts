@@ -22,7 +22,7 @@ export function checkFirewall(name: string, facts: Facts, needed: readonly numbe
   if (facts.all('manager').includes('firewalld')) {
     return [
       obstacle(
-        `${name} runs firewalld, which lets no other program add to its rules. Leave it on, and use a server with ufw, nftables or no firewall.`,
+        `${name} runs firewalld, which does not let other programs add to its rules. Leave it on, and use a server with ufw, nftables or no firewall.`,
       ),
     ];
   }
@@ -30,7 +30,7 @@ export function checkFirewall(name: string, facts: Facts, needed: readonly numbe
   const closed = needed.filter((port) => closedPorts(facts).includes(port));
   const advice =
     closed.length === 0
-      ? 'Rules that block a certain address or port, or allow a port only for certain senders, also apply to the cluster.'
+      ? 'Rules that block a certain address or port, or allow a port only for certain source addresses, also apply to the cluster.'
       : `A rule blocks ${listPorts(closed)}, which the cluster needs. Remove that rule, unless it protects a program of yours.`;
   return [
     warning(`${name} has firewall rules. They stay on, and only the cluster's own traffic is let through. ${advice}`),

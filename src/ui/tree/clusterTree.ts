@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { messageOf } from '../../core/model/errors';
-import { joinNames, capitalize } from '../../core/model/format';
+import { joinNames } from '../../core/model/format';
 import type { StepProgress } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Disposable, Log } from '../../core/ports/host';
@@ -14,7 +14,7 @@ import { Row } from './row';
 import { healthOf, healthOfProcess } from '../../core/model/units';
 import { findLacks } from '../needs';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
-import { isSimulated, machineWord } from '../../core/model/providers';
+import { isSimulated } from '../../core/model/providers';
 
 /** Changes within this time are shown together. */
 const DEBOUNCE_MS = 80;

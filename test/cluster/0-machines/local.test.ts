@@ -145,7 +145,7 @@ describe('Nodes on this computer', () => {
     await docker(['cp', '-', `${third.container}:/opt/deis`], { files: { boot: 'echo No cgroups. >&2; exit 1' } });
     await onNode(third, 'sudo', 'systemd-run', '--on-active=1', '--timer-property=AccuracySec=1', 'reboot');
     await eventually(async () => assert.match((await docker(['logs', third.container])).join(), /No cgroups/), 60_000);
-    await eventually(() => assert.rejects(checkBoot(docker, third, signal), /stopped while it booted[^]*No cgroups/));
+    await eventually(() => assert.rejects(checkBoot(docker, third, signal), /stopped while booting[^]*No cgroups/));
     assert.deepEqual(await statuses(), ['off', 'active', 'off']);
   });
 

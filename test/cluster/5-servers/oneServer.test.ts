@@ -51,7 +51,7 @@ it('One server of the user', async (story) => {
       `printf '[Service]\\nExecStart=sleep 9\\n[Install]\\nWantedBy=multi-user.target' > ${APACHE}; systemctl enable apache2`,
     );
     const found = await problems([web.login, { ...web.login, name: 'again' }]);
-    for (const expected of [/Port 80 of web10 is in use by perl/, /data of Docker/, /same machine/, /MTU of 1200/]) {
+    for (const expected of [/Port 80 of web10 is in use by perl/, /Docker data/, /same machine/, /MTU of 1200/]) {
       assert.match(found.join('\n'), expected);
     }
     assert.match(found.join('\n'), /apache2 on web10 is stopped but still enabled/);

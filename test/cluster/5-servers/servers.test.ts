@@ -69,7 +69,7 @@ it("A cluster on the user's servers", async (story) => {
 
   await story.test('is created although a connection is cut in each step', async () => {
     const { markdown } = await operator.clusters.preview(spec, context);
-    assert.match(markdown, /docker\.io.* are installed on `web1`[^]*takes the place of busybox[^]*host firewall/);
+    assert.match(markdown, /docker\.io.* are installed on `web1`[^]*replaces busybox[^]*host firewall/);
     assert.doesNotMatch(markdown, /droplet|DigitalOcean|## Problems/i);
     for (const step of CUT_STEPS) {
       const stop = new AbortController();

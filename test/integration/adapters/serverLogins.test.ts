@@ -306,7 +306,7 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
 
   it('a server that wants more than a key says so', async (t) => {
     const sshd = await startOther(t, 'AuthenticationMethods publickey,keyboard-interactive');
-    await assert.rejects(logIn({}, at(sshd)), /wants more than the key/);
-    await assert.rejects(logIn({}, at(await startOther(t, 'PubkeyAuthentication no'))), /accepts no keys/);
+    await assert.rejects(logIn({}, at(sshd)), /requires more than the key/);
+    await assert.rejects(logIn({}, at(await startOther(t, 'PubkeyAuthentication no'))), /does not accept keys/);
   });
 });

@@ -255,7 +255,7 @@ describe('the archive of a folder', () => {
     const packed = await folderReader.pack(folder, signal);
     const stream = packed.open();
     rmSync(path.join(folder, 'data'));
-    await assert.rejects(buffer(stream), /data changed or can't be read/);
+    await assert.rejects(buffer(stream), /data changed or became unreadable/);
   });
 
   it(

@@ -66,7 +66,7 @@ describe('nodes that refuse the SSH login', SUITE_LIMIT, () => {
   }
 
   it('a droplet that never becomes active is named, and the setup continues when it does', async () => {
-    const words = /^sleepy-2 did not become active for 10 minutes\. Run Resume Setup.*or Destroy Cluster\.$/;
+    const words = /^sleepy-2 did not become active within 10 minutes\. Run Resume Setup.*or Destroy Cluster\.$/;
     says('sleepy', 'timedOut', 'resumeSetup', words);
     isAwake = true;
     await goesOn('sleepy');

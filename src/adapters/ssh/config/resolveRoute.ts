@@ -30,7 +30,7 @@ export function resolveRoute(config: readonly ConfigLine[], server: NamedServer,
   const name = { ...parseServerName(server.host), ...server, host: parseServerName(server.host).host };
   if (depth > MAX_JUMPS) {
     throw invalidInput(
-      `The jump hosts form a loop at ${name.host}, or are more than ${MAX_JUMPS}. Check ProxyJump: a jump host needs "ProxyJump none" above "Host *".`,
+      `The jump hosts form a loop at ${name.host}, or there are more than ${MAX_JUMPS} of them. Check ProxyJump: a jump host needs "ProxyJump none" above "Host *".`,
     );
   }
   const settings = new HostSettings(config, name, user.name);
@@ -38,7 +38,7 @@ export function resolveRoute(config: readonly ConfigLine[], server: NamedServer,
   if (!USER_PATTERN.test(place.user)) {
     const origin = name.user === undefined ? settings.line('user')?.where : undefined;
     throw invalidInput(
-      `${origin ?? name.host}: ${JSON.stringify(place.user)} is not a user name. Name the user, as in root@${name.host}.`,
+      `${origin ?? name.host}: ${JSON.stringify(place.user)} is not a user name. Specify the user, as in root@${name.host}.`,
     );
   }
   const alias = settings.word('hostkeyalias')?.toLowerCase();
@@ -125,7 +125,7 @@ function readJump(settings: HostSettings, tokens: Tokens): NamedServer | undefin
   const jump = jumpOfCommand(line.words);
   if (jump === undefined) {
     throw invalidInput(
-      `${line.where}: this ProxyCommand is not supported, because no command is run. Use ProxyJump, or "ssh -W %h:%p JUMP".`,
+      `${line.where}: this ProxyCommand is not supported, because the extension does not run commands from the SSH configuration. Use ProxyJump, or "ssh -W %h:%p JUMP".`,
     );
   }
   const { host, user, keyFile } = jump;

@@ -90,14 +90,14 @@ function noKey(hop: SshHop, rejected: readonly UserKey[], problems: readonly str
     hop.acceptedKey !== undefined
       ? 'Restore the key of the first login, or add a key that the server accepts to your SSH agent.'
       : untried > 0
-        ? `${untried} more keys were not tried: name the right one with IdentityFile in ~/.ssh/config.`
+        ? `${untried} more keys were not tried: specify the right one with IdentityFile in ~/.ssh/config.`
         : 'Check the user name, and add your key to the server with ssh-copy-id.';
   const sentences = [`SSH login as ${describeHop(hop)} failed: ${cause}.`, ...problems, advice];
   return new ClusterError(sentences.join(' '), { code: 'sshAuthFailed' });
 }
 
 function needsMoreThanKey(hop: SshHop, { takesKeys }: Offer): ClusterError {
-  const cause = takesKeys ? 'wants more than the key, such as a password or a code' : 'accepts no keys';
-  const message = `SSH login as ${describeHop(hop)} failed: it ${cause}. Allow the login with a key alone.`;
+  const cause = takesKeys ? 'requires more than the key, such as a password or a code' : 'does not accept keys';
+  const message = `SSH login as ${describeHop(hop)} failed: it ${cause}. Configure the server to allow login with a key alone.`;
   return new ClusterError(message, { code: 'sshAuthFailed' });
 }

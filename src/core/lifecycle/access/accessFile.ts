@@ -62,7 +62,7 @@ export function readAccessFile(text: string): AccessFile {
       `This file was not saved by Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`,
     );
   }
-  // From a note or a message, it may come with text around it.
+  // A file that was copied from a note or a message may have other text around it.
   const value = parseJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   if (!isOurFormat(value)) {
     throw text.includes(FORMAT)

@@ -25,7 +25,7 @@ function withReservedIp(merged: Journal, here: Journal): Journal {
   const { reservedIp: own, reservedIpRequest = merged.reservedIpRequest } = here;
   const isReplaced = own !== undefined && merged.reservedIp?.replaces?.includes(own.address) === true;
   const isSame = own?.address === merged.reservedIp?.address;
-  // If each computer has another address, the account tells at the destroy whether the file's still exists.
+  // If the two computers know different addresses, Destroy Cluster asks the account whether the file's address still exists.
   const keepsOwn = own !== undefined && !isSame && !isReplaced;
   const others = [
     ...(here.otherReservedIps ?? []),
@@ -90,13 +90,13 @@ function refuseUnfinished(here: Journal, file: Journal): void {
     throw invalidInput(`The file belongs to another cluster with the same name, ${here.id}. Nothing was changed.`);
   }
   if (here.isDestroying && !file.isDestroying) {
-    throw older(here, 'the cluster has been partly deleted since');
+    throw older(here, 'the cluster has been partly deleted since the export');
   }
   if (here.recovery !== undefined && file.recovery === undefined) {
     throw older(here, 'Recover Quorum has started here and is not finished');
   }
   if (progressOf(file) < progressOf(here)) {
-    throw older(here, 'the setup has made progress since');
+    throw older(here, 'the setup has made progress since the export');
   }
 }
 

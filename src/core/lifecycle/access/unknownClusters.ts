@@ -69,8 +69,8 @@ export class UnknownClusters implements Disposable {
     const unreachable = findUnreachable();
     if (unreachable !== undefined) {
       throw new ClusterError(
-        `Cluster ${clusterId} is in ${unreachable.foundIn}, but the stored token is for another team or account. Set a token of ` +
-          'that team, or of that account if it has no team.',
+        `Cluster ${clusterId} is in ${unreachable.foundIn}, but the stored token is for another team or account. Set a token for ` +
+          'that team, or for that account if it has no team.',
         { code: 'wrongAccount', remedy: 'setToken' },
       );
     }

@@ -6,7 +6,7 @@ import { tellLeft, undoServer } from './leave';
 import { setupSteps } from './setupSteps';
 import { serverNodes } from './withServer';
 
-/** What Replace, Add and Remove Node take and give on servers of the user. */
+/** The input and output of Replace, Add and Remove Node on the user's own servers. */
 export interface ServerChange {
   readonly server?: ServerLogin | undefined;
   readonly onLeft?: (note: string) => void;

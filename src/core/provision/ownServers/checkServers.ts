@@ -43,7 +43,7 @@ export function checkNewServer(run: Run, login: ServerLogin, replaced: string | 
 
 /** The record of the node with its new server. @throws ClusterError invalidInput, preflightFailed */
 export async function admitServer(run: Run, name: string, login: ServerLogin | undefined): Promise<JournalNode> {
-  if (login === undefined) throw invalidInput(`${name} needs a server. Name one that you reach by SSH.`);
+  if (login === undefined) throw invalidInput(`${name} needs a server. Specify one that you can reach over SSH.`);
   const { servers, obstacles } = await checkNewServer(run, login, name);
   if (servers[0] !== undefined) return toNode(name, servers[0]);
   const problems = obstacles.filter(({ isWarning }) => !isWarning).map(({ message }) => message);

@@ -34,7 +34,7 @@ async function onMembers(
   });
 }
 
-/** A dead node must not keep another from being replaced. It is the cluster's problem until its firewall has followed. */
+/** A dead node must not keep another from being replaced. The cluster shows a problem until that node's firewall is updated. */
 async function protectAll(run: Run): Promise<void> {
   const { isFormed, nodeChange } = run.journal.data;
   const silent = await onMembers(
@@ -67,7 +67,7 @@ export const hostFirewallPart: Part = {
   needsQuorum: false,
 
   async find(run) {
-    // An unfinished change is Resume Setup's.
+    // Resume Setup handles an unfinished change.
     if (run.provider.servers === undefined || run.journal.data.nodeChange !== undefined) {
       return { missing: [], left: [] };
     }

@@ -34,7 +34,7 @@ export interface ServerOperations {
     answers: LoginAnswers,
     context: OperationContext,
   ): Promise<TriedServers>;
-  /** What the user has come to use on the cluster's servers, or on that of one node. It stays when they leave. */
+  /** Lists what stays on the servers after they leave the cluster, because the user has started to use it. */
   findKept(clusterId: string, node: string | undefined, signal: AbortSignal): Promise<string[]>;
   /** The server of an interrupted Add or Replace Node. */
   arriving(clusterId: string): ServerLogin | undefined;
@@ -83,7 +83,7 @@ export function createServerOperations(
 }
 
 function loginsOf({ logins }: Provider): ServerLogins {
-  if (logins === undefined) throw invalidInput('This provider has no servers of your own.');
+  if (logins === undefined) throw invalidInput('This provider does not use your own servers.');
   return logins;
 }
 

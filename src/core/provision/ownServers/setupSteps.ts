@@ -4,7 +4,7 @@ import { serverNodes, withServer } from './withServer';
 
 type Stage = Awaited<ReturnType<Server['readStage']>>;
 
-/** Each call on a server first looks at what is done, and fails unless it has done the rest. */
+/** Each command on a server skips the work that is already done, and fails if it can't finish the rest. */
 const onEachServer = (
   { id, title }: Pick<Step, 'id' | 'title'>,
   isDone: (stage: Stage) => boolean,
@@ -29,10 +29,10 @@ const onEachServer = (
   verify: unverified,
 });
 
-/** From a server as the user has it to one with the platform's packages. */
+/** The steps that prepare a user's server and install the platform's packages. */
 export const setupSteps: readonly Step[] = [
   onEachServer(
-    { id: 'claimServers', title: 'Record how the servers are now' },
+    { id: 'claimServers', title: 'Record how the servers are configured' },
     (stage) => stage !== 'free',
     (server, { privateAddress }) => server.claim(privateAddress),
   ),

@@ -10,7 +10,7 @@ import type { Run } from '../../ports/step';
 /** @throws ClusterError invalidInput unless the provider has servers and the platform runs on them */
 export function serversOf({ servers }: Provider, { onServers }: Planning): [Servers, ServerSoftware] {
   if (servers === undefined || onServers === undefined) {
-    throw invalidInput('Only a cluster on your own servers takes a server.');
+    throw invalidInput('A server can only be added to a cluster that runs on your own servers.');
   }
   return [servers, onServers];
 }

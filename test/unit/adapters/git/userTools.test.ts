@@ -32,7 +32,7 @@ describe("The user's own tools", () => {
     const key = await userSsh.createKey();
     assert.ok(run('ssh-keygen', '-y', '-f', inSsh('id_ed25519')).startsWith(key.line));
     assert.deepEqual([statSync(inSsh('')).mode & 0o777, statSync(inSsh('id_ed25519')).mode & 0o777], [0o700, 0o600]);
-    await assert.rejects(userSsh.createKey(), /exists, and stays as it is/);
+    await assert.rejects(userSsh.createKey(), /already exists and was not changed/);
     assert.deepEqual(await userSsh.listKeys(signal), [key]);
     await assert.rejects(userSsh.readKeyFile(inSsh('id_ed25519')), /private key/);
   });

@@ -45,7 +45,7 @@ async function logIn(status: string, log: string, listeners: string[] = []) {
 describe('A local node that does not answer', () => {
   it('is stopped within seconds if it keeps restarting', async () => {
     const { message, seconds, isStopped } = await logIn('restarting', '\x1b[31mToo many open files\x1b[0m');
-    assert.match(message, /deis-1 stopped while it booted.*\nToo many open files\n.*max_user_instances/);
+    assert.match(message, /deis-1 stopped while booting.*\nToo many open files\n.*max_user_instances/);
     assert.ok(seconds < 10 && isStopped);
   });
 

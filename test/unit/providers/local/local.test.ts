@@ -107,7 +107,7 @@ describe('The Docker of this computer', () => {
     [{ system: 'windows' }, /Switch to Linux containers/],
     [{ version: '19.03.15' }, /19\.03\.15 is too old/],
     [{ security: ['name=rootless'] }, /rootless/],
-    [{ memory: 'much' }, /unexpected answer/],
+    [{ memory: 'much' }, /unexpected output/],
   ] as const) {
     it(`is refused with ${JSON.stringify(facts)}`, () => assert.rejects(checkEngine(engineWith(facts)), problem));
   }
@@ -124,7 +124,7 @@ describe('The Docker of this computer', () => {
 
   it('must have the memory that the plan names', async () => {
     const engine = await checkEngine(engineWith({ memory: 900 * 2 ** 20 }));
-    assert.match(memoryProblem(engine, 5) ?? '', /900 MB, 1000 MB needed for 5 nodes/);
+    assert.match(memoryProblem(engine, 5) ?? '', /900 MB, but 5 nodes need 1000 MB/);
     assert.equal(memoryProblem(engine, 3), undefined);
     assert.match(describeNeeds(5).join(' '), /privileged containers.*1\.0 GB of memory and \d\.\d GB of disk/);
   });

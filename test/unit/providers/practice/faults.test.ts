@@ -78,7 +78,7 @@ describe('The adapter for simulated failures', () => {
     const odd = await against((_request, response) => json(response, 200, { faults: [{ id: 'a' }] }));
     assert.deepEqual(await wordsOf(odd.list()), [
       'practiceUnavailable',
-      'Unexpected reply of the practice cloud (/practice/faults, status 200).',
+      'Unexpected reply from the practice cloud (/practice/faults, status 200).',
     ]);
     await lab?.close();
     const gone = lab?.origin ?? '';

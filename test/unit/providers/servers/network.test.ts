@@ -63,7 +63,10 @@ describe('The private network of servers', () => {
       source: sameSubnet(from, to, address)?.source ?? '',
       carriesFullPackets: false,
     });
-    assert.match(choose([probed(1), probed(2)], lossy).problems, /loses packets of the MTU 1500 between web1, web2/);
+    assert.match(
+      choose([probed(1), probed(2)], lossy).problems,
+      /drops full-size packets \(MTU 1500\) between web1, web2/,
+    );
   });
 
   it("is the members' for a new server, which their firewalls don't let in yet", () => {

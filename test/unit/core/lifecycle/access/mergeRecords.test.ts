@@ -85,7 +85,7 @@ describe('Merging the records of a cluster', () => {
   it('a merge refuses an older setup, a cluster that is being destroyed and another cluster of the same name', async () => {
     const { wasSetUp, ...unfinished } = records(1, 2, 3);
     assert.equal(wasSetUp, true);
-    await assert.rejects(merge(records(1, 2, 3), unfinished), /the setup has made progress since/);
+    await assert.rejects(merge(records(1, 2, 3), unfinished), /the setup has made progress since the export/);
     await assert.rejects(merge({ ...records(1), isDestroying: true }, records(1)), /partly deleted/);
     await assert.rejects(merge(records(1), { ...records(1), createdAt: 2 }), /another cluster/);
   });

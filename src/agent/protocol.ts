@@ -170,7 +170,7 @@ export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTI
 
 /** Something that went wrong with one process. */
 export const Incident = v.object({
-  /** Of its container. */
+  /** The id of the process's container. */
   id: v.string(),
   app: v.string(),
   type: v.string(),
@@ -195,7 +195,7 @@ export const Container = v.object({
   version: v.number(),
   /** `up`: a web process listens; any other has run for some seconds. */
   state: v.picklist(['starting', 'up', 'stopping']),
-  /** On the node's private address, while routers may use it. */
+  /** The port on the node's private address. Present only while routers may use it. */
   port: v.optional(whole(1, 65_535)),
   /** `missed`: it has failed its last health check. `failing`: it has failed so many that routers prefer any other process. */
   health: v.optional(v.picklist(['missed', 'failing'])),
@@ -205,7 +205,7 @@ export type Container = v.InferOutput<typeof Container>;
 export const Member = v.object({
   id: v.string(),
   hostname: v.string(),
-  /** Private. Empty while the node joins. */
+  /** The private address. Empty while the node joins. */
   address: v.string(),
   isManager: v.boolean(),
   isLeader: v.boolean(),
@@ -286,7 +286,7 @@ export const App = v.object({
   /** The wanted number for every type of the current release. Empty before the first deploy. */
   scale: v.record(v.string(), v.number()),
   processes: v.array(Process),
-  /** Its own, without APP.domain. */
+  /** The domains that were added to the app, which excludes APP.domain. */
   domains: v.array(v.string()),
   /** One for APP.domain and for each of its own. Absent at an agent without HTTPS. */
   certificates: v.optional(v.array(Certificate)),
@@ -323,7 +323,7 @@ export const CALLS = {
   config: { input: OfApp, result: v.object({ values: v.record(v.string(), v.string()) }) },
   /** Requests the app's first page through a router. Without `status` there was no answer. */
   visitApp: { input: OfApp, result: v.object({ status: v.optional(v.number()) }) },
-  /** These three end when the living routers have the change. */
+  /** These three end when the reachable routers have the change. */
   addDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   removeDomain: { input: v.object({ app: AppName, domain: Domain }), result: Nothing },
   setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
@@ -364,7 +364,7 @@ const login = { username: text(1_000), password: text(16_384) };
 /** The current release after the job. */
 const Released = v.object({ version: v.number() });
 
-/** Changes end when the living routers serve them. The app must exist. */
+/** Changes end when the reachable routers serve them. The app must exist. */
 export const JOBS = {
   /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
   deployArchive: {

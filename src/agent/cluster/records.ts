@@ -29,7 +29,7 @@ const ReleaseEntry = v.looseObject({
   version: v.number(),
   summary: v.string(),
   createdAt: v.number(),
-  /** Of its image, while that is kept. */
+  /** The tag of the release's image, as long as the image is kept. */
   tag: v.optional(v.string()),
   /** The push from which its image was built. */
   push: v.optional(Push),
@@ -43,7 +43,7 @@ const AppRecord = v.looseObject({
   releases: v.array(ReleaseEntry),
   configNames: v.array(v.string()),
   scale: v.record(v.string(), v.number()),
-  /** Of the types that earlier releases had and this one lacks. */
+  /** The process counts of the types that earlier releases had and this one lacks. */
   formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
@@ -146,7 +146,7 @@ type AnyRecord =
 
 const Build = v.object({
   tag: v.string(),
-  /** Unless the config sets PORT. */
+  /** PORT in the app's configuration overrides this. */
   port: v.number(),
   stopSignal: v.string(),
   /** By process type. Null stands for the image's own command. */

@@ -59,7 +59,7 @@ describe('A public key', () => {
       [text.replace('ssh-ed25519', 'ssh-dss'), /ssh-dss are not supported/],
       [make('rsa', 1024).text, /1024 bits/],
       ['', /not a public SSH key/],
-      ['x'.repeat(20_000), /at most 16384/],
+      ['x'.repeat(20_000), /the limit is 16384/],
     ];
     for (const [given, message] of refused)
       assert.throws(() => parsePublicKey(given), { code: 'invalidInput', message });

@@ -42,7 +42,7 @@ export async function packFolder(
   const databases = await packed.findDatabases();
   if (databases.length > 0)
     warn(
-      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. Keep data that changes in a database server.`,
+      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, run Add Database to get PostgreSQL.`,
     );
   let publicValues = await readPublicValues(folders, folder, [...new Set(['', place])], warn);
   if (Buffer.byteLength(JSON.stringify(publicValues)) > LIMITS.configBytes) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -32,5 +32,13 @@ describe("the texts of the extension's page in VS Code", () => {
     assert.match(text, /^!\[[^\]]+\]\[(media\/.+\.png)\]$[^]*^\[\1\]: data:image\/png;base64,/m);
     assert.match(text, /\[Lost nodes\]\(#page-lost-nodes\)/);
     assert.match(text, /^# <a id="page-lost-nodes"><\/a>/m);
+  });
+
+  it('The README links every page of the manual, because only linked pages are packaged', () => {
+    const text = read('README.md');
+    const missing = readdirSync('docs').filter(
+      (name) => name.endsWith('.md') && !text.includes(`# <a id="page-${path.basename(name, '.md')}">`),
+    );
+    assert.deepEqual(missing, ['architecture.md']);
   });
 });

@@ -262,7 +262,7 @@ describe('Confirmation dialogs', () => {
     for (const id of ids) {
       answer(id);
       await destroyCluster(core.services, { by: 'user', target: new Target(id) });
-      assert.match(boxes.shown[0]?.text ?? '', /database of shop will be permanently deleted.*3 h ago/);
+      assert.match(boxes.shown[0]?.text ?? '', /database of shop will be permanently deleted.*3 h ago.*passphrase/);
       boxes.restore();
     }
     assert.deepEqual(

@@ -68,7 +68,12 @@ async function checkDatabases(core: Operator, { id, name }: { id: string; name: 
   const data = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
     core.databases.findDataAtRisk(id, signal),
   );
-  return { warning: data === undefined ? '' : `${describeDataAtRisk(data)} `, deleteDatabases: data !== undefined };
+  if (data === undefined) return { warning: '', deleteDatabases: false };
+  const backups =
+    data.lastBackupAt === undefined
+      ? ''
+      : 'The backups stay in their bucket, but this computer forgets their passphrase, so make sure that you have saved it. ';
+  return { warning: `${describeDataAtRisk(data)} ${backups}`, deleteDatabases: true };
 }
 
 type Left = { readonly notes: readonly string[] } | undefined;

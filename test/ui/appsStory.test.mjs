@@ -3,6 +3,7 @@
  * With DEIS_KEEP_SCREENSHOTS=1 it follows all steps of the README, from the empty sidebar, and renews media/screenshots/.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
@@ -35,7 +36,14 @@ async function shipPicture(name) {
   if (!keepsPictures) return;
   await ui.runWithoutNotifications(page, 'Deis: Focus on Clusters View');
   await saveWindow(window, name);
-  fs.copyFileSync(path.join(PICTURES, `${name}-dark.png`), path.join(ROOT, `media/screenshots/${name}-dark.png`));
+  const file = `${name}-dark.png`;
+  execFileSync('pngquant', [
+    '--nofs',
+    '--force',
+    '--output',
+    path.join(ROOT, 'media/screenshots', file),
+    path.join(PICTURES, file),
+  ]);
 }
 
 async function createFromSidebar() {
@@ -49,6 +57,7 @@ async function createFromSidebar() {
     ['4-plan', 'Create 5 simulated'],
   ]) {
     await ui.question(page, title);
+    if (name === '4-plan') await ui.webview(page).locator('h1').waitFor();
     await saveWindow(window, `practice-${name}`);
     await ui.accept(page);
   }
@@ -109,8 +118,12 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await ui.pick(page, 'The two most important nodes');
     await ui.dialog(page).getByText('Expect an outage: hello runs only on these nodes').waitFor();
     await saveWindow(window, 'drill-question');
-    await ui.answerDialog(page, 'Scale First');
-    await rowSays('hello', /3 running/, 3 * MINUTE);
+    // fleet may put two processes on one node. The drill then offers to scale again.
+    for (const count of [3, 5, 7]) {
+      await ui.answerDialog(page, 'Scale First');
+      await rowSays('hello', `${count} running`, 3 * MINUTE);
+      if (!(await ui.dialog(page).innerText()).includes('Expect an outage')) break;
+    }
     // The lesson tests the drill itself. Here it runs only for the README's picture.
     assert.doesNotMatch(await ui.answerDialog(page, keepsPictures ? /^Run / : 'Cancel'), /Expect an outage/);
     if (!keepsPictures) return;

@@ -136,6 +136,7 @@ describe('The cluster that a command acts on', () => {
       const reservedIp = { address: '192.0.2.1', state: 'assigned', movesByItself } as const;
       const cluster = {
         ...createCluster('deis-first'),
+        provider: 'digitalocean' as const,
         software: { ...DEIS, ...(hasAddressMover && { hasAddressMover }) },
         reservedIp,
       };

@@ -55,35 +55,36 @@ const COUNTED: readonly ClusterState[] = ['healthy', 'degraded', 'atRisk', 'noQu
  * important comes first, because narrow places cut off the end.
  */
 export const describeState = (cluster: Stated): string =>
-  `${harmfulOverload(cluster) ? 'overloaded · ' : ''}${describeVotes(cluster)}`;
+  `${lastKnownState(cluster) === undefined ? '' : 'last known '}${stateParts(cluster).join(' · ')}`;
+
+export const stateParts = (cluster: Stated): string[] => [
+  ...(harmfulOverload(cluster) ? ['overloaded'] : []),
+  ...describeVotes({ ...cluster, state: lastKnownState(cluster) ?? cluster.state }),
+];
 
 type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload'>;
 
-function describeVotes(cluster: Stated): string {
+function describeVotes(cluster: Stated): string[] {
   const { state, quorum } = cluster;
-  const lastKnown = lastKnownState(cluster);
-  if (lastKnown !== undefined) {
-    return `last known ${describeVotes({ ...cluster, state: lastKnown })}`;
-  }
   if (quorum === undefined || !COUNTED.includes(state)) {
-    return CLUSTER_STATES[state];
+    return [CLUSTER_STATES[state]];
   }
   const { members, up, needed, isHeld } = quorum;
   const membersUp = `${up} of ${members} up`;
   if (state === 'noQuorum' || state === 'unreachable') {
-    return up < needed ? `${membersUp} · ${needed} needed` : "no quorum · members can't reach each other";
+    return up < needed ? [membersUp, `${needed} needed`] : ['no quorum', "members can't reach each other"];
   }
   if (!isHeld) {
-    return `electing a leader · ${membersUp}`;
+    return ['electing a leader', membersUp];
   }
   if (up < needed) {
-    return `${up} of ${members} reachable · has quorum`; // From here. Other members still reach each other.
+    return [`${up} of ${members} reachable`, 'has quorum']; // From here. Other members still reach each other.
   }
   const tolerance = describeTolerance(members, up, quorum.mayFail);
-  if (state === 'healthy') return `healthy · ${tolerance}`;
+  if (state === 'healthy') return ['healthy', tolerance];
   const trouble = up === members ? describeTrouble(cluster) : undefined;
-  if (trouble !== undefined) return `${tolerance} · ${trouble}`;
-  return [membersUp, tolerance, describeNoMember(cluster)].filter((part) => part !== undefined).join(' · ');
+  if (trouble !== undefined) return [tolerance, trouble];
+  return [membersUp, tolerance, describeNoMember(cluster)].filter((part) => part !== undefined);
 }
 
 /**

@@ -157,4 +157,15 @@ describe('One status in the tree, the status bar and the pages', () => {
       },
     );
   });
+
+  it('the states of the cluster, its sections and its nodes fit a sidebar of the default width', () => {
+    whenever(
+      () => true,
+      ({ root, nodes }) => {
+        assert.ok((root.facts.description ?? '').length <= 31, textOf(root));
+        for (const row of [...root.children(), ...nodes.children()])
+          assert.ok(row.facts.description === undefined || textOf(row).length <= 36, textOf(row));
+      },
+    );
+  });
 });

@@ -7,6 +7,7 @@ import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
 import type { Row } from '../../src/ui/tree/row';
 import { PRACTICE_SPEC } from '../samples';
+import type { MarkdownString } from 'vscode';
 
 const nodes = [1, 2, 3].map((n): NodeSnapshot => ({
   ...{ name: `home-${n}`, dropletId: n, state: 'ready', vote: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
@@ -51,7 +52,8 @@ describe('The tree of a Swarm cluster on this computer', () => {
     const upkeep = { isRebootDue: true, isAgentOld: true, areSettingsDue: true } as const;
     const changed = nodes.map((node) => (node.name === 'home-3' ? { ...node, upkeep } : node));
     const shown = child(clusterRow({ ...cluster, nodes: changed }), 'Nodes');
-    assert.equal(shown.facts.description, '3 of 3 ready · reboot due on 1 · old agent on 1 · settings due on 1');
+    assert.equal(shown.facts.description, '3 of 3 ready · reboot due on 1');
+    assert.match((shown.facts.tooltip as MarkdownString).value, /reboot due on 1, old agent on 1, settings due on 1/);
     assert.equal(linesOf(shown)[2], 'home-3: reboot due · old agent');
     assert.deepEqual(
       child(shown, 'home-3')

@@ -158,13 +158,10 @@ describe('The tree', () => {
       clusterRow(cluster).toTreeItem().accessibilityInformation?.label;
 
     assert.equal(clusterRow(healthy).facts.description, 'healthy · 2 may fail · practice');
-    assert.equal(clusterRow(weak).facts.description, '4 of 5 up · 1 more may fail · practice');
-    assert.match(
-      clusterRow({ ...weak, seenAt }).facts.description ?? '',
-      /1 more may fail · seen 3 min ago · practice$/,
-    );
+    assert.equal(clusterRow(weak).facts.description, '4 of 5 up · 1 more may fail');
+    assert.match(clusterRow({ ...weak, seenAt }).facts.description ?? '', /^seen 3 min ago · 4 of 5 up$/);
     assert.equal(spoken(healthy), 'deis, healthy, 2 may fail, practice. Cluster');
-    assert.equal(spoken(weak), 'deis, 4 of 5 up, 1 more may fail, practice. Cluster. 4 of 5 etcd members are up');
+    assert.equal(spoken(weak), 'deis, 4 of 5 up, 1 more may fail. Cluster. 4 of 5 etcd members are up');
   });
 
   it('a node row shows the etcd role and the address; the number of units is in the row below', () => {
@@ -191,8 +188,12 @@ describe('The tree', () => {
     const unitsSeenAt = Date.now() - 180_000;
     const root = clusterRow({ ...healthy, state: 'noQuorum', summary, units, unitsSeenAt });
 
-    assert.equal(find(root, 'Platform').facts.description, '6 of 6 running when last seen, 3 min ago');
-    assert.equal(find(root, 'Other units').facts.description, 'swapon.service 5/5 when last seen, 3 min ago');
+    assert.equal(find(root, 'Platform').facts.description, 'last known 6 of 6');
+    assert.match(
+      (find(root, 'Platform').facts.tooltip as vscode.MarkdownString).value,
+      /6 of 6 running when last seen, 3 min ago/,
+    );
+    assert.equal(find(root, 'Other units').facts.description, 'last known 5 of 5');
     assert.equal(find(root, summary).facts.context, 'clusterProblem');
   });
 

@@ -153,6 +153,7 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
       .locator('.activitybar')
       .getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ })
       .waitFor();
+    assert.deepEqual(await cutRows(), [], 'every row of a degraded cluster fits the default sidebar');
     await resizeSidebar(page, 250);
 
     assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up/);
@@ -164,7 +165,7 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
   for (const [theme, [name]] of Object.entries(ui.THEMES)) {
     it(`icons and texts reach a contrast of 3:1 in the theme "${name}"`, async () => {
       await ui.setTheme(page, theme);
-      for (const width of [250, 400]) {
+      for (const width of [250, 300, 400]) {
         await resizeSidebar(page, width);
         await picture(`tree-${theme}-${width}`);
       }

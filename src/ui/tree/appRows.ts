@@ -11,9 +11,9 @@ import { describeIncidents, healthsOfIncidents, incidentRows } from './incidentR
 import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from './domainsRow';
 import { groupIcon, UNIT_ICONS } from './icons';
-import { Row } from './row';
+import { Row, fitParts } from './row';
 import { tooltip } from './tooltip';
-import { summarizeUnits, worstHealth } from './unitSummary';
+import { summarizeUnits, worstHealth, summarizeBriefly } from './unitSummary';
 import { appDatabaseRows } from './databaseRows';
 
 /** Older releases are offered by Roll Back. */
@@ -106,7 +106,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     description: [
       ...(isBuilding ? ['building'] : []),
       ...describeIncidents(app),
-      healths.length === 0 ? 'no processes' : summarizeUnits(healths),
+      healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
     ].join(' · '),
     icon: isBuilding ? BUILDING_ICON : groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
     context: `app${menuSuffix(cluster)}`,
@@ -144,7 +144,7 @@ function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownP
     return new Row({
       id: `${cluster.id}/app/${app.id}/processes/${type}`,
       label: type,
-      description: healths.length === 0 ? 'scaled to 0' : summarizeUnits(healths),
+      description: healths.length === 0 ? 'scaled to 0' : summarizeBriefly(healths),
       icon: groupIcon('server-process', worstHealth(healths)),
       context: 'appProcesses',
       target: appTarget(cluster, { name: app.id, processType: type }),
@@ -164,7 +164,7 @@ function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
     id: `${cluster.id}/app/${app}/process/${release}.${type}.${number}/${machineId ?? ''}`,
     label: `${type}.${number}`,
     // A problem comes first, because a narrow sidebar cuts off the end.
-    description: (health === 'running' ? place : [state, ...place]).join(' · '),
+    description: health === 'running' ? place.join(' · ') : fitParts([state, ...place], 26),
     icon: UNIT_ICONS[health],
     context: `appProcess${menuSuffix(cluster)}`,
     target: new Target(cluster.id, node, unit, { name: app, processType: type }),

@@ -4,13 +4,13 @@ import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { CLUSTER_STATES, describeCost, describeState, lastSeen, shortHourly, isStale } from '../words';
+import { CLUSTER_STATES, describeCost, lastSeen, shortHourly, isStale, lastKnownState, stateParts } from '../words';
 import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON, withoutGreen } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
 import { reservedIpRow } from './reservedIpRow';
-import { Row } from './row';
+import { Row, fitParts } from './row';
 import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
@@ -21,11 +21,10 @@ import * as vscode from 'vscode';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
   const stale = lastSeen(cluster);
-  const parts = [describeState(cluster), stale && `seen ${stale}`, isSimulated(cluster) ? 'practice' : undefined];
   const row = new Row({
     id: `cluster/${cluster.id}`,
     label: cluster.name,
-    description: parts.filter((part) => part !== undefined).join(' · '),
+    description: describeCluster(cluster),
     icon: CLUSTER_ICONS[cluster.state],
     context: clusterContext(cluster),
     target: new Target(cluster.id),
@@ -51,6 +50,35 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
   return isStale(cluster) && !isInProgress ? asLastKnown(row) : row;
 }
 
+/** The characters that fit beside a short name. */
+const ROOM = 31;
+
+function describeCluster(cluster: ClusterSnapshot): string {
+  const [first, ...rest] = stateParts(cluster);
+  const seen = lastSeen(cluster);
+  if (seen !== undefined) return fitParts([`seen ${seen}`, first], ROOM);
+  if (lastKnownState(cluster) !== undefined) return `last known ${first ?? ''}`;
+  const parts = troubleOf(cluster) === undefined ? [first, ...rest] : [CLUSTER_STATES[cluster.state], first];
+  return fitParts([...parts, isSimulated(cluster) ? 'practice' : undefined], ROOM);
+}
+
+/** What is wrong although every member is up. It gets a row of its own. */
+const troubleOf = ({ quorum, trouble }: ClusterSnapshot): string | undefined =>
+  quorum?.up === quorum?.members ? trouble : undefined;
+
+function troubleRow(cluster: ClusterSnapshot): Row | undefined {
+  const label = troubleOf(cluster);
+  // The row of the problem then names it, and offers the repair.
+  if (label === undefined || cluster.isRepairable === true) return undefined;
+  return new Row({
+    id: `${cluster.id}/trouble`,
+    label,
+    icon: PROBLEM_ICON,
+    context: 'problem',
+    tooltip: cluster.summary,
+  });
+}
+
 function asLastKnown({ facts }: Row): Row {
   const { icon, children } = facts;
   return new Row({
@@ -68,6 +96,7 @@ function clusterChildren(
   const isBuilding = cluster.state === 'creating' && cluster.units.length === 0;
   return [
     overloadRow(cluster),
+    troubleRow(cluster),
     problemRow(cluster),
     setupRow(cluster, note),
     operator && appsRow(cluster, operator),

@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { healthOf, type UnitHealth } from '../../core/model/units';
 import { age } from '../words';
 import type { UnitGroup } from './subsystems';
-import { summarizeUnits } from './unitSummary';
+import { summarizeUnits, countRunning, summarizeBriefly } from './unitSummary';
 
 type Seen = Pick<ClusterSnapshot, 'unitsSeenAt'>;
 
@@ -16,9 +16,15 @@ export function knownHealths({ unitsSeenAt }: Seen, groups: readonly UnitGroup[]
 }
 
 /** ` when last seen, 3 min ago`. Empty if the states are current. */
-export const whenSeen = ({ unitsSeenAt }: Seen, now = Date.now()): string =>
+const whenSeen = ({ unitsSeenAt }: Seen, now = Date.now()): string =>
   unitsSeenAt === undefined ? '' : ` when last seen, ${age(now - unitsSeenAt)} ago`;
 
 /** `41 of 41 running`, or `41 of 41 running when last seen, 3 min ago`. */
 export const summarizeKnownUnits = (cluster: Seen, groups: readonly UnitGroup[]): string =>
   `${summarizeUnits(knownHealths(cluster, groups))}${whenSeen(cluster)}`;
+
+/** The same for a row, which has less room than its tooltip. */
+export const describeKnownUnits = (cluster: Seen, groups: readonly UnitGroup[]): string =>
+  cluster.unitsSeenAt === undefined
+    ? summarizeBriefly(knownHealths(cluster, groups))
+    : `last known ${countRunning(knownHealths(cluster, groups))}`;

@@ -5,7 +5,7 @@ import { menuSuffix } from '../needs';
 import { nodeTarget, Target } from '../target';
 import { count, lastSeen, NO_MEMBER, NODE_STATES, ROLES, isStale } from '../words';
 import { FACT_ICON, groupIcon, NODE_ICONS, PROBLEM_ICON, UNIT_ICONS, withoutGreen } from './icons';
-import { Row } from './row';
+import { Row, fitParts } from './row';
 import { nodeContext } from './rowContext';
 import { tooltip } from './tooltip';
 import { instanceRow } from './unitRows';
@@ -18,6 +18,7 @@ import { showProcess, type ShownProcess } from './appProcesses';
 
 /** A third would be cut off in a sidebar of the default width. */
 const MAX_PARTS = 2;
+const ROOM = 28;
 const WITHOUT_QUORUM = 'no quorum';
 const explainVotes = ({ software }: ClusterSnapshot): string =>
   `${software.consensus} stores the cluster's configuration. Each change needs the votes of more than half of its members.`;
@@ -36,11 +37,11 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   return new Row({
     id: `${cluster.id}/nodes`,
     label: 'Nodes',
-    description: [summary, ...summarizeUpkeep(cluster)].join(' · '),
+    description: fitParts([summary, ...summarizeUpkeep(cluster)], ROOM + 2),
     icon: groupIcon('server', ready === nodes.length || cluster.state === 'creating' ? 'running' : 'starting'),
     context: `nodes${menuSuffix(cluster)}`,
     target: new Target(cluster.id),
-    tooltip: tooltip('Nodes', [['State', summary]], cluster.summary),
+    tooltip: tooltip('Nodes', [['State', [summary, ...summarizeUpkeep(cluster)].join(', ')]], cluster.summary),
     isExpanded: true,
     children: () => nodes.map((node) => nodeRow(cluster, node)),
   });
@@ -72,10 +73,7 @@ function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   return new Row({
     id: rowId(cluster, node),
     label: node.name,
-    description: parts
-      .filter((part) => part !== undefined)
-      .slice(0, MAX_PARTS)
-      .join(' · '),
+    description: fitParts(parts.filter((part) => part !== undefined).slice(0, MAX_PARTS), ROOM),
     icon: iconOf(cluster, node, failed > 0 || isOverloaded || node.upkeep?.isDiskFull === true),
     context: nodeContext(cluster, node),
     target: nodeTarget(cluster, node),

@@ -3,11 +3,11 @@ import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapsho
 import { machineWord } from '../../core/model/providers';
 import { Target } from '../target';
 import { groupIcon } from './icons';
-import { knownHealths, summarizeKnownUnits, whenSeen } from './knownUnits';
+import { knownHealths, summarizeKnownUnits, describeKnownUnits } from './knownUnits';
 import { Row } from './row';
 import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } from './subsystems';
 import { tooltip } from './tooltip';
-import { worstHealth } from './unitSummary';
+import { worstHealth, countRunning } from './unitSummary';
 import { unitRow } from './unitRows';
 import { platformContext } from './rowContext';
 import { isStale } from '../words';
@@ -62,11 +62,10 @@ function describePlatform(cluster: ClusterSnapshot, groups: readonly UnitGroup[]
   }
   const isStopped = cluster.platform?.state === 'stopped' && cluster.unitsSeenAt === undefined;
   if (isStopped) return 'stopped';
-  const summary = summarizeKnownUnits(cluster, groups);
-  if (cluster.unitsSeenAt !== undefined) return summary;
-  if (isStale(cluster)) return `last known ${summary}`;
+  const running = countRunning(knownHealths(cluster, groups));
+  if (cluster.unitsSeenAt !== undefined || isStale(cluster)) return `last known ${running}`;
   // Its parts may all be running, but the platform can't change anything.
-  return cluster.state === 'noQuorum' ? `no quorum · ${summary}` : summary;
+  return cluster.state === 'noQuorum' ? 'no quorum' : describeKnownUnits(cluster, groups);
 }
 
 const subsystemRows = (cluster: ClusterSnapshot): Row[] =>
@@ -81,7 +80,7 @@ function subsystemRow(cluster: ClusterSnapshot, subsystem: Subsystem): Row | und
   return new Row({
     id: `${cluster.id}/platform/${subsystem.id}`,
     label: subsystem.title,
-    description: summarizeKnownUnits(cluster, groups),
+    description: describeKnownUnits(cluster, groups),
     icon: groupIcon(subsystem.icon, worstHealth(healths)),
     context: 'subsystem',
     target: new Target(cluster.id),
@@ -105,9 +104,9 @@ export function otherUnitsRow(cluster: ClusterSnapshot): Row | undefined {
     id: `${cluster.id}/other`,
     label: 'Other units',
     description:
-      swap === undefined
-        ? summarizeKnownUnits(cluster, groups)
-        : `swapon.service ${activeSwaps}/${swapHealths.length}${whenSeen(cluster)}`,
+      swap === undefined || cluster.unitsSeenAt !== undefined
+        ? describeKnownUnits(cluster, groups)
+        : `swapon.service ${activeSwaps}/${swapHealths.length}`,
     icon: groupIcon('symbol-misc', worstHealth(healths)),
     context: 'otherUnits',
     target: new Target(cluster.id),

@@ -4,8 +4,9 @@ import { describeMoving, unassignedCost } from '../../core/model/reservedIp';
 import type { ClusterSnapshot, ReservedIpSnapshot } from '../../core/model/snapshot';
 import { Target } from '../target';
 import { PROBLEM_ICON } from './icons';
-import { Row, type RowFacts } from './row';
+import { Row, type RowFacts, fitParts } from './row';
 import { tooltip } from './tooltip';
+import { NODE_STATES } from '../words';
 
 const ICON = new vscode.ThemeIcon('globe');
 
@@ -20,7 +21,7 @@ export function reservedIpRow({ id, nodes, reservedIp, software, provider }: Clu
   const { address, state, node, movesByItself, tokenProblem } = reservedIp;
   const holder = nodes.find(({ name }) => name === node);
   const isDown = state === 'assigned' && holder !== undefined && ['off', 'gone', 'unreachable'].includes(holder.state);
-  const trouble = isDown ? `at ${holder.name}, which is ${holder.state}` : TROUBLES[state];
+  const trouble = isDown ? `${holder.name} is ${NODE_STATES[holder.state]}` : TROUBLES[state];
   const place = trouble ?? (state === 'moving' ? 'moving' : node);
   const target = new Target(id);
   const needsToken = hasAbility({ software }, 'reservedIpMover') && !movesByItself;
@@ -28,7 +29,7 @@ export function reservedIpRow({ id, nodes, reservedIp, software, provider }: Clu
   const facts: RowFacts = {
     id: `${id}/reservedIp`,
     label: 'Reserved IP',
-    description: [trouble, tokenProblem && 'token fails', address].filter((part) => part !== undefined).join(' · '),
+    description: fitParts([trouble, tokenProblem && 'token fails', address], 24),
     icon: (trouble ?? tokenProblem) === undefined ? ICON : PROBLEM_ICON,
     context: `reservedIp${movesByItself ? '.movesByItself' : needsToken ? tokenState : ''}`,
     target,

@@ -124,3 +124,13 @@ export class Row implements Targeted {
       : vscode.TreeItemCollapsibleState.Collapsed;
   }
 }
+
+/**
+ * Joins as many leading parts as fit into `room` characters, and always the first. VS Code would cut a longer description in the
+ * middle of a word in a sidebar of the default width. The row's tooltip must have what is left out.
+ */
+export function fitParts(parts: readonly (string | undefined)[], room: number): string {
+  const shown = parts.filter((part) => part !== undefined);
+  while (shown.length > 1 && shown.join(' · ').length > room) shown.pop();
+  return shown.join(' · ');
+}

@@ -7,7 +7,7 @@ import { UNIT_ICONS } from './icons';
 import { Row } from './row';
 import { machinesOf, type UnitGroup } from './subsystems';
 import { tooltip } from './tooltip';
-import { summarizeKnownUnits } from './knownUnits';
+import { summarizeKnownUnits, describeKnownUnits } from './knownUnits';
 import { describeUnitState, worstHealth, type Instance } from './unitSummary';
 import { isRouter } from '../../core/model/routers';
 
@@ -38,7 +38,7 @@ export function unitRow(cluster: ClusterSnapshot, group: UnitGroup): Row {
         ? 'not scheduled'
         : 'not installed'
       : only === undefined
-        ? summarizeKnownUnits(cluster, [group])
+        ? describeKnownUnits(cluster, [group])
         : describeInstance(only);
   return new Row({
     id: `${cluster.id}/unit/${group.name}`,

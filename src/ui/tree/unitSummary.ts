@@ -39,11 +39,20 @@ export function describeUnitState(instance: Instance): string {
 const clockTime = (at: number): string =>
   new Date(at).toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit' });
 
+/** The summary for a row. If it is too long for a sidebar of the default width, only `38 of 41 running` remains. */
+export function summarizeBriefly(healths: readonly UnitHealth[]): string {
+  const summary = summarizeUnits(healths);
+  return summary.length <= 27 ? summary : `${countRunning(healths)} running`;
+}
+
+export const countRunning = (healths: readonly UnitHealth[]): string =>
+  `${healths.filter((health) => health === 'running').length} of ${healths.length}`;
+
 /** `38 of 41 running, 2 starting, 1 failed`. */
 export function summarizeUnits(healths: readonly UnitHealth[]): string {
   const number = (health: UnitHealth): number => healths.filter((each) => each === health).length;
   const others = WORST_FIRST.filter((health) => health !== 'running' && number(health) > 0);
-  const head = `${number('running')} of ${healths.length} running`;
+  const head = `${countRunning(healths)} running`;
   return [head, ...others.map((health) => `${number(health)} ${health === 'stale' ? 'not confirmed' : health}`)].join(
     ', ',
   );

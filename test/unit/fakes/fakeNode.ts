@@ -120,6 +120,7 @@ export class FakeNode {
   }
 
   #isActive(unit: string): boolean {
+    if (unit === 'fleet.service') return true;
     return unit === 'swapon.service' ? this.cluster.swapWorksOn(this) : this.cluster.isJobRunning(this, unit);
   }
 

@@ -24,6 +24,7 @@ import { readRouterCount, storeRouterCount } from '../units/storedRouterCount';
 import { startStopped, type StoppedUnit } from '../units/unitSteps';
 import { isStatelessPlatform } from '../watch/describePlatform';
 import { swapPart } from './swapPart';
+import { fleetPart } from './fleetPart';
 
 /** A unit may first have to pull its image. */
 const TIMEOUT_MS = 30 * 60_000;
@@ -77,7 +78,7 @@ const keepRoutersStep: Step = {
 };
 
 export const repairs: Repairs = {
-  parts: [swapPart, unitsPart],
+  parts: [fleetPart, swapPart, unitsPart],
   subject: "swap and the platform's units",
   asks: 'fleet',
   keepRouters: keepRoutersStep,

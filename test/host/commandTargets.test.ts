@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { cancelledByDestroy, ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import type { OperationContext } from '../../src/core/model/requests';
+import type { OperationContext, StepProgress } from '../../src/core/model/requests';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { copyMachineId } from '../../src/ui/commands/copy';
@@ -62,7 +62,7 @@ class FakeWindow {
       ),
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined },
       tree: {
-        note: (id: string, message: string) => void this.done.push(`${id}: ${message}`),
+        note: (id: string, { stepId, detail }: StepProgress) => void this.done.push(`${id}: ${stepId} ${detail}`),
         reveal: () => Promise.resolve(),
       },
     };
@@ -122,11 +122,11 @@ describe('The cluster that a command acts on', () => {
       window.clusters = [createCluster('deis-first')];
       context.onCreated?.('deis-first');
       window.clusters = [createCluster('deis-second'), ...window.clusters];
-      context.report('Creating droplets');
+      context.report('Create the droplets', 0, { stepId: 'droplets', detail: '2 of 5' });
       return Promise.reject(new ClusterError('deis-1 did not answer.', { code: 'timedOut', remedy: 'resumeSetup' }));
     });
 
-    assert.deepEqual(window.done, ['deis-first: Creating droplets']);
+    assert.deepEqual(window.done, ['deis-first: droplets 2 of 5']);
     assert.deepEqual(await executed, ['deis.cluster.resume', new Target('deis-first')]);
   });
 

@@ -121,7 +121,8 @@ describe('One status in the tree, the status bar and the pages', () => {
   it('without quorum, no section says that all is well', () => {
     whenever(
       ({ cluster, isOld }) => !isOld && cluster.state === 'noQuorum',
-      ({ nodes, platform }) => {
+      ({ nodes, platform, dashboard: { closest } }) => {
+        assert.ok(closest?.isHigh === true || closest?.isStale === true, closest?.text);
         assert.match(textOf(nodes), /^Nodes 0 of/);
         assert.doesNotMatch(textOf(platform), /^Platform (\d+) of \1 running$/);
       },

@@ -181,6 +181,10 @@ function describeLimits(
         : `There are current values for ${reporting} of ${cluster.nodes.length} nodes. Of these, the closest to a limit is ${use}`;
     return { node, isHigh: false, isStale: true, text };
   }
+  // Nodes that barely respond may not have reported their latest values.
+  const isDown = cluster.state === 'noQuorum' || cluster.state === 'unreachable';
+  if (remedy === undefined && isDown)
+    return { node, isHigh: false, isStale: true, text: `The node closest to a limit is ${use}` };
   if (remedy === undefined) return { node, isHigh: false, text: `No node is close to a limit. The closest is ${use}` };
   if (isOnComputer(cluster)) {
     return {

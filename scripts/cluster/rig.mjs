@@ -9,6 +9,7 @@ import { contained } from '../base/contained.mjs';
 import { makeGroups, removeLeftovers, runName } from '../base/leftovers.mjs';
 import { buildModule } from '../build/build.mjs';
 import { ROOT } from '../shared/root.mjs';
+import { prepareBackupLayers } from './backupLayer.mjs';
 import { prepareDatabaseMirror, prepareMirrorClient } from './databaseMirror.mjs';
 import { prepareImages, REGISTRIES } from './images.mjs';
 import { prepareLayers } from './layers.mjs';
@@ -35,6 +36,7 @@ export async function withRig(work) {
       dropletLayers: trusting([mirror, ...layers.droplet]),
       serverLayers: trusting(layers.server),
       firewallLayers: trusting([mirror, ...layers.firewalls]),
+      backupLayers: prepareBackupLayers(layers.node).join(':'),
     };
     const [program, ...args] = [...contained('--net'), 'bash', path.join(ROOT, 'scripts', 'cluster', 'rig.sh')];
     const env = {

@@ -11,6 +11,8 @@ const schema = v.object({
   serverLayers: v.optional(v.string(), ''),
   /** That of a droplet with ufw and nftables, both turned off. */
   firewallLayers: v.optional(v.string(), ''),
+  /** That of a Debian with PostgreSQL, restic and an S3 server. */
+  backupLayers: v.optional(v.string(), ''),
 });
 
 const given = process.env['DEIS_TEST_CLUSTER'];

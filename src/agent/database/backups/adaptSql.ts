@@ -55,6 +55,8 @@ const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
   ],
   [starting('SELECT \\* FROM pg_catalog.pg_restore_\\w+_stats'), "The planner's statistics were computed anew."],
 ];
+/** pg_dump puts it before the rows, which only a superuser could then load. */
+const FORCED_POLICIES = starting('ALTER TABLE ONLY .*\\sFORCE ROW LEVEL SECURITY;$');
 const VECTOR = starting(`${extension('vector')}(?:.*\\sSCHEMA (${NAME}))?`);
 const SCHEMA_WITH_OWNER = starting(`(CREATE SCHEMA (?:IF NOT EXISTS )?${NAME}) AUTHORIZATION ${NAME}`);
 
@@ -64,6 +66,7 @@ const lineBreaksOf = (text: string): string => text.replaceAll(/[^\n]+/g, '');
 /** Adds to `notes` what the user may miss. */
 export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string>): AsyncGenerator<Buffer> {
   const seen = { dumps: 0, ends: 0, hasCreated: false, databases: new Set<string>() };
+  const postponed: string[] = [];
 
   function adaptCommand(text: string): string {
     const [name = '', ...words] = text.trim().split(/\s+/);
@@ -83,6 +86,10 @@ export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string
       notes.add(note);
       return lineBreaksOf(text);
     }
+    if (FORCED_POLICIES.test(text)) {
+      postponed.push(text);
+      return lineBreaksOf(text);
+    }
     seen.hasCreated ||= /^CREATE\s/i.test(text);
     const vector = VECTOR.exec(text);
     if (vector === null) return text.replace(SCHEMA_WITH_OWNER, '$1');
@@ -96,6 +103,7 @@ export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string
   }
 
   for await (const pieces of splitSql(script)) yield Buffer.from(pieces.map(adapt).join(''), 'latin1');
+  yield Buffer.from(postponed.join('\n'), 'latin1');
   if (seen.ends < seen.dumps)
     throw badDump(
       'The file is incomplete: it lacks the closing line "PostgreSQL database dump complete". Copy it again, or dump again.',

@@ -121,7 +121,9 @@ export async function restore(login: Login, dump: AsyncIterable<Buffer>, signal:
   try {
     await runSql(
       `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} TEMPLATE template0;
-REVOKE ALL ON DATABASE ${database} FROM PUBLIC;`,
+REVOKE ALL ON DATABASE ${database} FROM PUBLIC;
+-- Building a large index needs more than a query of the app may use. The switch removes this setting.
+ALTER DATABASE ${database} SET temp_file_limit = -1;`,
       SLOW,
     );
     await runSql(CREATE_HELPER + freeOneConnection(login.name), { database });

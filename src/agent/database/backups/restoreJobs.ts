@@ -63,11 +63,25 @@ async function* receive({ body }: Job, bytes: number): AsyncGenerator<Buffer> {
     throw new AgentError('interrupted', 'The upload was interrupted, or the file changed during it.');
 }
 
-async function* download(id: string, bucket: Bucket | undefined, signal: AbortSignal): AsyncGenerator<Buffer> {
-  const repository = await openRepository(bucket, signal);
-  const [backup] = await repository.list(id);
-  if (backup === undefined) throw new AgentError('notFound', `The bucket has no backup ${id}. It may have expired.`);
-  yield* repository.readDump(backup);
+/** PostgreSQL may store a dump's data in less space, so only a clear lack of room counts. */
+const lacksRoom = (agent: Agent, dumpBytes = 0): boolean =>
+  commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])) < LEAST_FREE_BYTES + dumpBytes / 3;
+
+const noRoom = (): AgentError =>
+  new AgentError(
+    'diskFull',
+    "The nodes' disks have no room for the restored data beside the present data. Free some space first.",
+  );
+
+type Dump = Exclude<Input<'restoreDatabase'>['source'], { kind: 'undo' }>;
+
+async function openDump(job: Job, source: Dump): Promise<{ bytes: number; chunks: AsyncIterable<Buffer> }> {
+  if (source.kind === 'file') return { bytes: source.bytes, chunks: receive(job, source.bytes) };
+  const repository = await openRepository(source.bucket, job.signal);
+  const [backup] = await repository.list(source.id);
+  if (backup === undefined)
+    throw new AgentError('notFound', `The bucket has no backup ${source.id}. It may have expired.`);
+  return { bytes: backup.bytes, chunks: repository.readDump(backup) };
 }
 
 /** Stops `work` before it fills the disks so far that the apps can't write. */
@@ -75,10 +89,7 @@ async function whileDisksHaveRoom<T>(agent: Agent, job: Job, work: (signal: Abor
   const ended = new AbortController();
   const check = (): void => {
     if (job.signal.aborted) ended.abort(job.signal.reason);
-    if (commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])) < LEAST_FREE_BYTES)
-      ended.abort(
-        new AgentError('diskFull', "The nodes' disks have no room for the restored data beside the present data."),
-      );
+    if (lacksRoom(agent)) ended.abort(noRoom());
   };
   job.signal.addEventListener('abort', check);
   const timer = setInterval(check, SECOND);
@@ -100,13 +111,9 @@ export async function restoreDatabase(
   const login = { name: databaseNameOf(app), password: (await readDatabaseLogin(agent, app)).password };
   const replace = async (): Promise<string[]> => {
     if (source.kind === 'undo') return await undoRestore(login.name).then(() => []);
-    return await whileDisksHaveRoom(agent, job, (signal) =>
-      restore(
-        login,
-        source.kind === 'file' ? receive(job, source.bytes) : download(source.id, source.bucket, signal),
-        signal,
-      ),
-    );
+    const { bytes, chunks } = await openDump(job, source);
+    if (lacksRoom(agent, bytes)) throw noRoom();
+    return await whileDisksHaveRoom(agent, job, (signal) => restore(login, chunks, signal));
   };
   const inTurn = (): Promise<string[]> => oneAtATime.run(replace, job.signal);
   // The lock keeps a release from migrating the data that is about to be replaced.

@@ -176,7 +176,7 @@ describe('The tree', () => {
     const nodes = NUMBERS.map((n) => node(n, n > 3 ? { vote: 'member', lacksQuorum: true } : {}));
     const root = clusterRow({ ...healthy, nodes });
 
-    assert.equal(find(root, 'Nodes').facts.description, '3 of 5 ready, 2 without quorum');
+    assert.equal(find(root, 'Nodes').facts.description, '3 of 5 ready, 2 lack quorum');
     assert.match(find(root, 'deis-4').facts.description ?? '', /^no quorum · /);
     assert.notDeepEqual(find(root, 'deis-4').facts.icon, find(root, 'deis-3').facts.icon);
     assert.deepEqual(failuresOf({ ...healthy, nodes }), ['deis-4: no quorum', 'deis-5: no quorum']);
@@ -194,7 +194,8 @@ describe('The tree', () => {
       /6 of 6 running when last seen, 3 min ago/,
     );
     assert.equal(find(root, 'Other units').facts.description, 'last known 5 of 5');
-    assert.equal(find(root, summary).facts.context, 'clusterProblem');
+    const { context, tooltip } = find(root, 'No quorum: changes are blocked').facts;
+    assert.deepEqual([context, tooltip], ['clusterProblem', `${summary}\nClick to show the log.`]);
   });
 
   it('screen reader labels start with the visible text and add the state that the icon shows', () => {

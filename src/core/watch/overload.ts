@@ -3,7 +3,7 @@ import type { NodeSnapshot, Overload } from '../model/snapshot';
 import type { CpuCounters } from '../parse/proc';
 import type { Observation } from './observation';
 
-/** A build or a boot can reach half of this without delaying any answer for long. */
+/** High, so that the ordinary load of a build or a boot is not blamed for a failure. */
 const MAX_LOAD_PER_PROCESSOR = 8;
 const MAX_THROTTLED_SHARE = 0.5;
 /** An overloaded node may be unable to report again, so its last measurement counts for this long. */
@@ -27,10 +27,11 @@ function causeOf({ nodes, computerLoad, cloudSeenAt = 0 }: Observation, node: No
   const seen = nodes[node.dropletId];
   // A node that has never answered counts as booting for some minutes.
   if (seen === undefined || !['ready', 'unreachable', 'booting'].includes(node.state)) return undefined;
-  if ((computerLoad ?? 0) >= MAX_LOAD_PER_PROCESSOR) return 'computer';
   const { cpu, vitals, vitalsAt = 0 } = seen;
-  if (cpu === undefined || node.state === 'booting' || cloudSeenAt - vitalsAt > MAX_AGE_MS) return undefined;
-  if (cpu.isThrottled === true) return 'quota';
+  const isRecent = cpu !== undefined && node.state !== 'booting' && cloudSeenAt - vitalsAt <= MAX_AGE_MS;
+  if (isRecent && cpu.isThrottled === true) return 'quota';
+  if ((computerLoad ?? 0) >= MAX_LOAD_PER_PROCESSOR) return 'computer';
+  if (!isRecent) return undefined;
   if ((vitals?.load ?? 0) / (cpu.processors ?? Infinity) < MAX_LOAD_PER_PROCESSOR) return undefined;
   // Nodes on this computer share a kernel, so each reports the load of all.
   return computerLoad === undefined ? 'load' : 'computer';

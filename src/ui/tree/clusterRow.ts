@@ -140,7 +140,7 @@ function problemRow(cluster: ClusterSnapshot): Row | undefined {
   const action = problemAction(cluster);
   return new Row({
     id: `${cluster.id}/problem`,
-    label: text,
+    label: cluster.state === 'noQuorum' && cluster.problem === undefined ? 'No quorum: changes are blocked' : text,
     icon: PROBLEM_ICON,
     context: 'clusterProblem',
     tooltip: [text, reasonOf(cluster), action.hint].filter((line) => line !== undefined).join('\n'),

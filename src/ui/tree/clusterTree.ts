@@ -193,13 +193,14 @@ export function failuresOf(cluster: ClusterSnapshot): string[] {
   const withoutQuorum = cluster.nodes
     .filter((node) => node.lacksQuorum === true)
     .map((node) => `${node.name}: no quorum`);
+  const outsiders = cluster.nodes.flatMap(({ name, notIn }) => (notIn === undefined ? [] : `${name}: not in ${notIn}`));
   const units = cluster.units
     .filter((unit) => healthOf(unit) === 'failed')
     .map((unit) => `${unit.name}${unit.node === undefined ? '' : ` on ${unit.node}`}: failed`);
   const processes = processesWithoutUnit(cluster)
     .filter((process) => healthOfProcess(process) === 'failed')
     .map((process) => `${processName(process)}: failed`);
-  return [...steps, ...nodes, ...withoutQuorum, ...units, ...processes];
+  return [...steps, ...nodes, ...withoutQuorum, ...outsiders, ...units, ...processes];
 }
 
 /** Sets the context keys with which the palette hides what no cluster can do. */

@@ -33,7 +33,7 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
   const counted = `${ready} of ${nodes.length} ready`;
   const summary = isStale(cluster)
     ? `last known ${counted}`
-    : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} without quorum`}`;
+    : `${counted}${withoutQuorum === 0 ? '' : `, ${withoutQuorum} ${withoutQuorum === 1 ? 'lacks' : 'lack'} quorum`}`;
   return new Row({
     id: `${cluster.id}/nodes`,
     label: 'Nodes',

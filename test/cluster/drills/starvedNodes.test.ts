@@ -47,10 +47,7 @@ it('Nodes that are starved of processor time', async (story) => {
     await limit(10_000);
     await onAll('systemd-run', '--unit=busy', '--property=RuntimeMaxSec=400', 'sh', '-c', 'while :; do :; done');
     await until((snapshot) =>
-      assert.match(
-        dashboardOf(snapshot).closest?.text ?? '',
-        /(slow-1.*slow-2.*slow-3 are|This computer is) overloaded/,
-      ),
+      assert.match(dashboardOf(snapshot).closest?.text ?? '', /slow-1.*slow-2.*slow-3 are overloaded.*CPU quota/),
     );
   });
 

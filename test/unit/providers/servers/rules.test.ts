@@ -31,7 +31,7 @@ const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ nft: 'tcp dport { 80, 443, 5432 } drop' }, /^Warning: .*A rule blocks ports 80 and 443,/],
   [{ port: 'tcp 5000' }, /^Problem: Port 5000 of web1 is in use by a program/],
   [{ port: 'udp 7946 serf' }, /^Problem: UDP port 7946/],
-  [{ port: 'tcp 2222 sshd' }, /^Warning: Port 2222 .* takes no git push/],
+  [{ port: 'tcp 2222 sshd' }, /^Warning: Port 2222 .* does not accept git push/],
   [{ dockerd: '/usr/bin/dockerd', package: 'docker-ce' }, /^Problem: .*other than Debian's docker\.io/],
   [{ package: 'docker.io', active: 'docker.service' }, /^Problem: web1 already runs docker\.service/],
   [{ data: '/var/lib/docker' }, /^Problem: .*Docker data in \/var\/lib\/docker/],

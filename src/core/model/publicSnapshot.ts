@@ -22,8 +22,12 @@ export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot
   };
 }
 
-/** Converts the result of a command if it is a cluster. */
-export const toPublicResult = (result: unknown): unknown => (isCluster(result) ? toPublicSnapshot(result) : result);
+/** Converts the result of a command if it is a cluster, or has one in the field `cluster`. */
+export function toPublicResult(result: unknown): unknown {
+  if (isCluster(result)) return toPublicSnapshot(result);
+  if (typeof result !== 'object' || result === null || !('cluster' in result)) return result;
+  return { ...result, cluster: toPublicResult(result.cluster) };
+}
 
 const isCluster = (value: unknown): value is ClusterSnapshot =>
   typeof value === 'object' &&

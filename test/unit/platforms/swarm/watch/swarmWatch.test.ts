@@ -10,7 +10,7 @@ import type { NodeConnection } from '../../../../../src/core/ports/nodeConnectio
 import { swarmPlatform } from '../../../../../src/platforms/swarm/platform';
 import { Bench } from '../../../core/watch/bench';
 import type { UpkeepStatus } from '../../../../../src/agent/upkeepProtocol';
-import { toPublicSnapshot } from '../../../../../src/core/model/publicSnapshot';
+import { toPublicResult, toPublicSnapshot } from '../../../../../src/core/model/publicSnapshot';
 import { processesOf } from '../../../../../src/ui/tree/appProcesses';
 
 const bench = new Bench();
@@ -103,6 +103,13 @@ describe('Watching a Swarm cluster', () => {
     assert.equal(units.filter(({ machineId }) => machineId === bench.node('deis-3').machineId).length, 4);
     assert.equal(nodesWithRouter(bench.cluster).length, 5);
     assert.deepEqual(processes(), ['shop_v2.web.1.service deis-2']);
+  });
+
+  it('a program gets the released field names, also if the cluster is a part of a result', () => {
+    const cluster = toPublicSnapshot(bench.cluster);
+    assert.equal(cluster.nodes.filter(({ etcd }) => etcd === 'leader').length, 1);
+    assert.deepEqual(toPublicResult(bench.cluster), cluster);
+    assert.deepEqual(toPublicResult({ node: 'deis-6', cluster: bench.cluster }), { node: 'deis-6', cluster });
   });
 
   it('the process of a dead node is not confirmed until it runs elsewhere', async () => {

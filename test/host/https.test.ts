@@ -110,7 +110,7 @@ describe('HTTPS in the window', () => {
     );
 
     assert.deepEqual(rowsOf(on), [
-      'appAddress.httpsFailed no certificate: requested only once, refused',
+      'appAddress.httpsFailed no certificate: tried once, refused',
       'appDomain.httpsOn HTTPS · expires 2099-03-04',
       'appDomain.httpsOn not renewed: does not point here · expires 2099-03-04',
       'appDomain.httpsFailed no certificate: order failed, next try in 45 min',

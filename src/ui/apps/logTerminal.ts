@@ -4,6 +4,7 @@ import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
 import { BaseTerminal, isCloseKey } from '../terminals/baseTerminal';
+import { printable } from './printable';
 
 /** Between two reads, or two attempts. */
 const INTERVAL_MS = 2_000;
@@ -72,10 +73,3 @@ export class LogTerminal extends BaseTerminal implements vscode.Pseudoterminal {
     this.#problem = message;
   }
 }
-
-const CONTROL = String.raw`\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)?|\x1b\[[^@-~]*[@-~]?|[\x00-\x08\x0b-\x1f\x7f-\x9f]`;
-const COLOUR = String.raw`(\x1b\[[\d;]{0,20}m)`;
-const COLOUR_OR_CONTROL = new RegExp(`${COLOUR}|${CONTROL}`, 'g');
-
-/** Colours are kept. Other control characters could move the cursor, change the title or write to the clipboard. */
-export const printable = (line: string): string => line.replace(COLOUR_OR_CONTROL, '$1');

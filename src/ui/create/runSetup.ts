@@ -14,8 +14,8 @@ import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { isPlatformInstalled } from '../../core/model/units';
-import { isBilled, isOnComputer, tokenRulesOf, machineWord } from '../../core/model/providers';
-import { capitalize } from '../../core/model/format';
+import { isOnComputer, tokenRulesOf } from '../../core/model/providers';
+import { describeCancelled } from './describeCancelled';
 
 export interface Setup {
   readonly title: string;
@@ -153,18 +153,4 @@ async function offerResumeOrDestroy(cluster: ClusterSnapshot): Promise<void> {
   } else if (chosen === DESTROY) {
     await vscode.commands.executeCommand('deis.cluster.destroy', new Target(id));
   }
-}
-
-/** What a cancelled setup has created may cost money. Requested machines may appear after the cancel. */
-export function describeCancelled(
-  cluster: Pick<ClusterSnapshot, 'name' | 'nodes' | 'provider' | 'steps' | 'problem'>,
-): string {
-  if (hasFinished(cluster))
-    return `Resume Setup of ${cluster.name} cancelled. ${cluster.problem ?? 'The cluster stays as it is.'}`;
-  const machines =
-    cluster.nodes.length === 0
-      ? `${capitalize(machineWord(cluster))}s that were already requested`
-      : `Its ${machineWord(cluster)}s`;
-  const billed = isBilled(cluster) ? ` ${machines} are billed until you destroy the cluster.` : '';
-  return `Setup of ${cluster.name} cancelled.${billed} Resume the setup or destroy the cluster.`;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { describeCancelled } from '../../../../src/ui/create/runSetup';
+import { describeCancelled } from '../../../../src/ui/create/describeCancelled';
 
 describe('Message after a cancelled setup', () => {
   const node = { name: 'deis-1', dropletId: 1, state: 'ready', vote: 'unknown' } as const;

@@ -38,7 +38,7 @@ async function readOff(news: { actions?: readonly MachineAction[]; fault?: Fault
 
 describe('The time of a line in the timeline', () => {
   it('A power-off has the time at which the provider ended it', async () => {
-    const off = { id: 3, type: 'power_off', status: 'completed', dropletId: 2, completedAt: NOW - 2_000 } as const;
+    const off = { id: 3, type: 'power_off', status: 'completed', machineId: 2, completedAt: NOW - 2_000 } as const;
 
     assert.deepEqual(await readOff({ actions: [off] }), { at: NOW - 2_000, isExact: true });
   });

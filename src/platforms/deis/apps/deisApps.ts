@@ -4,7 +4,16 @@ import { ignoring } from '../../../core/model/errors';
 import type { PlatformApps } from '../../../core/ports/apps';
 import type { Controller } from '../clients/controllerApi';
 import { readDetails } from './appDetails';
-import * as rules from './appRules';
+import {
+  appNameProblem,
+  commandProblem,
+  configKeyProblem,
+  configValueProblem,
+  domainProblem,
+  processTypeProblem,
+  configTextProblem,
+  MAX_NAME_LENGTH,
+} from './appRules';
 import { askController } from './askController';
 import { callController, sendOnce } from './callController';
 import { changeConfig } from './changeConfig';
@@ -18,7 +27,16 @@ import { withController } from './withController';
 
 /** Apps through the controller, as its administrator. */
 export const deisApps: PlatformApps = {
-  rules: { ...rules, maxNameLength: rules.MAX_NAME_LENGTH, imageProblem },
+  rules: {
+    appNameProblem,
+    commandProblem,
+    configKeyProblem,
+    configValueProblem,
+    domainProblem,
+    processTypeProblem,
+    maxNameLength: MAX_NAME_LENGTH,
+    imageProblem,
+  },
   refusals: ['controllerRefused'],
 
   list: (run) => withController(run, (controller) => controller.listApps()),
@@ -60,7 +78,7 @@ export const deisApps: PlatformApps = {
   setConfig(app, values) {
     // The length is checked later: a value that is too long may be shortened.
     for (const [name, value] of Object.entries(values)) {
-      if (value !== null) refuse(rules.configKeyProblem(name) ?? rules.configTextProblem(value, name));
+      if (value !== null) refuse(configKeyProblem(name) ?? configTextProblem(value, name));
     }
     return callController(changeConfig(app, values), { isCancellable: false, progress: countRunning(app) });
   },

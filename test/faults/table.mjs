@@ -7,7 +7,7 @@ const hasFailed = ({ problem }) => problem !== undefined;
 
 const METHOD = `## Create, replace and destroy
 
-\`npm run faults\` breaks create, replace and destroy of a Deis V1 cluster, with the shipped bundle against the practice cloud. \`--table FILE\` writes this section.
+\`npm run faults\` injects failures while a Deis V1 cluster is created, a node is replaced and the cluster is destroyed. It runs the shipped bundle against the practice cloud. \`--table FILE\` writes this section.
 
 - **create, replace, destroy:** each run breaks one call that changes the account, or one step that asks the account or the nodes, with each failure that applies: ${FAILURES.join(', ')}. A step that only reads the account gets one failure of each sort. A run in which nothing broke counts as failed.
 - **killed:** the window's process is killed at a random moment.

@@ -159,7 +159,10 @@ describe('Preflight', () => {
     });
 
     it('Too much swap for the disk is refused, too little for the platform is a warning', () => {
-      assertOnly(find({}, { swapSizeMb: 16_384 }), /16384 MB of swap do not fit on a disk of 25 GB.*at most 12288 MB/);
+      assertOnly(
+        find({}, { swapSizeMb: 16_384 }),
+        /16384 MB of swap does not fit on a disk of 25 GB.*at most 12288 MB/,
+      );
       assertOnly(find({}, { swapSizeMb: 512 }), /may not start/, true);
       assertOnly(find({}, { swapSizeMb: -1 }), /Invalid swap size: -1 MB/);
       assertOnly(find({}, { swapSizeMb: 1 }), /at least 64, or 0 for no swap/);

@@ -12,7 +12,7 @@ import { adminSecret } from '../../../../../src/core/model/secretKeys';
 import { onMessage } from '../../../../onMessage';
 import { SETTINGS, SPEC } from '../../../../samples';
 import { FakeController, type FakeApp } from '../apps/fakeController';
-import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
+import { code, Harness } from '../../../fakes/harness';
 
 const WAITING = 'Waiting for the first answer';
 
@@ -21,10 +21,9 @@ describe('A deploy', () => {
   let controller: FakeController;
   let run: Omit<Run, 'signal'>;
   before(async () => {
-    harness = await Harness.create();
-    const { operator } = await harness.open();
-    const spec = { ...SPEC, installPlatform: false, openPorts: false };
-    const { id } = await operator.clusters.create(spec, context(), OWN_KEY);
+    const created = await Harness.withCluster({ ...SPEC, installPlatform: false, openPorts: false });
+    const { id } = created;
+    harness = created.harness;
     const { provider, secrets, log } = harness.world;
     await secrets.store(adminSecret(id), JSON.stringify({ username: 'ann', password: 'p' }));
     const journal = { data: await harness.journal(id) } as unknown as Run['journal'];

@@ -51,7 +51,7 @@ describe('The plan of a Swarm cluster', () => {
     const spec = { ...SWARM, provider: 'practice', swapSizeMb: 4096 } as const;
     const found = problems(await previewPlan(account(IMAGE).provider, spec, { platform }, context()));
 
-    assert.match(found, /4096 MB of swap do not fit on a disk of 10 GB/);
+    assert.match(found, /4096 MB of swap does not fit on a disk of 10 GB/);
     assert.match(found, /can't run .* Use debian-13-x64\./);
     assert.match(found, /practice cloud does not simulate Docker Swarm/);
   });

@@ -38,7 +38,7 @@ export interface Backup {
 
 /** The control panels of these services show the bucket as a part of the host name. */
 const BUCKET_IN_HOST =
-  /^(.+)\.(s3(?:[.-][\w.-]+)?\.(?:amazonaws\.com|backblazeb2\.com|wasabisys\.com|scw\.cloud)|[\w-]+\.(?:digitaloceanspaces|your-objectstorage|linodeobjects|vultrobjects)\.com)$/;
+  /^(.+)\.(s3\b[\w.-]*\.(?:amazonaws\.com|backblazeb2\.com|wasabisys\.com|scw\.cloud)|[\w-]+\.(?:digitaloceanspaces|your-objectstorage|linodeobjects|vultrobjects)\.com)$/;
 
 /** Takes an address as a control panel, the AWS CLI or restic shows it. Undefined if it names no bucket. */
 export function parseBucketUrl(text: string): string | undefined {
@@ -47,7 +47,11 @@ export function parseBucketUrl(text: string): string | undefined {
     .replace(/^s3:\/\//i, 's3.amazonaws.com/')
     .replace(/^s3:/i, '');
   const whole = bare.includes('://') ? bare : `https://${bare}`;
-  if (whole.length > MOST_CHARACTERS || !/^https?:\/\/[\w.:[\]-]+(?:\/[\w./-]*)?$/i.test(whole) || !URL.canParse(whole))
+  if (
+    whole.length > MOST_CHARACTERS ||
+    !/^https?:\/\/[\w.:[\]-]+(?:$|\/[\w./-]*$)/i.test(whole) ||
+    !URL.canParse(whole)
+  )
     return undefined;
   const { protocol, host, pathname } = new URL(whole);
   const [, bucket = '', service = host] = BUCKET_IN_HOST.exec(host) ?? [];

@@ -12,7 +12,7 @@ export interface Piece {
 }
 
 const END_OF_ROWS = '\n\\.\n';
-const OPENING = /[;'"]|--|\/\*|(?<![\w$\x80-\xff])(?:e'|\$(?:[a-z_\x80-\xff][\w\x80-\xff]*)?\$)/gi;
+const OPENING = /[;'"]|--|\/\*|(?<![\w$\x80-\xff])(?:e'|\$(?!\d)[\w\x80-\xff]*\$)/gi;
 
 function find(pattern: RegExp, text: string, from: number): { token: string; end: number } | undefined {
   pattern.lastIndex = from;

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { tokenSecret } from '../../../src/core/model/secretKeys';
+import type { Operator } from '../../../src/core/operator';
+import { databaseCluster } from '../rig/database';
+import { startDigitalOcean } from '../rig/digitalOcean';
+import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
+import { context, openOperator, secretsOf, swarmSpec } from '../rig/window';
+
+const APP = 'diary';
+
+/** Gives a function that runs SQL in the new app's database. */
+async function addApp({ apps, databases }: Operator, id: string): Promise<(sql: string) => Promise<string>> {
+  await apps.create(id, APP, context);
+  await databases.add(id, APP, context);
+  return async (sql) => (await databases.runPsql(id, APP, sql, context)).output;
+}
+
+it('A new cluster on droplets, made on another computer', { timeout: 1_500_000 }, async (t) => {
+  const s3 = await startS3Server(await mountBackupPrograms());
+  t.after(() => s3.stop());
+  const bucket = s3.bucket('backups');
+  const old = await databaseCluster();
+  try {
+    const psql = await addApp(old.operator, old.id);
+    await psql("CREATE TABLE days AS SELECT 'the first day'");
+    await old.operator.backups.setUp(old.id, bucket, context);
+    await old.operator.backups.stop(old.id, context);
+    await old.operator.databases.destroy(old.id, APP, context);
+    await old.operator.apps.destroy(old.id, APP, context);
+  } finally {
+    old.operator.dispose();
+  }
+
+  const rig = await startDigitalOcean();
+  t.after(() => rig.close());
+  await secretsOf('heir').store(tokenSecret('digitalocean'), rig.token);
+  const operator = await openOperator('heir', rig.apiUrl);
+  t.after(() => operator.dispose());
+  const place = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-1gb', instances: 3 } as const;
+  const { id } = await operator.clusters.create(swarmSpec('heir', { ...place, swapSizeMb: 1024 }), context);
+  const psql = await addApp(operator, id);
+
+  await t.test("restores another cluster's backup with only the bucket and the passphrase", async () => {
+    await assert.rejects(operator.backups.list(id, context, { ...bucket, passphrase: 'wrong' }), {
+      code: 'wrongPassphrase',
+    });
+    const backup = (await operator.backups.list(id, context, bucket)).find(({ app }) => app === APP);
+    assert.equal(backup?.cluster, old.id);
+    await operator.backups.restore(id, APP, { kind: 'backup', id: backup.id, bucket }, context);
+    assert.match(await psql('TABLE days'), /the first day/);
+  });
+
+  await t.test('keeps the data and the disks through Resize Nodes', async () => {
+    await assert.rejects(operator.sizes.resize(id, 's-1vcpu-512mb-10gb', context), /databases need nodes with/);
+    const { cost, database } = await operator.sizes.resize(id, 's-2vcpu-4gb', context);
+    assert.deepEqual([cost.monthly, database?.copies.length], [72, 3]);
+    assert.match(await psql('TABLE days'), /the first day/);
+    const smaller = (await operator.sizes.listSizes(id, context.signal)).find(
+      ({ size }) => size.slug === 's-1vcpu-2gb',
+    );
+    assert.deepEqual([smaller?.nodes.length, smaller?.refusal], [3, undefined]);
+  });
+});

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import type { Bucket } from '../../src/core/model/backups';
+import type { DatabaseSnapshot } from '../../src/core/model/databases';
+import { ClusterError } from '../../src/core/model/errors';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { Operator } from '../../src/core/operator';
+import type { Services } from '../../src/ui/calls/services';
+import { resizeNodes } from '../../src/ui/commands/resizeNodes';
+import { backupCommands } from '../../src/ui/database/backupCommands';
+import { LazyOperator } from '../../src/ui/lazyOperator';
+import { appTarget, readCall } from '../../src/ui/target';
+import { backupsRow } from '../../src/ui/tree/backupsRow';
+import { DEIS } from '../software';
+import { answerBoxes, choosing } from './window';
+
+const cluster = {
+  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', units: [], steps: [], database: {} },
+  ...{ nodes: [{}, {}, {}], cost: { hourly: 0.018, monthly: 12 }, platform: { state: 'complete' } },
+  software: { ...DEIS, hasDatabases: true, hasUpdates: true },
+} as unknown as ClusterSnapshot;
+const PLACE = { url: 'https://s3.example.com/data', accessKeyId: 'id', secretAccessKey: 'secret' };
+const TYPED = Object.values(PLACE).map((text) => ` ${text} `);
+
+describe('The commands for backups and sizes', () => {
+  let done: unknown[];
+  let passphrase: string;
+  const stubs: { restore(): void }[] = [];
+  function stub<T extends { restore(): void }>(made: T): T {
+    stubs.unshift(made);
+    return made;
+  }
+  beforeEach(() => ([done, passphrase] = [[], 'new']));
+  afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
+
+  const size = { memoryMb: 1024, vcpus: 1, priceMonthly: 6, priceHourly: 0.009 };
+  const core = {
+    backups: {
+      suggestPassphrase: async () => 'new',
+      async list(_id: string, _context: unknown, bucket: Bucket) {
+        if (bucket.passphrase !== passphrase) throw new ClusterError('Wrong.', { code: 'wrongPassphrase' });
+        return [{ id: 'abc', app: 'shop', cluster: 'old', takenAt: 0, bytes: 1 }];
+      },
+      setUp: async (_id: string, bucket: Bucket) => done.push(bucket),
+      restore: async (_id: string, _app: string, source: object) => (done.push(source), []),
+    },
+    sizes: {
+      listSizes: async () => [
+        { size: { ...size, slug: 'present' }, nodes: [] },
+        { size: { ...size, slug: 'refused' }, nodes: ['a'], refusal: 'No.' },
+        { size: { ...size, slug: 'larger' }, nodes: ['a', 'b', 'c'] },
+      ],
+      resize: async (_id: string, slug: string) => done.push(slug),
+    },
+    snapshots: () => [cluster],
+    onDidChange: () => ({ dispose: () => undefined }),
+  };
+  const services = {
+    operator: new LazyOperator(
+      async () => core as unknown as Operator,
+      async () => true,
+    ),
+  } as Services;
+  const target = appTarget(cluster, { name: 'shop' });
+  const run = async (name: string, argument: unknown = target) =>
+    backupCommands[`deis.database.${name}`]?.(services, readCall(argument));
+
+  it('Set Up Backups begins only when the user has saved the passphrase', async () => {
+    stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Copy for a Password Manager', 'wrong'));
+    await run('setUpBackups');
+    await run('setUpBackups');
+    assert.equal(done.length, 0);
+    stub(answerBoxes(...TYPED, 'Copy for a Password Manager', 'new'));
+    await run('setUpBackups');
+    assert.deepEqual(done, [{ ...PLACE, passphrase }]);
+  });
+
+  it("Restore Database asks for another cluster's passphrase until it fits, and needs a confirmation", async () => {
+    passphrase = 'old';
+    stub(choosing('Undo', 'Another', 'shop'));
+    stub(answerBoxes(undefined, ...TYPED, 'wrong', 'old ', 'Restore'));
+    const byProgram = { cluster: cluster.id, app: 'shop', undo: true };
+    await assert.rejects(run('restore', byProgram), /"confirmed": true/);
+    await assert.rejects(run('restore', { ...byProgram, backup: 'abc', confirmed: true }), /exactly one/);
+    await run('restore');
+    await run('restore');
+    assert.deepEqual(done, [{ kind: 'backup', id: 'abc', bucket: { ...PLACE, passphrase } }]);
+  });
+
+  it('the row warns without backups, and when they fail or are overdue', () => {
+    const says = (backups?: object) =>
+      backupsRow('id', { backups, isCurrent: true } as DatabaseSnapshot).facts.description;
+    const ago = (minutes: number) => ({ url: PLACE.url, lastAt: Date.now() - minutes * 60_000 });
+    assert.deepEqual(
+      [says(), says(ago(20)), says({ ...ago(70), problem: 'No.' }), says(ago(180))],
+      ['copies are not a backup', '20 min ago', 'failing · 70 min ago', 'overdue · 3 h ago'],
+    );
+  });
+
+  it('Resize Nodes offers the possible sizes, and has the new price confirmed', async () => {
+    const { lists } = stub(choosing('larger', 'larger'));
+    const { shown } = stub(answerBoxes(undefined, 'Resize Nodes'));
+    await resizeNodes(services, readCall(target));
+    await resizeNodes(services, readCall(target));
+    assert.deepEqual([lists[0], done], [['larger'], ['larger']]);
+    assert.match(shown[0]?.text ?? '', /will cost .*\$18 a month.* now costs .*\$12 a month/);
+  });
+});

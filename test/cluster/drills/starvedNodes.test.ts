@@ -38,7 +38,7 @@ it('Nodes that are starved of processor time', async (story) => {
   operator.watch();
   const recording = operator.onDidChange(() => {
     if (now().summary !== shown.at(-1)?.summary)
-      console.log(`${new Date().toISOString()} ${now().state}: ${now().summary}`);
+      process.stdout.write(`${new Date().toISOString()} ${now().state}: ${now().summary}\n`);
     shown.push(now());
   });
   await until(({ state }) => assert.equal(state, 'healthy'));

@@ -162,6 +162,17 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     assert.equal((await shows(/^$/)).problem, undefined);
   });
 
+  it('Repair Cluster brings back a node on which fleet was stopped; until then the tree names the node', async () => {
+    await run('small-2', 'sudo', 'systemctl', 'stop', 'fleet.socket', 'fleet.service');
+    const named = /small-2 is not in fleet/;
+    assert.match((await shows(named)).problem ?? '', named);
+
+    const { missing } = await operator.repairs.restore(id, context());
+
+    assert.equal(missing[0], 'fleet on small-2');
+    assert.equal((await shows(/^$/)).problem, undefined);
+  });
+
   it('Repair Cluster does not start a platform that was stopped as a whole', async () => {
     await operator.installation.run(id, 'stop', context());
 
@@ -179,17 +190,6 @@ describe('Repair Cluster', SUITE_LIMIT, () => {
     assert.equal(missing.length, 1);
     assert.match(left.join(' '), /Can't check swap and the platform's units: etcd has no quorum/);
     assert.match(String(at(await firewall(), 'name')), /^deis-cluster-small-/);
-  });
-
-  it('Repair Cluster brings back a node on which fleet was stopped; until then the tree names the node', async () => {
-    await run('small-2', 'sudo', 'systemctl', 'stop', 'fleet.socket', 'fleet.service');
-    const named = /small-2 is not in fleet/;
-    assert.match((await shows(named)).problem ?? '', named);
-
-    const { missing } = await operator.repairs.restore(id, context());
-
-    assert.equal(missing[0], 'fleet on small-2');
-    assert.equal((await shows(/^$/)).problem, undefined);
   });
 });
 

@@ -6,14 +6,14 @@ import { runContained } from '../base/contained.mjs';
 
 /**
  * Arguments: the layers of a node, packages. To shorten each install, the packages are not compressed, and lack their manuals, their
- * translations and the JIT compiler, which the product turns off.
+ * translations and the JIT compiler, which the product turns off. The copyright files stay, because dpkg forgets a package without files.
  */
 const DOWNLOAD = `mkdir debs memory root; mount -t tmpfs tmpfs memory; mkdir memory/{upper,work}
 mount -t overlay overlay -o "lowerdir=$1,upperdir=memory/upper,workdir=memory/work" root; mount --bind debs root/mnt; shift
 chroot root bash -euc 'apt-get clean; /usr/bin/apt-get update; /usr/bin/apt-get install -y --download-only --no-install-recommends "$@"
   for deb in /var/cache/apt/archives/*.deb; do
     name=$(dpkg-deb -f "$deb" Package).deb; dpkg-deb -R "$deb" /srv/files
-    rm -rf /srv/files/usr/{share/{doc,locale},lib/postgresql/*/lib/bitcode,lib/*/lib{LLVM,z3}*,share/postgresql/*/man/man7/[B-Z]*}
+    rm -rf /srv/files/usr/{share/{doc/*/[!c]*,locale},lib/postgresql/*/lib/bitcode,lib/*/lib{LLVM,z3}*,share/postgresql/*/man/man7/[B-Z]*}
     dpkg-deb -b -Znone /srv/files /mnt/$name; rm -r /srv/files
     dpkg-deb -f "$deb" >> /mnt/Packages
     printf "Filename: $name\\nSize: %s\\nSHA256: %.64s\\n\\n" $(stat -c %s /mnt/$name) "$(sha256sum < /mnt/$name)" >> /mnt/Packages

@@ -3,7 +3,8 @@ import { joinNames } from '../../core/model/format';
 import { NODE_PACKAGES } from '../packages';
 import { runProgram } from '../system/program';
 
-const UNATTENDED = ['env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
+/** With `nice`, because the agent's service has a higher priority than Docker. */
+const UNATTENDED = ['nice', 'env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
 const APT_GET = [
   ...[...UNATTENDED, 'apt-get', '-qy', '--no-install-recommends'],
   // Without confold, dpkg asks about a file that was changed on the node, and fails.

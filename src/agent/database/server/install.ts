@@ -83,6 +83,8 @@ async function installPackages(): Promise<void> {
   const absent = await findAbsent(DATABASE_PACKAGES);
   // The lists that the node has may do.
   await readPackageLists().catch(() => undefined);
+  // An earlier attempt may have unpacked a package without those that it needs.
+  if (existsSync(NO_MAIN_CLUSTER)) await aptGet('install', '--fix-broken', '--no-remove');
   const upgraded = (await aptGet('--simulate', ...install)).flatMap(
     (line) => /^Inst ((?:postgresql|etcd|patroni)\S*) \[/.exec(line)?.[1] ?? [],
   );

@@ -90,7 +90,9 @@ export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string
       postponed.push(text);
       return lineBreaksOf(text);
     }
-    seen.hasCreated ||= /^CREATE\s/i.test(text);
+    seen.hasCreated ||= /^(?:CREATE|DO)\s/i.test(text);
+    if (!seen.hasCreated && /^(?:COPY|INSERT)\s/i.test(text))
+      throw badDump('The file has rows, but creates no tables. Dump again without --data-only.');
     const vector = VECTOR.exec(text);
     if (vector === null) return text.replace(SCHEMA_WITH_OWNER, '$1');
     return `CALL ${HELPER_SCHEMA}.create_vector(${quoteText(vector[1] ?? 'public')});${lineBreaksOf(text)}`;

@@ -51,7 +51,7 @@ function explainPsql(lines: string[]): AgentError {
   if (reason.includes('too many connections'))
     return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
   const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
-  return new AgentError('failed', `The restore failed${place}: ${reason}.`);
+  return new AgentError('failed', `The restore failed${place}: ${reason.replace(/ at character \d+$/, '')}.`);
 }
 
 async function load(database: string, login: Login, stdin: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {

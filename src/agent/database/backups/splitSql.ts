@@ -82,6 +82,6 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
   yield [...takeComplete()];
   if (state.rest !== '')
     throw badDump(
-      `The file is incomplete: it ends in ${state.isInRows ? 'the rows of a table' : 'a statement without a semicolon'}. Copy it again, or dump again.`,
+      `The file is incomplete or damaged: it ends in ${state.isInRows ? 'the rows of a table' : 'a statement that lacks its semicolon or a closing quote'}. Copy it again, or dump again.`,
     );
 }

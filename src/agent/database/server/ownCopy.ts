@@ -7,7 +7,7 @@ import type { DatabaseMember, DatabaseServerRecord } from '../../cluster/databas
 import { DATABASE_FOLDER, DATABASE_UNITS } from '../../databaseProtocol';
 import { messageOf } from '../../errors';
 import { readDisk } from '../../system/files';
-import { Durations, log, MINUTE, repeat, SECOND, type Changes } from '../../system/timing';
+import { Durations, log, MINUTE, now, repeat, SECOND, type Changes } from '../../system/timing';
 import { isPrimary } from '../primary';
 import { readEtcd, readPatroni, requireEtcdLogin, tellPatroni, type PatroniStatus } from './clients';
 import {
@@ -31,6 +31,7 @@ class OwnCopy {
   readonly #down = new Durations();
   readonly #stalled = new Durations();
   #preparedFor = '';
+  #startedAt = -Infinity;
   #member: DatabaseMember | undefined;
   #patroni: PatroniStatus | undefined;
   #etcd: Awaited<ReturnType<typeof readEtcd>>;
@@ -86,7 +87,10 @@ class OwnCopy {
     ].sort();
     if (await writeSettings('patroni', patroniSettings(server, own, { nodes, access: this.#access })))
       await control('try-reload-or-restart', 'patroni');
-    await control('start', 'proxy', 'etcd');
+    if (this.#etcd === undefined || now() - this.#startedAt > 30 * SECOND) {
+      await control('start', 'proxy', 'etcd');
+      this.#startedAt = now();
+    }
     if (this.#isOutOfRoom) {
       await control('stop', 'patroni');
       return 'its disk is full. Free some space, or replace the node.';

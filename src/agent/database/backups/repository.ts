@@ -134,7 +134,10 @@ export class Repository {
         `The backups at ${url} have another passphrase. Use the one that you saved when they were set up.`,
       );
     if (code === EXIT.locked)
-      return new AgentError('busy', `Another or an interrupted backup has locked ${url}. Try again in 30 minutes.`);
+      return new AgentError(
+        'busy',
+        `Another or an interrupted backup has locked ${url}. Check that the key may delete objects, and try again in 30 minutes.`,
+      );
     const [ofDump] = lines.flatMap((line) => /pg_dump: error: (.*)/.exec(line)?.[1] ?? []);
     if (ofDump !== undefined) return new AgentError('failed', `pg_dump failed: ${ofDump}`);
     return this.#unusable(lines.find((line) => line.startsWith('Fatal: '))?.slice(7) ?? lines.at(-1) ?? '');

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import type { Bucket } from '../../../src/core/model/backups';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import type { Operator } from '../../../src/core/operator';
-import { databaseCluster } from '../rig/database';
+import { databaseCluster, deletingData } from '../rig/database';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { context, openOperator, secretsOf, swarmSpec } from '../rig/window';
@@ -16,21 +17,24 @@ async function addApp({ apps, databases }: Operator, id: string): Promise<(sql: 
   return async (sql) => (await databases.runPsql(id, APP, sql, context)).output;
 }
 
+/** Gives the id of the cluster, which no longer exists. */
+async function backUpAndDestroy(bucket: Bucket): Promise<string> {
+  const { operator, id } = await databaseCluster('lost', 3);
+  try {
+    const psql = await addApp(operator, id);
+    await psql("CREATE TABLE days AS SELECT 'the first day'");
+    await operator.backups.setUp(id, bucket, context);
+    return id;
+  } finally {
+    await operator.clusters.destroy(id, deletingData).finally(() => operator.dispose());
+  }
+}
+
 it('A new cluster on droplets, made on another computer', { timeout: 1_500_000 }, async (t) => {
   const s3 = await startS3Server(await mountBackupPrograms());
   t.after(() => s3.stop());
   const bucket = s3.bucket('backups');
-  const old = await databaseCluster();
-  try {
-    const psql = await addApp(old.operator, old.id);
-    await psql("CREATE TABLE days AS SELECT 'the first day'");
-    await old.operator.backups.setUp(old.id, bucket, context);
-    await old.operator.backups.stop(old.id, context);
-    await old.operator.databases.destroy(old.id, APP, context);
-    await old.operator.apps.destroy(old.id, APP, context);
-  } finally {
-    old.operator.dispose();
-  }
+  const oldId = await backUpAndDestroy(bucket);
 
   const rig = await startDigitalOcean();
   t.after(() => rig.close());
@@ -46,7 +50,7 @@ it('A new cluster on droplets, made on another computer', { timeout: 1_500_000 }
       code: 'wrongPassphrase',
     });
     const backup = (await operator.backups.list(id, context, bucket)).find(({ app }) => app === APP);
-    assert.equal(backup?.cluster, old.id);
+    assert.equal(backup?.cluster, oldId);
     await operator.backups.restore(id, APP, { kind: 'backup', id: backup.id, bucket }, context);
     assert.match(await psql('TABLE days'), /the first day/);
   });

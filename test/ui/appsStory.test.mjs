@@ -164,7 +164,7 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await offer.getByRole('button', { name: 'Deploy Again' }).click();
     await setSpeed(/60 times faster/);
     await ui.notification(page, /hello v\d is running at/);
-    assert.doesNotMatch(await row('hello').innerText(), /building/);
+    await row('hello').filter({ hasNotText: 'building' }).waitFor();
   });
 });
 

@@ -14,12 +14,6 @@ const JOURNALS = 'for unit in agent etcd patroni; do journalctl -n 12 -u deis-$u
 const withholdLog = (verb: '-I' | '-D'): string =>
   `iptables ${verb} OUTPUT -p tcp --dport ${DATABASE_PORTS.postgres} -m owner --uid-owner deis-database -j REJECT --reject-with tcp-reset`;
 
-/** Makes apt offer the installed Patroni under a higher version. */
-const OFFER_PATRONI = `mkdir -p /srv/new; cd /srv/new; busybox wget -qO old.deb http://203.0.113.1:8099/patroni.deb; dpkg-deb -R old.deb files
-sed -i 's/^Version: .*/&.1/' files/DEBIAN/control; dpkg-deb -b -Znone files patroni.deb
-{ cat files/DEBIAN/control; echo "Filename: ./patroni.deb"; echo "Size: $(stat -c %s patroni.deb)"; echo "SHA256: $(sha256sum patroni.deb | cut -c -64)"; } > Packages
-rm /usr/local/sbin/apt-get; echo 'deb [trusted=yes] copy:/srv/new ./' > /etc/apt/sources.list`;
-
 /** Each test begins with a current copy on every node, and clients write throughout. */
 describe('The nodes of a cluster with a database', () => {
   let cluster: OpenCluster;
@@ -86,15 +80,6 @@ describe('The nodes of a cluster with a database', () => {
     await writers.check(3);
     assert.equal((await waitForDatabase(cluster, 3)).mayFail, 0);
     await end();
-  });
-
-  step('hand the primary over before an automatic update, and restart Patroni after it', async (primary) => {
-    const readProcess = () => shell(primary, 'systemctl show -p MainPID deis-patroni');
-    const old = await readProcess();
-    await shell(primary, `${OFFER_PATRONI}; systemctl start deis-update`);
-    assert.notEqual(await readProcess(), old);
-    assert.match(await shell(primary, 'journalctl -u deis-agent'), /Handing the database's primary over/);
-    assert.equal(await shell(primary, 'systemctl is-active patroni || true'), 'inactive');
   });
 
   step('hand the primary over before Update Nodes reboots it', async (primary) => {

@@ -14,6 +14,12 @@ systemctl show -p MainPID,ActiveState,UnitFileState etcd; find /etc/postgresql /
 const leaveFree = (megabytes: number): string =>
   `mount -o remount,size=$(($(du -sm ${DATABASE_FOLDER} | cut -f 1) + ${megabytes}))m ${DATABASE_FOLDER}`;
 
+/** Makes apt offer the installed Patroni under a higher version. */
+const OFFER_PATRONI = `mkdir -p /srv/new; cd /srv/new; busybox wget -qO old.deb http://203.0.113.1:8099/patroni.deb; dpkg-deb -R old.deb files
+sed -i 's/^Version: .*/&.1/' files/DEBIAN/control; dpkg-deb -b -Znone files patroni.deb
+{ cat files/DEBIAN/control; echo "Filename: ./patroni.deb"; echo "Size: $(stat -c %s patroni.deb)"; echo "SHA256: $(sha256sum patroni.deb | cut -c -64)"; } > Packages
+rm /usr/local/sbin/apt-get; echo 'deb [trusted=yes] copy:/srv/new ./' > /etc/apt/sources.list`;
+
 it('A database on servers of the user', async (story) => {
   const operator = await openOperator('databaseServers');
   const start = (number: number) => startServer(number, { hasFirewalls: true });
@@ -62,6 +68,17 @@ it('A database on servers of the user', async (story) => {
     await guarded.sh(`docker run --rm busybox nc -w 5 ${DATABASE_PROXY.host} ${DATABASE_PROXY.port} -e true`);
     assert.equal(await findOpen(stranger, third, ['22', ...Object.values(DATABASE_PORTS).map(String)]), '22');
     assert.equal(await own.sh(OWN_STATE), before);
+  });
+
+  await story.test('hands its primary over before an automatic update, and restarts Patroni after it', async () => {
+    const { primary } = await waitForDatabase(cluster);
+    const shell = (script: string) => cluster.onNode(primary, 'sudo', 'sh', '-ec', script);
+    const readProcess = () => shell('systemctl show -p MainPID deis-patroni');
+    const old = await readProcess();
+    await shell(`${OFFER_PATRONI}; systemctl start deis-update`);
+    assert.notEqual(await readProcess(), old);
+    assert.match(await shell('journalctl -u deis-agent'), /Handing the database's primary over/);
+    assert.equal(await shell('systemctl is-active patroni || true'), 'inactive');
   });
 
   await story.test('moves its primary away from a full disk', async () => {

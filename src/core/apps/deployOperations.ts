@@ -99,6 +99,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
             throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;
           });
           state.isReleased = true;
+          // Otherwise the tree would list the new processes as missing until its next poll.
+          deps.observer.refresh(clusterId).catch(() => undefined);
           parts.changed();
           return await findAnswer(run, app, released, context);
         });

@@ -64,7 +64,7 @@ describe('A deploy', () => {
   function deploy(stop = new AbortController(), source: DeploySource = image): Promise<Deployed> {
     // Only the parts that a deploy uses.
     const parts = {
-      deps: { deployTools },
+      deps: { observer: { refresh: () => Promise.resolve() }, deployTools },
       jobs: { open: (_id: string, signal: AbortSignal) => Promise.resolve({ ...run, signal }) },
       operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
       changed: () => undefined,

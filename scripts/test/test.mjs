@@ -36,8 +36,8 @@ const APART = ['clients', 'kernel'];
 /** What each of the words runs; part.mjs tells which files of a part are quick. The longest part of `quick` comes first. */
 const SETS = {
   quick: ['unit', 'host', 'integration'],
-  rest: PARTS.filter((name) => name !== 'unit' && !APART.includes(name)),
-  drills: ['cluster', 'integration', 'practice'],
+  rest: PARTS.filter((name) => !['unit', 'cluster-faults', ...APART].includes(name)),
+  drills: ['cluster', 'integration', 'practice', 'cluster-faults'],
   all: PARTS.filter((name) => !APART.includes(name)),
 };
 /** They run the bundles in dist/. */

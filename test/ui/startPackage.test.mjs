@@ -82,7 +82,7 @@ describe('The packaged extension', { timeout: 900_000 }, () => {
     await picture.waitFor();
     assert.ok(await picture.evaluate(async (image) => (await image.decode(), image.naturalWidth > 0)));
     await text.getByRole('link', { name: 'Lost nodes', exact: true }).first().click();
-    await text.getByRole('heading', { name: 'When a node is lost' }).evaluate(
+    await text.getByRole('heading', { name: 'Lost nodes', exact: true }).evaluate(
       (heading) =>
         new Promise((resolve) => {
           const look = () =>

@@ -11,7 +11,7 @@ const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };
 /** `states`: of the instance of each unit. Undefined: fleet has not placed it. */
 function troubleOf(states: Record<string, string | undefined>): string | undefined {
   const fleet = {
-    machines: nodes.map(({ machineId = '' }) => ({ id: machineId, primaryIp: '' })),
+    machines: nodes.map(({ machineId = '' }) => ({ id: machineId, primaryIp: '', metadata: {} })),
     units: Object.keys(states).map((name) => ({
       name,
       desiredState: 'launched' as const,

@@ -26,6 +26,8 @@ export function databasesRow(cluster: ClusterSnapshot, operator: Operator): Row 
   if (!server.isSetUp)
     return new Row({
       ...facts,
+      // With the same id, VS Code would keep the finished row collapsed.
+      id: `${facts.id}/setup`,
       description: 'setup not finished',
       icon: groupIcon('database', 'starting'),
       tooltip: tooltip('Databases', [], ...server.warnings, 'If the setup has stopped, click to resume it.'),

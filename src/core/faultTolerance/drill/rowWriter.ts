@@ -35,12 +35,15 @@ export class RowWriter {
     const { provider, signal } = this.run;
     await this.databases.drillRows.begin(this.run);
     this.#writing = this.#write();
-    for (const stopwatch = new Stopwatch(provider.clock); !this.isWriting; await provider.clock.sleep(PAUSE_MS, signal))
+    const stopwatch = new Stopwatch(provider.clock);
+    while (!this.isWriting) {
       if (stopwatch.elapsedMs > FIRST_ROW_MS)
         throw new ClusterError(
           'The database took no writes, so the drill did not start. Check its row in the Clusters view.',
           { code: 'unitFailed', remedy: 'refresh' },
         );
+      await provider.clock.sleep(PAUSE_MS, signal);
+    }
     this.#withoutWritesMs = 0;
   }
 

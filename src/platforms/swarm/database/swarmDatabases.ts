@@ -36,8 +36,12 @@ export const swarmDatabases: Databases = {
       ),
     );
   },
-  destroy: async (run, app) => void (await withQuorum(run, () => callCluster(run, 'destroyDatabase', { app }))),
-  enableVector: async (run, app) => void (await callCluster(run, 'enableVector', { app })),
+  async destroy(run, app) {
+    await withQuorum(run, () => callCluster(run, 'destroyDatabase', { app }));
+  },
+  async enableVector(run, app) {
+    await callCluster(run, 'enableVector', { app });
+  },
 
   runPsql: (run, app, input) =>
     onPrimary(run, async (node) => {
@@ -55,11 +59,15 @@ export const swarmDatabases: Databases = {
 
   backups: swarmBackups,
   drillRows: {
-    begin: async (run) => void (await callCluster(run, 'beginDrillRows', {})),
+    async begin(run) {
+      await callCluster(run, 'beginDrillRows', {});
+    },
     write: async ({ signal }, node, number) =>
       (await callAgent(node, 'writeDrillRow', { number }, signal)).isAcknowledged,
     read: async (run) => (await callCluster(run, 'readDrillRows', {})).numbers,
-    end: async (run) => void (await callCluster(run, 'endDrillRows', {})),
+    async end(run) {
+      await callCluster(run, 'endDrillRows', {});
+    },
   },
 };
 

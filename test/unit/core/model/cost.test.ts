@@ -32,6 +32,9 @@ describe('The cost of droplets', () => {
   });
 
   it('money is formatted without .00', () => {
-    assert.deepEqual([25, 12.4, 0.372, 0].map((amount) => formatMoney(amount, AT)), ['$25', '$12.40', '$0.37', '$0']);
+    assert.deepEqual(
+      [25, 12.4, 0.372, 0].map((amount) => formatMoney(amount, AT)),
+      ['$25', '$12.40', '$0.37', '$0'],
+    );
   });
 });

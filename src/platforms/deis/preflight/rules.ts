@@ -50,7 +50,7 @@ export function checkSwapFits(size: Size, { swapSizeMb }: ClusterSpec): Obstacle
   if (swapSizeMb > maxSwapMb) {
     return [
       obstacle(
-        `${swapSizeMb} MB of swap do not fit on a disk of ${size.diskGb} GB: the system, Ceph and the images need ${RESERVED_DISK_GB} GB. Use at most ${maxSwapMb} MB.`,
+        `${swapSizeMb} MB of swap does not fit on a disk of ${size.diskGb} GB: the system, Ceph and the images need ${RESERVED_DISK_GB} GB. Use at most ${maxSwapMb} MB.`,
       ),
     ];
   }

@@ -73,7 +73,9 @@ function hostOf(
   spec: HostSpec & Pick<MachineSpec, 'dockerDiskMb' | 'relayedPort'>,
   machines: Map<number, Machine>,
 ): PoweredHost {
-  const machine = new Machine({ ...spec, addressing: spec.addressing?.() ?? addressingOf(spec) });
+  // After a resize, the cloud asks for the host again. The droplet must keep its disk.
+  const machine =
+    machines.get(spec.dropletId) ?? new Machine({ ...spec, addressing: spec.addressing?.() ?? addressingOf(spec) });
   machines.set(spec.dropletId, machine);
   const power: Pick<PoweredHost, 'boot' | 'cutPower' | 'shutdown' | 'destroy' | 'onPowerRequest'> = {
     boot: () => machine.powerOn(),

@@ -160,7 +160,7 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
     ...(canPowerOn({ provider })
       ? []
       : [
-          '- The servers stayed on, and their services were killed. Such a server refuses connections at once, whereas a server without power would keep visitors waiting.',
+          '- The servers stayed on, and their services were killed. Such a server refuses connections at once, whereas a dead server would keep visitors waiting.',
         ]),
     ...(isBilled ? [`- Powered-off ${machineWord({ provider })}s are still billed.`] : []),
   ].join('\n');

@@ -119,7 +119,7 @@ export const journalSchema = v.object({
   ),
   /** Reserved IPs that may be the user's, and that are billed once the cluster is gone. They are named, never deleted. */
   otherReservedIps: v.optional(v.array(v.string())),
-  /** A create call for this machine has no reply yet. `others`: the account's reserved IPs before the call. */
+  /** A creation request for this machine has no reply yet. `others`: the account's reserved IPs before the call. */
   reservedIpRequest: v.optional(v.object({ dropletId: v.number(), at: v.number(), others: v.array(v.string()) })),
   /** What went wrong with the reserved IP without failing the setup. Configure Platform clears it. */
   reservedIpProblem: v.optional(v.string()),

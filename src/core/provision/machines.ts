@@ -114,7 +114,7 @@ export async function deleteDuplicates(run: Run): Promise<void> {
   }
 }
 
-/** Whether machines of a create call without a reply may still appear. */
+/** Whether machines of a creation request without a reply may still appear. */
 export function mayStillAppear(run: Run): boolean {
   const { dropletsRequestedAt } = run.journal.data;
   if (dropletsRequestedAt === undefined) {

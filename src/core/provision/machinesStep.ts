@@ -21,7 +21,7 @@ export const machinesStep = (spec: ClusterSpec, setup: Pick<PlatformSetup, 'user
 
   async apply(run) {
     let names = missing(run, await findMachines(run));
-    // After a create call without a reply, its machines may still appear.
+    // After a creation request without a reply, its machines may still appear.
     while (names.length > 0 && mayStillAppear(run)) {
       run.report(`Checking whether an earlier request created the ${machineWord(run.journal.data.spec)}s`);
       await run.provider.clock.sleep(POLL_MS, run.signal);

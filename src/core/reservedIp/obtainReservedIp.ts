@@ -12,9 +12,9 @@ import { record, type Run } from '../ports/step';
 import { chooseHolder } from './chooseHolder';
 import { PENDING_MS, readReservedIp } from './readReservedIp';
 
-/** For this long after a create call, the list may lack the address. */
+/** For this long after a creation request, the list may lack the address. */
 const INVISIBLE_MS = 60_000;
-/** A create call takes effect within this time, or never. */
+/** A creation request takes effect within this time, or never. */
 const EFFECT_MS = 2 * 60_000;
 /** A new machine may refuse an address for this long, because of a "pending event". A full quota is refused with the same status. */
 const BUSY_MS = 2 * 60_000;
@@ -96,7 +96,7 @@ async function datesFrom({ provider, signal }: Run, address: string, requestedAt
 }
 
 /**
- * Ends a create call whose reply was lost. Its address is the one that was made for its machine at its time. Any other new one may be
+ * Ends a creation request whose reply was lost. Its address is the one that was made for its machine at its time. Any other new one may be
  * the user's, so it is only named once it has no machine.
  */
 export async function findRequested(run: Run): Promise<void> {

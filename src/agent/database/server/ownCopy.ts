@@ -116,7 +116,7 @@ class OwnCopy {
     return true;
   }
 
-  /** A standby that needs a part of the log which the primary has dropped tries for ever, and Patroni calls it healthy. */
+  /** A standby that needs a part of the log which the primary has dropped retries forever, and Patroni calls it healthy. */
   async #rebuildIfStalled(server: DatabaseServerRecord, own: DatabaseMember): Promise<void> {
     const { address = '', primary } = findPrimary(server, readCopies(this.agent)) ?? {};
     const { state, xlog } = this.#patroni ?? {};

@@ -1,21 +1,17 @@
-/**
- * All state of the cluster, kept in Swarm configs. A config's name is unique and its labels change only from a known version, which
- * makes every write here atomic. Secrets would not do: the API never gives them back.
- */
+/** The records that make up the state of the cluster. */
 import { createHash, randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings';
-import { ignoreMissing, isConflict, Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
+import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
 import { AgentError } from '../errors';
 import { AppName, CALLS, Domain, Networks, Settings } from '../protocol';
 import { DatabaseServerRecord } from './databaseServerRecord';
 import { CertificateRecord, HttpsRecord } from './httpsRecords';
+import { Config, create, createRecord, parseRecord, readConfig, RECORD, recordOf, update, upsert } from './recordStore';
 import { MoverSettings, Purpose } from '../upkeepProtocol';
 import { DatabaseLogin } from '../appDatabaseProtocol';
 import { BackupsRecord } from '../backupProtocol';
 
-/** The label of small records, which every node reads every few seconds. Its value is the record. */
-const RECORD = 'deis.record';
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
 
@@ -131,19 +127,6 @@ export const State = v.object({
   unreadable: v.optional(v.array(v.string())),
 });
 export type State = v.InferOutput<typeof State>;
-type AnyRecord =
-  | GitRecord
-  | TurnRecord
-  | MoverRecord
-  | DatabaseServerRecord
-  | BackupsRecord
-  | HttpsRecord
-  | CertificateRecord
-  | AppRecord
-  | DomainRecord
-  | DatabaseRecord
-  | v.InferOutput<typeof ClusterRecord>;
-
 const Build = v.object({
   tag: v.string(),
   /** PORT in the app's configuration overrides this. */
@@ -172,12 +155,6 @@ export type Build = v.InferOutput<typeof Build>;
 const ReleaseData = v.object({ config: v.record(v.string(), v.string()), build: v.optional(Build) });
 export type ReleaseData = v.InferOutput<typeof ReleaseData>;
 
-export const Config = v.object({
-  ID: v.string(),
-  Version,
-  Spec: v.object({ Name: v.string(), Labels, Data: v.string() }),
-});
-
 export const newId = (): string => randomBytes(12).toString('hex');
 
 const CLUSTER_NAME = 'deis.cluster';
@@ -188,57 +165,6 @@ const releaseName = (id: string): string => `deis.release.${id}`;
 /** A name has 64 characters at most. */
 const domainName = (domain: string): string =>
   `deis.domain.${createHash('sha256').update(domain).digest('hex').slice(0, 40)}`;
-
-function recordOf(config: v.InferOutput<typeof Config>): unknown {
-  try {
-    return JSON.parse(config.Spec.Labels[RECORD] ?? '');
-  } catch {
-    return undefined;
-  }
-}
-
-function parseRecord<T>(schema: v.GenericSchema<unknown, T>, config: v.InferOutput<typeof Config>): T {
-  const parsed = v.safeParse(schema, recordOf(config));
-  if (parsed.success) return parsed.output;
-  throw new AgentError(
-    'failed',
-    `The record ${config.Spec.Name} is damaged, or a newer agent wrote it. Update the extension, then run Update Nodes.`,
-  );
-}
-
-export const readConfig = (name: string) => readDocker(Config, `/configs/${name}`);
-
-/** False if the name is in use. */
-export async function create(Name: string, labels: Record<string, string>, data: unknown = {}): Promise<boolean> {
-  const Data = Buffer.from(JSON.stringify(data)).toString('base64');
-  try {
-    await tellDocker('/configs/create', { json: { Name, Labels: labels, Data } });
-    return true;
-  } catch (error) {
-    if (isConflict(error)) return false;
-    throw error;
-  }
-}
-
-export const createRecord = (name: string, record: AnyRecord): Promise<boolean> =>
-  create(name, { [RECORD]: JSON.stringify(record) });
-
-/** Calls `edit` again if another node has written in between. */
-export async function update<T>(name: string, schema: v.GenericSchema<unknown, T>, edit: (record: T) => T): Promise<T> {
-  for (let tries = 1; ; tries++) {
-    const config = await readConfig(name);
-    const old = parseRecord(schema, config);
-    const record = edit(old);
-    if (record === old) return old;
-    try {
-      const json = { ...config.Spec, Labels: { ...config.Spec.Labels, [RECORD]: JSON.stringify(record) } };
-      await tellDocker(`/configs/${config.ID}/update`, { query: { version: config.Version.Index }, json });
-      return record;
-    } catch (error) {
-      if (!isConflict(error) || tries === 10) throw error;
-    }
-  }
-}
 
 export const readState = async (idleMs = 10_000): Promise<State> =>
   parseState(await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs }));
@@ -313,11 +239,7 @@ const TURN_NAME = 'deis.turn';
 const MOVER_NAME = 'deis.mover';
 
 export const updateTurn = (edit: (turn: TurnRecord) => TurnRecord): Promise<TurnRecord> =>
-  update(TURN_NAME, TurnRecord, edit).catch(async (error: unknown) => {
-    ignoreMissing(error);
-    await createRecord(TURN_NAME, { kind: 'turn', purposes: [], drains: false, renewedAt: 0 });
-    return await update(TURN_NAME, TurnRecord, edit);
-  });
+  upsert<TurnRecord>(TURN_NAME, TurnRecord, { kind: 'turn', purposes: [], drains: false, renewedAt: 0 }, edit);
 
 /** Undefined if the cluster has no token. */
 export const updateMover = (edit: (mover: MoverRecord) => MoverRecord): Promise<MoverRecord | undefined> =>

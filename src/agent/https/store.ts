@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
-import { Config, create, createRecord, isUnderstood, readConfig, readState, update } from '../cluster/records';
+import { isUnderstood, readState } from '../cluster/records';
+import { Config, create, createRecord, readConfig, update } from '../cluster/recordStore';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
 import { PEM_LABEL } from '../httpsProtocol';
 

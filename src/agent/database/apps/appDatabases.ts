@@ -11,7 +11,6 @@ import type { Agent } from '../../apps/agent';
 import { changeApp, withLock } from '../../apps/change';
 import { changeConfig, withRelease, withRestart } from '../../apps/releases';
 import {
-  createRecord,
   databaseRecordName,
   newId,
   readState,
@@ -19,6 +18,7 @@ import {
   type DatabaseRecord,
   type State,
 } from '../../cluster/records';
+import { createRecord } from '../../cluster/recordStore';
 import { removeFromDocker } from '../../docker/api';
 import { AgentError } from '../../errors';
 import type { Job } from '../../job';

@@ -1,6 +1,7 @@
 import type { BackupStatus } from '../../../core/model/backups';
 import { BackupsRecord } from '../../backupProtocol';
-import { createRecord, readState, update, type State } from '../../cluster/records';
+import { readState, type State } from '../../cluster/records';
+import { createRecord, update } from '../../cluster/recordStore';
 import { ignoreMissing, removeFromDocker } from '../../docker/api';
 import { AgentError } from '../../errors';
 

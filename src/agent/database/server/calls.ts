@@ -2,7 +2,8 @@
 import { quorumSize } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import { DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { createRecord, newId, update } from '../../cluster/records';
+import { newId } from '../../cluster/records';
+import { createRecord, update } from '../../cluster/recordStore';
 import { requireAgents } from '../../cluster/versions';
 import { DATABASE_VERSION } from '../../databaseProtocol';
 import { AgentError } from '../../errors';

@@ -206,6 +206,8 @@ export function buildAgent(outdir = 'dist') {
     ...common,
     minify: true,
     entryPoints: ['src/agent/daemon/main.ts'],
+    // The package's default entry loads its parts in a way that esbuild can't follow.
+    alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
     outfile: path.join(outdir, 'agent.cjs'),
     format: 'cjs',
   });

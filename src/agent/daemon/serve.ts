@@ -19,7 +19,6 @@ import { keepFirewall } from '../node/keepFirewall';
 import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../protocol';
 import { OwnContainers } from '../routing/ownContainers';
-import { fenceRules, openFence, readDockerStart } from '../routing/portFence';
 import { Router } from '../routing/router';
 import { allHosts, planRoutes } from '../routing/routes';
 import { createSocketServer } from './socketServer';
@@ -104,7 +103,6 @@ export async function serve(address: string, user: string): Promise<void> {
   await syncCertificates().catch((error: unknown) => log(`certificates: ${messageOf(error)}`));
   const issuer = new Issuer({ address, view, peers, certificates });
 
-  let walledOff: string | undefined;
   const reconciler = new Reconciler(agent);
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
@@ -131,15 +129,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('version', 5 * SECOND, () => publishVersion(agent));
   startLimits(agent);
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
-  const wallOffMembers = async (): Promise<void> => {
-    const members = addressesOf(view.known.members);
-    await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
-    const wanted = JSON.stringify([members, agent.database.name, await readDockerStart(), await fenceRules(members)]);
-    if (wanted !== walledOff) await applyFirewall(members);
-    walledOff = wanted;
-  };
-  repeat('firewall', 5 * SECOND, wallOffMembers, routeHints);
-  keepFirewall(view);
+  keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));

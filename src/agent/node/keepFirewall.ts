@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import { SERVER_TOOL } from '../../core/model/servers';
+import type { Agent } from '../apps/agent';
 import { addressesOf, type ClusterView } from '../cluster/clusterView';
 import { readMembers } from '../cluster/members';
+import { fenceRules, openFence, readDockerStart } from '../routing/portFence';
 import { mustRun, runProgram } from '../system/program';
-import { log, repeat, SECOND } from '../system/timing';
+import { log, repeat, SECOND, type Changes } from '../system/timing';
 import { hasDockerFilter, hasDockerNat, restoreDockerRules } from './dockerRules';
 import { applyFirewall, hasAppRules } from './firewall';
 
@@ -49,7 +51,22 @@ function admitNewMembers(view: ClusterView): () => Promise<void> {
   };
 }
 
-export function keepFirewall(view: ClusterView): void {
+/** Writes the rules again when the members, the database or the fenced ports change. */
+function followMembers(agent: Agent): () => Promise<void> {
+  const { view, peers } = agent;
+  let applied: string | undefined;
+  return async () => {
+    const members = addressesOf(view.known.members);
+    await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
+    const wanted = JSON.stringify([members, agent.database.name, await readDockerStart(), await fenceRules(members)]);
+    if (wanted !== applied) await applyFirewall(members);
+    applied = wanted;
+  };
+}
+
+export function keepFirewall(agent: Agent, hints: Changes): void {
+  const { view } = agent;
+  repeat('firewall', 5 * SECOND, followMembers(agent), hints);
   repeat('lost rules', 5 * SECOND, restoreLostRules(view));
   repeat('host firewall', 5 * SECOND, admitNewMembers(view));
 }

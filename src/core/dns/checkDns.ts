@@ -202,17 +202,18 @@ function checkAnswers({
   if (servers.some(({ address }) => address === reservedIp?.address)) {
     return failed(`${pointsTo}, the reserved IP, which leads to no node. Run Repair Cluster.`, 'repairCluster');
   }
-  return failed(`${pointsTo}, outside of this cluster. ${describeCorrection(choice, nodes, facts.provider)}`);
+  const wanted = reservedIp?.movesByItself === true ? [reservedIp.address] : nodes;
+  return failed(`${pointsTo}, outside of this cluster. ${describeCorrection(choice, wanted, facts.provider)}`);
 }
 
-function describeCorrection(choice: DnsChoice, nodes: readonly string[], provider: ProviderName): string {
+function describeCorrection(choice: DnsChoice, addresses: readonly string[], provider: ProviderName): string {
   switch (choice.kind) {
     case 'automatic':
       return 'Run Configure Platform to use another domain.';
     case 'managed':
       return `If this does not change within an hour, ${nameServers(choice.zone, provider)}.`;
     case 'own':
-      return `Change its DNS records to ${nodes.join(', ')}.`;
+      return `Change its DNS records to ${addresses.join(', ')}.`;
   }
 }
 

@@ -13,7 +13,7 @@ export function renderRecords({ clusterId, domain, addresses, arePublic }: Recor
     [`${name}.`, TTL_SECONDS, 'IN', type, type === 'CNAME' ? `${data}.` : data].join(' '),
   );
   return [
-    `; Deis platform of ${clusterId}: an address for each node with a router, and a wildcard for the apps.`,
+    `; Deis platform of ${clusterId}: the addresses that lead to its routers, and a wildcard for the apps.`,
     ...(arePublic ? [] : ['; The addresses are simulated. Do not use them in real DNS.']),
     ...records,
     '',

@@ -35,6 +35,17 @@ describe('Check DNS', () => {
     assert.match(message, /^deis\.example\.com and \*\.example\.com point to .* their own names were not checked\.$/);
   });
 
+  it('a name that points elsewhere is corrected to the reserved IP only if the cluster moves that address', () => {
+    const advice = (movesByItself: boolean): string =>
+      evaluateDns({
+        ...WORKING,
+        servers: [{ address: ELSEWHERE, answers: false }],
+        reservedIp: { address: '203.0.113.10', movesByItself },
+      }).message;
+    assert.match(advice(true), /Change its DNS records to 203\.0\.113\.10\.$/);
+    assert.match(advice(false), /Change its DNS records to 203\.0\.113\.1, 203\.0\.113\.2\.$/);
+  });
+
   it('each problem is explained in a sentence, with what to do', () => {
     const cases: readonly (readonly [Partial<DnsFacts>, 'limited' | 'failed', RegExp])[] = [
       [nothing, 'failed', /does not exist in DNS\. Run Copy DNS Records/],

@@ -29,7 +29,8 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
     drainedFor && { word: 'drained', sentence: DRAINS[drainedFor] },
     isDiskFull && {
       word: 'disk full',
-      sentence: 'The disk is full, so the node gets no new images or processes. Free some space, or run Replace Node.',
+      sentence:
+        'The disk is full, so the node gets no new images or processes. Free some space, or run Add Node and then remove this node.',
     },
     updateFailure && {
       word: 'updates failing',

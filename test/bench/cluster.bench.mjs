@@ -11,7 +11,7 @@ export async function measure() {
   const reason = whyNoMachines();
   if (reason !== undefined) throw new Error(`Can't measure a cluster: ${reason}.`);
   const skipped = process.env.BENCH_SKIP?.match(/\w+/g) ?? [];
-  if (!skipped.includes('rate') && spawnSync('wrk', ['--version']).error !== undefined)
+  if (!skipped.includes('rate') && !skipped.includes('apps') && spawnSync('wrk', ['--version']).error !== undefined)
     throw new Error("The router's rate is measured with wrk. Install it, or set BENCH_SKIP=rate.");
   await buildExtension();
   return await runInRig('test/bench/cluster/main.ts', process.env.BENCH_RUNS ?? 3, ...skipped);

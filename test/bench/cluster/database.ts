@@ -1,18 +1,19 @@
 /** The database on five nodes, beside one plain PostgreSQL on the same disk. */
-import { POSTGRES_PROGRAMS } from '../../../src/agent/databaseProtocol';
+import { DATABASE_FOLDER, POSTGRES_PROGRAMS } from '../../../src/agent/databaseProtocol';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { begin } from '../../faults/cluster/breakage';
-import { deletingData, databaseCluster, waitForDatabase } from '../../cluster/rig/database';
+import { deletingData, databaseCluster, waitForFullTolerance } from '../../cluster/rig/database';
 import { containers } from '../../cluster/rig/nodes';
 import { type OpenCluster } from '../../cluster/rig/window';
 import { addWriterDatabase, startWriters, WRITER_URL } from '../../cluster/rig/writers';
-import { measureMemory, median } from './figures';
+import { measureMemory, median, notesOf } from './figures';
 
-const PLAIN = '/var/lib/deis-database/plain';
+const PLAIN = `${DATABASE_FOLDER}/plain`;
 const URLS = { ours: `${WRITER_URL}?sslmode=disable`, plain: 'postgres://127.0.0.1:5499/postgres' };
+const noted = notesOf('database');
 
 async function measureRates(cluster: OpenCluster, runs: number): Promise<{ ours: number; plain: number }[]> {
-  const { primary } = await waitForDatabase(cluster);
+  const { primary } = await waitForFullTolerance(cluster);
   const run = (program: string, ...words: string[]) =>
     cluster.onNode(
       primary,
@@ -31,10 +32,13 @@ async function measureRates(cluster: OpenCluster, runs: number): Promise<{ ours:
   await run('initdb', '--data-checksums', '--auth=trust', PLAIN);
   await run('pg_ctl', '-D', PLAIN, '-l', `${PLAIN}/log`, '-o', '-p 5499 -k /tmp -c shared_buffers=32MB', 'start');
   for (const url of Object.values(URLS)) await run('pgbench', '--initialize', '--scale=8', url);
+  // Otherwise the first run would share the disk with the writes of the new tables.
+  await cluster.onNode(primary, 'sync', '--file-system', DATABASE_FOLDER);
   const rate = async (url: string) =>
     Number(/^tps = (\S+)/m.exec(await run('pgbench', '--client=8', '--time=10', url))?.[1]);
   const rates = [];
-  while (rates.length < runs) rates.push({ plain: await rate(URLS.plain), ours: await rate(URLS.ours) });
+  while (rates.length < runs)
+    rates.push(noted('rates', { plain: await rate(URLS.plain), ours: await rate(URLS.ours) }));
   await run('pg_ctl', '-D', PLAIN, 'stop');
   return rates;
 }
@@ -46,7 +50,7 @@ async function measurePauses(cluster: OpenCluster, runs: number): Promise<number
   const pauses = [];
   try {
     while (pauses.length < runs) {
-      const { primary, standbys } = await waitForDatabase(cluster);
+      const { primary, standbys } = await waitForFullTolerance(cluster);
       const victims = nodes.filter(({ name }) => name === primary || name === standbys[0]);
       const start = Date.now();
       const end = await begin(
@@ -54,7 +58,7 @@ async function measurePauses(cluster: OpenCluster, runs: number): Promise<number
         nodes,
       );
       await writers.check(nodes.length - victims.length);
-      pauses.push(writers.pauseSince(start));
+      pauses.push(noted('seconds without writes', writers.pauseSince(start)));
       await end();
     }
   } finally {
@@ -67,7 +71,7 @@ export async function takeDatabaseFigures(runs: number) {
   const cluster = await databaseCluster('benchdata');
   try {
     await addWriterDatabase(cluster);
-    const memory = await measureMemory({ nodes: await containers.list(clusterTag(cluster.id)) });
+    const memory = noted('memory', await measureMemory({ nodes: await containers.list(clusterTag(cluster.id)) }));
     const pauses = await measurePauses(cluster, runs);
     return {
       rates: await measureRates(cluster, runs),

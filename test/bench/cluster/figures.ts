@@ -112,17 +112,22 @@ async function measureRefresh(cluster: Contender, from: number, apps: number) {
   return { seconds: median(times), calls: median(counts) };
 }
 
-/** What can be skipped. Create and deploy are always measured. */
-export const PARTS = ['rate', 'memory', 'config', 'loss', 'refresh', 'database'] as const;
+/** What can be skipped. `apps` stands for everything but `database`. */
+export const PARTS = ['apps', 'rate', 'memory', 'config', 'loss', 'refresh', 'database'] as const;
 type Part = (typeof PARTS)[number];
 
 export type Figures = Awaited<ReturnType<typeof takeFigures>>;
 
-export async function takeFigures(name: string, createCluster: () => Promise<Contender>, parts: readonly Part[]) {
-  const noted = <T>(what: string, figure: T): T => {
+/** Prints each figure at once, so that a later failure does not lose it. */
+export const notesOf =
+  (name: string) =>
+  <T>(what: string, figure: T): T => {
     process.stderr.write(`  ${name}, ${what}: ${JSON.stringify(figure)}\n`);
     return figure;
   };
+
+export async function takeFigures(name: string, createCluster: () => Promise<Contender>, parts: readonly Part[]) {
+  const noted = notesOf(name);
   const take = async <T>(part: Part, measure: () => Promise<T>): Promise<T | undefined> =>
     parts.includes(part) ? noted(part, await measure()) : undefined;
   const start = performance.now();

@@ -11,7 +11,7 @@ const skipped = v.parse(v.array(v.picklist(PARTS)), process.argv.slice(3));
 
 await image.build();
 const runs: { plain: Figures; ours: Figures }[] = [];
-for (let run = 1; run <= count; run++) {
+for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
   // The slow parts are measured in the last run only.
   const parts = PARTS.filter((part) => !skipped.includes(part) && (part === 'rate' || run === count));
   const plainParts = parts.filter((part) => part !== 'rate');

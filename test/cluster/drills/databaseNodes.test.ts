@@ -3,7 +3,14 @@ import { after, before, describe, it } from 'node:test';
 import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/agent/databaseProtocol';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { begin } from '../../faults/cluster/breakage';
-import { deletingData, databaseCluster, sqlOn, turnSynchronousModeOff, waitForDatabase } from '../rig/database';
+import {
+  deletingData,
+  databaseCluster,
+  sqlOn,
+  turnSynchronousModeOff,
+  waitForDatabase,
+  waitForFullTolerance,
+} from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
 import { context, type OpenCluster } from '../rig/window';
@@ -72,7 +79,7 @@ describe('The nodes of a cluster with a database', () => {
   });
 
   step('lose no commit when two die and only one survivor has the last commits', async (primary, a, _b, c, d) => {
-    await eventually(async () => assert.equal((await waitForDatabase(cluster)).mayFail, 2));
+    await waitForFullTolerance(cluster);
     await Promise.all([c, d].map((node) => shell(node, withholdLog('-I'))));
     await writers.waitForCommit();
     const end = await cause('kill', primary, a);
@@ -114,7 +121,7 @@ describe('The nodes of a cluster with a database', () => {
 
   step('keep all data when Replace Node takes the primary', async (primary) => {
     await cluster.operator.members.replace(cluster.id, primary, context);
-    await eventually(async () => assert.equal((await waitForDatabase(cluster)).mayFail, 2));
+    await waitForFullTolerance(cluster);
   });
 
   step('follow Remove Node of a dead node, and Add Node', async (primary, a) => {

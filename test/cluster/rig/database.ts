@@ -47,6 +47,14 @@ export const waitForDatabase = (
     1_000,
   );
 
+/** Waits until any two of five nodes may fail. After a node's return, commits wait for it a little later than its copy is current. */
+export const waitForFullTolerance = (cluster: OpenCluster): ReturnType<typeof waitForDatabase> =>
+  eventually(async () => {
+    const database = await waitForDatabase(cluster);
+    assert.equal(database.mayFail, 2, JSON.stringify(database));
+    return database;
+  });
+
 /** Runs SQL on a node as the superuser. */
 export const sqlOn = (cluster: OpenCluster, node: string, sql: string, database = 'postgres'): Promise<string> =>
   cluster.onNode(
@@ -66,7 +74,7 @@ export const sqlOn = (cluster: OpenCluster, node: string, sql: string, database 
 export async function setUpDatabaseServer(cluster: OpenCluster): Promise<void> {
   const names = (await cluster.look()).nodes.map(({ name }) => name);
   await Promise.all(names.map((name) => askAgent(cluster, name, 'installDatabase', {})));
-  await askAgent(cluster, names[0] ?? '', 'startDatabase', { nodeMb: 1024 });
+  await askAgent(cluster, names[0] ?? '', 'startDatabase', {});
   await waitForDatabase(cluster);
 }
 

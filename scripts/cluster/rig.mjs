@@ -46,7 +46,7 @@ export async function withRig(work) {
       GROUP: runName,
       LAYERS: trusting(layers.computer),
       IMAGES: images,
-      DEBS: prepareDatabaseMirror(layers.node, (await load('src/agent/packages.ts')).DATABASE_PACKAGES),
+      DEBS: prepareDatabaseMirror(layers.node, await readDatabasePackages()),
       PUBLIC: REGISTRIES.public.address,
       PRIVATE: REGISTRIES.private.address,
       HOSTS: Object.values(REGISTRIES)
@@ -76,6 +76,7 @@ export const enter = ({ pid, stage }) => [
 ];
 
 const readNodePackages = async () => (await load('src/platforms/swarm/setup/nodePackages.ts')).NODE_PACKAGES;
+export const readDatabasePackages = async () => (await load('src/agent/packages.ts')).DATABASE_PACKAGES;
 
 async function load(file) {
   const bundle = path.join(ROOT, 'dist', 'test', `${path.basename(file, '.ts')}.mjs`);

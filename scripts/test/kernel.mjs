@@ -10,7 +10,7 @@ const PROGRAMS = {
 };
 
 /** What a reader of the result has to know. */
-const PARTS = `Real: Debian 13 with its cloud kernel, cgroup v2, AppArmor, swap, cloud-init, Docker and HAProxy, in 512 MB.
+const PARTS = `Real: Debian 13 with its cloud kernel, cgroup v2, AppArmor, swap, cloud-init, Docker and HAProxy, in 512 MB or 1 GB.
 Stand-ins: Docker Hub and its images, apt's downloads, an emulated processor, and a disk that swaps faster than a droplet's.`;
 
 export async function runKernelTests(part, options) {
@@ -21,11 +21,12 @@ export async function runKernelTests(part, options) {
   }
   const { runNodeTests } = await import('./node.mjs');
   const { REGISTRIES } = await import('../cluster/images.mjs');
-  const { enter, withRig } = await import('../cluster/rig.mjs');
+  const { enter, readDatabasePackages, withRig } = await import('../cluster/rig.mjs');
   const { prepareDisk } = await import('../kernel/disk.mjs');
   console.log(PARTS);
+  const packages = await readDatabasePackages();
   return await withRig((rig) => {
-    const env = { DEIS_TEST_DISK: prepareDisk(rig.stage.dropletLayers, REGISTRIES.public.address) };
+    const env = { DEIS_TEST_DISK: prepareDisk(rig.stage.dropletLayers, REGISTRIES.public.address, packages) };
     return runNodeTests('kernel', part, { ...options, env, within: enter(rig), lanes: 1 });
   });
 }

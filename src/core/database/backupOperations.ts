@@ -3,7 +3,6 @@ import { appendFileSync, createReadStream } from 'node:fs';
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { counted } from '../apps/upload';
 import type { OperatorParts } from '../jobs/operatorParts';
-import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
 import { bucketProblem, parseBucketUrl, type Backup, type Bucket } from '../model/backups';
 import { invalidInput, messageOf } from '../model/errors';
@@ -54,17 +53,15 @@ async function prepare(source: RestoreSource, context: OperationContext): Promis
   return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
 }
 
-export function createBackupOperations({ deps, jobs, operations }: OperatorParts): BackupOperations {
-  const use = <T>(
+export function createBackupOperations({ deps, jobs }: OperatorParts): BackupOperations {
+  const change = <T>(
     id: string,
     context: OperationContext,
     work: (backups: Backups, run: Run) => Promise<T>,
   ): Promise<T> =>
-    operations.beside(id, context.signal, async (signal) => {
-      const run = await jobs.open(id, signal);
-      return await work(required(run.platform, 'databases').backups, run);
-    });
-  const change: typeof use = (id, context, work) => use(id, context, work).finally(() => deps.observer.refresh(id));
+    jobs
+      .use(id, 'databases', context, ({ backups }, run) => work(backups, run))
+      .finally(() => deps.observer.refresh(id));
   const readPassphrase = (id: string): Promise<string | undefined> => deps.secrets.get(backupPassphraseSecret(id));
 
   return {
@@ -82,7 +79,8 @@ export function createBackupOperations({ deps, jobs, operations }: OperatorParts
       }),
     backUpNow: (id, context) => change(id, context, (backups, run) => backups.backUpNow(run)),
     stop: (id, context) => change(id, context, (backups, run) => backups.stop(run)),
-    list: (id, context, bucket) => use(id, context, (backups, run) => backups.list(run, bucket && checked(bucket))),
+    list: (id, context, bucket) =>
+      jobs.use(id, 'databases', context, ({ backups }, run) => backups.list(run, bucket && checked(bucket))),
 
     async download(id, app, file, context) {
       const part = `${file}.${randomBytes(4).toString('hex')}.part`;
@@ -94,7 +92,8 @@ export function createBackupOperations({ deps, jobs, operations }: OperatorParts
         context.report(formatSize((bytes += chunk.length)));
       };
       try {
-        await use(id, context, (backups, run) => backups.dump(run, app, write))
+        await jobs
+          .use(id, 'databases', context, ({ backups }, run) => backups.dump(run, app, write))
           .then(() => handle.sync())
           .finally(() => handle.close());
         await rename(part, file).catch(cannot('write', file));

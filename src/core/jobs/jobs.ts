@@ -1,4 +1,5 @@
 import type { ClusterStore } from './clusterStore';
+import { required, type Ability } from '../model/abilities';
 import { ClusterError, type Remedy, type RetryCommand } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
 import { ensureQuorum, explainFailure, outdatedRecords } from '../provision/explain';
@@ -118,6 +119,19 @@ export class Jobs {
       } catch (error) {
         throw withRemedy(error, SAME_COMMAND.remedy);
       }
+    });
+  }
+
+  /** Works with one ability of the platform, also during another job. @throws ClusterError invalidInput if the platform lacks it */
+  use<A extends Ability, T>(
+    clusterId: string,
+    ability: A,
+    context: Pick<OperationContext, 'signal'> & Partial<OperationContext>,
+    work: (member: NonNullable<Platform[A]>, run: PlatformRun) => Promise<T>,
+  ): Promise<T> {
+    return this.operations.beside(clusterId, context.signal, async (signal) => {
+      const run = { ...(await this.open(clusterId, signal)), report: (text: string) => context.report?.(text) };
+      return await work(required(run.platform, ability), run);
     });
   }
 

@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../../jobs/operatorParts';
-import { hasAbility, required } from '../../model/abilities';
+import { hasAbility } from '../../model/abilities';
 import { isPortOpen } from '../../provision/isPortOpen';
 import type { PublicKey } from '../../model/publicKey';
 import { refuse } from '../../model/appRules';
@@ -8,8 +8,7 @@ import { ClusterError } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { OperationContext } from '../../model/requests';
 import type { Disposable } from '../../ports/host';
-import type { GitAccess, GitKey, GitServer } from '../../ports/apps';
-import type { PlatformRun } from '../../ports/platform';
+import type { GitAccess, GitKey } from '../../ports/apps';
 import type { UserSsh } from '../../ports/tools';
 import { ClusterPoller } from '../../watch/clusterPoller';
 import { realTime } from '../../watch/pollInterval';
@@ -67,15 +66,9 @@ export interface GitOperations extends Disposable {
 type CreateApp = (clusterId: string, app: string, context: OperationContext) => Promise<unknown>;
 
 export function createGitOperations(parts: OperatorParts, createApp: CreateApp): GitOperations {
-  const { deps, jobs, operations } = parts;
+  const { deps, jobs } = parts;
   const tools = deps.userTools;
   const known = new Map<string, readonly GitKey[]>();
-
-  const withServer = <T>(id: string, signal: AbortSignal, work: (server: GitServer, run: PlatformRun) => Promise<T>) =>
-    operations.beside(id, signal, async (until) => {
-      const run = await jobs.open(id, until);
-      return await work(required(run.platform, 'git'), run);
-    });
 
   function remember(id: string, { keys }: GitAccess): readonly GitKey[] {
     const isNews = JSON.stringify(keys) !== JSON.stringify(known.get(id));
@@ -85,10 +78,10 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
   }
 
   const listKeys: GitOperations['listKeys'] = (id, signal) =>
-    withServer(id, signal, async (server, run) => remember(id, await server.read(run)));
+    jobs.use(id, 'git', { signal }, async (server, run) => remember(id, await server.read(run)));
 
   const addKey: GitOperations['addKey'] = (id, key, signal) =>
-    withServer(id, signal, async (server, run) => {
+    jobs.use(id, 'git', { signal }, async (server, run) => {
       const addresses = await findGitAddresses(run, parts.snapshotOf(id), server);
       const access = await server.addKey(run, key);
       const knownHosts = addresses.map(({ host, port }) => `[${host}]:${port} ${access.hostKey}`);
@@ -130,13 +123,13 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
         throw new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
       }
-      return await withServer(id, signal, async (server, run) =>
+      return await jobs.use(id, 'git', { signal }, async (server, run) =>
         remember(id, await server.removeKey(run, fingerprint)),
       );
     },
 
     planRemote: (id, { app, folder, name }, signal) =>
-      withServer(id, signal, async (server, run) => {
+      jobs.use(id, 'git', { signal }, async (server, run) => {
         refuse(run.platform.apps.rules.appNameProblem(app) ?? remoteNameProblem(name));
         const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
         const urlAt = (at: GitAddress): string => `ssh://${server.user}@${at.host}:${at.port}/${app}.git`;
@@ -150,7 +143,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
       const { signal } = context;
       context.report('Adding the key', 0.2);
       const added = await addKey(id, key, signal);
-      const [apps, isOpen] = await withServer(id, signal, ({ port }, run) =>
+      const [apps, isOpen] = await jobs.use(id, 'git', { signal }, ({ port }, run) =>
         Promise.all([run.platform.apps.list(run), isPortOpen(run, parts.snapshotOf(id), port)]),
       );
       if (!apps.some((one) => one.id === app)) await createApp(id, app, context);

@@ -1,7 +1,7 @@
 /** The part of `protocol.ts` for the databases of apps. */
 import * as v from 'valibot';
 import { DATABASE_PROXY } from './databaseProtocol';
-import { appNameProblem } from './rules';
+import { AppName, Nothing, OfApp } from './schemas';
 
 export const DATABASE_PREFIX = 'app_';
 /** An empty database takes 8 MB on every node, and all of them share the connections. */
@@ -18,19 +18,10 @@ export function databaseUrlOf(
   return `postgres://${databaseNameOf(app)}:${password}@${host}:${port}/${databaseNameOf(app)}`;
 }
 
-const app = v.pipe(
-  v.string(),
-  v.check(
-    (name) => appNameProblem(name) === undefined,
-    ({ input }) => appNameProblem(input) ?? '',
-  ),
-);
-const OfApp = v.object({ app });
-const Nothing = v.object({});
-export const DatabaseLogin = v.object({ app, password: v.pipe(v.string(), v.hexadecimal()) });
+export const DatabaseLogin = v.object({ app: AppName, password: v.pipe(v.string(), v.hexadecimal()) });
 
 /** `AppDatabase` in core describes the states. */
-export const AppDatabases = v.array(v.object({ app, state: v.picklist(['attached', 'unfinished', 'kept']) }));
+export const AppDatabases = v.array(v.object({ app: AppName, state: v.picklist(['attached', 'unfinished', 'kept']) }));
 export type AppDatabases = v.InferOutput<typeof AppDatabases>;
 
 export const APP_DATABASE_CALLS = {
@@ -55,5 +46,5 @@ export const APP_DATABASE_CALLS = {
 
 export const APP_DATABASE_JOBS = {
   /** Runs on the primary, and can be repeated. `AddDatabaseChoices` in core describes the flags. */
-  addDatabase: { input: v.object({ app, inherit: v.boolean(), replace: v.boolean() }), result: Nothing },
+  addDatabase: { input: v.object({ app: AppName, inherit: v.boolean(), replace: v.boolean() }), result: Nothing },
 } as const;

@@ -1,10 +1,8 @@
 /** The part of `protocol.ts` for backups. The jobs run on the database's primary. `core/model/backups.ts` describes the fields. */
 import * as v from 'valibot';
 import { bucketProblem } from '../core/model/backups';
-import { LIMITS } from './rules';
+import { AppName, Nothing } from './schemas';
 
-const Nothing = v.object({});
-const app = v.pipe(v.string(), v.maxLength(LIMITS.appName));
 const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));
 const Bucket = v.pipe(
   v.object({
@@ -63,7 +61,10 @@ export const BACKUP_JOBS = {
     }),
   },
   /** Sends a dump in pg_dump's custom format, as `output` events in base64. */
-  dumpDatabase: { input: v.object({ app }), result: Nothing },
+  dumpDatabase: { input: v.object({ app: AppName }), result: Nothing },
   /** `notes` say what was left out. */
-  restoreDatabase: { input: v.object({ app, source: Source }), result: v.object({ notes: v.array(v.string()) }) },
+  restoreDatabase: {
+    input: v.object({ app: AppName, source: Source }),
+    result: v.object({ notes: v.array(v.string()) }),
+  },
 } as const;

@@ -1,6 +1,7 @@
 /** The part of `protocol.ts` for the PostgreSQL server that all nodes run together. Nodes are named by their private address. */
 import * as v from 'valibot';
 import { DATABASE_NODE_MB } from '../core/model/databases';
+import { Address, Nothing, whole } from './schemas';
 
 /** The first agent that knows databases. */
 export const DATABASE_VERSION = 2;
@@ -26,11 +27,8 @@ export const POSTGRES_SOCKETS = '/run/deis-database';
 /** Its members log in with a password: through the proxy to the database of their own name, and through the socket to any that admits them. */
 export const APPS_ROLE = 'apps';
 
-/** The smallest node, and the connections that the server allows for each such amount of memory. */
-export const DATABASE_MEMORY = { nodeMb: DATABASE_NODE_MB, connections: 60 } as const;
-
-const Address = v.pipe(v.string(), v.ipv4());
-const Nothing = v.object({});
+/** The smallest node, the connections that each such amount of memory allows, and the size beyond which they no longer grow. */
+export const DATABASE_MEMORY = { nodeMb: DATABASE_NODE_MB, connections: 60, largestNodeMb: 2048 } as const;
 
 export const DatabaseStatus = v.object({
   /** The setup has ended. It stays true during faults. */
@@ -47,8 +45,6 @@ export const DatabaseStatus = v.object({
   mayFail: v.number(),
   /** For all apps together. */
   connections: v.number(),
-  /** The smallest size of a node that holds those connections. */
-  nodeMb: v.number(),
   /** In bytes, by PostgreSQL's name of the database. Empty without a primary. */
   sizes: v.record(v.string(), v.number()),
   /** The disks are nearly full, so apps can't write. */
@@ -64,17 +60,14 @@ export type LogPosition = v.InferOutput<typeof LogPosition>;
 
 export const DATABASE_SERVER_CALLS = {
   /** Fails if this node can't run the server. Changes nothing. */
-  checkDatabaseNode: { input: Nothing, result: v.object({ isInstalled: v.boolean(), nodeMb: v.number() }) },
+  checkDatabaseNode: { input: Nothing, result: v.object({ isInstalled: v.boolean() }) },
   /** Installs the packages on this node, and starts nothing. It may take many minutes. */
   installDatabase: { input: Nothing, result: Nothing },
   /** Makes this node the first member. Every other node with the packages then joins by itself. */
-  startDatabase: {
-    input: v.object({ nodeMb: v.pipe(v.number(), v.multipleOf(1024), v.minValue(1024), v.maxValue(2048)) }),
-    result: Nothing,
-  },
+  startDatabase: { input: Nothing, result: Nothing },
   /** For a node that has left the swarm. `nodes` is the size of the cluster after the whole change. */
   dropDatabaseMember: {
-    input: v.object({ address: Address, nodes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(99)) }),
+    input: v.object({ address: Address, nodes: whole(1, 99) }),
     result: Nothing,
   },
   /** Needs no quorum. Without `position`, this node has no usable copy. */

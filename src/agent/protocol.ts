@@ -15,7 +15,6 @@ import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model
 import { DATABASE_SERVER_CALLS, DatabaseStatus } from './databaseProtocol';
 import { Certificate, HTTPS_CALLS } from './httpsProtocol';
 import {
-  appNameProblem,
   commandProblem,
   configKeyProblem,
   configValueProblem,
@@ -25,6 +24,7 @@ import {
   networkProblem,
   processTypeProblem,
 } from './rules';
+import { Address, AppName, Nothing, OfApp, ruled, text, whole } from './schemas';
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 import { APP_DATABASE_CALLS, APP_DATABASE_JOBS, AppDatabases } from './appDatabaseProtocol';
 import { BACKUP_JOBS, BackupStatus } from './backupProtocol';
@@ -116,24 +116,9 @@ export const ERROR_CODES = [
 ] as const;
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
-const ruled = (findProblem: (text: string) => string | undefined) =>
-  v.pipe(
-    v.string(),
-    v.check(
-      (text) => findProblem(text) === undefined,
-      ({ input }) => findProblem(input) ?? '',
-    ),
-  );
-const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
-const text = (most: number) => v.pipe(v.string(), v.maxLength(most));
-
-export const AppName = ruled(appNameProblem);
 export const Domain = ruled(domainProblem);
-export const Address = v.pipe(v.string(), v.ipv4());
 export const Command = ruled(commandProblem);
 const ProcessType = ruled(processTypeProblem);
-const Nothing = v.object({});
-const OfApp = v.object({ app: AppName });
 
 const ConfigChanges = v.pipe(
   v.record(ruled(configKeyProblem), v.nullable(v.string())),

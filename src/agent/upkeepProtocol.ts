@@ -1,5 +1,6 @@
 /** The part of `protocol.ts` for updates, drains and the reserved IP. */
 import * as v from 'valibot';
+import { Address, Nothing } from './schemas';
 
 /** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
 export const UPDATE_UNIT = 'deis-update.service';
@@ -20,8 +21,6 @@ export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 } a
 export const Purpose = v.picklist(['updates', 'reboot', 'leave']);
 export type Purpose = v.InferOutput<typeof Purpose>;
 
-const Address = v.pipe(v.string(), v.ipv4());
-const Nothing = v.object({});
 const OfTurn = { address: Address, purpose: Purpose };
 
 export const UpdateFailure = v.object({ since: v.number(), reason: v.string() });

@@ -33,7 +33,7 @@ it('A droplet of 1 GB holds an app and the database with all its connections', a
   const steady = await node.visit('steady', '/hold/100');
 
   await node.call('installDatabase', {});
-  await node.call('startDatabase', { nodeMb: (await node.call('checkDatabaseNode', {})).nodeMb });
+  await node.call('startDatabase', {});
   // One node has no standby to wait for.
   await node.shell(`node -e '${TURN_SYNCHRONOUS_MODE_OFF}'`);
   const { connections } = await patiently(async () => {

@@ -5,7 +5,8 @@ import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
 import { readCheckOutput } from '../health/checkOutput';
 import type { Incidents } from '../cluster/incidents';
-import { AppName, type Incident, type LogLine } from '../protocol';
+import type { Incident, LogLine } from '../protocol';
+import { AppName } from '../schemas';
 import { SECOND, sleep } from '../system/timing';
 
 const Time = v.pipe(v.string(), v.regex(/^[\d-]{10}T[\d:]{8}\.\d{9}Z$/));

@@ -1,6 +1,6 @@
 /** The record of the PostgreSQL server, and what each node tells the others about its copy. */
 import * as v from 'valibot';
-import { Address } from '../protocol';
+import { Address } from '../schemas';
 
 /** Safe in configuration files and paths. */
 const Word = v.pipe(v.string(), v.regex(/^\w{1,63}$/));
@@ -20,8 +20,6 @@ export const DatabaseServerRecord = v.looseObject({
   members: v.array(DatabaseMember),
   /** The size of the cluster, which stays the same while a node is replaced. */
   nodes: v.number(),
-  /** The memory that the settings are made for. */
-  nodeMb: v.number(),
   isSetUp: v.boolean(),
   /** Only tests set it, by editing the record: commits then wait for no standby. */
   isAsynchronous: v.optional(v.boolean()),
@@ -37,6 +35,8 @@ export const PrimaryReport = v.object({
   standbys: v.array(v.string()),
   /** How many of them a commit waits for. */
   awaited: v.number(),
+  /** For all apps together. */
+  connections: v.number(),
   sizes: v.record(v.string(), v.number()),
   isReadOnly: v.boolean(),
 });

@@ -81,7 +81,7 @@ const HANDLERS: Handlers = {
 
   checkDatabaseNode,
   installDatabase,
-  startDatabase: (agent, _, input) => startDatabase(agent, input),
+  startDatabase: (agent) => startDatabase(agent),
   dropDatabaseMember: (agent, _, input) => dropDatabaseMember(agent, input),
   inspectDatabaseCopy,
   recoverDatabase: (agent, _, input) => recoverDatabase(agent, input),

@@ -36,7 +36,7 @@ export function startLimits({ containers, incidents, view }: Agent): void {
 
   repeat('limits', SECOND, () => {
     const workloads = findWorkloads(containers.list);
-    budget = readBudget(kind, view.known.members.length, workloads, view.known.state.databaseServer);
+    budget = readBudget(kind, view.known.members.length, workloads, view.known.state.databaseServer !== undefined);
     for (const guard of guards) guard.run(workloads, budget);
     return Promise.resolve();
   });

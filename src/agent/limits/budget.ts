@@ -1,5 +1,6 @@
 /** How much of a node the apps may use together. */
 import { existsSync } from 'node:fs';
+import { DATABASE_MEMORY } from '../databaseProtocol';
 import { readKernel, sumOf } from './groups';
 import type { Workload } from './workloads';
 
@@ -25,8 +26,7 @@ export function readNodeKind(): NodeKind {
 export interface Machine {
   readonly kind: NodeKind;
   readonly members: number;
-  /** The size of node that the cluster's database is configured for, if it has one. */
-  readonly database?: { readonly nodeMb: number } | undefined;
+  readonly hasDatabase?: boolean;
   readonly memory: number;
   readonly available: number;
   readonly availableSwap: number;
@@ -43,6 +43,15 @@ export interface Budget {
   readonly withBuild: number;
 }
 
+/**
+ * The size of node that the database configures itself for, or 0 if the node is too small. Only on a droplet does all memory belong to
+ * the cluster. The kernel keeps a part of what the vendor sells.
+ */
+export function databaseNodeMb({ kind, memory }: Pick<Machine, 'kind' | 'memory'>): number {
+  const { nodeMb, largestNodeMb } = DATABASE_MEMORY;
+  return Math.min(nodeMb * Math.floor((1.2 * memory) / MB / nodeMb), kind === 'droplet' ? largestNodeMb : nodeMb);
+}
+
 const SWAP_SHARE: Record<NodeKind, number> = { droplet: 0.9, server: 0.5, local: 0 };
 
 export function planBudget(machine: Machine): Budget {
@@ -50,7 +59,7 @@ export function planBudget(machine: Machine): Budget {
   const nodes = kind === 'local' ? Math.max(1, machine.members) : 1;
   const margin = KERNEL_BYTES + machine.memory / 20;
   // Any node may become the primary, but only one of those on this computer.
-  const database = machine.database === undefined ? 0 : DATABASE_BYTES + (machine.database.nodeMb * MB) / 4 / nodes;
+  const database = machine.hasDatabase === true ? DATABASE_BYTES + (databaseNodeMb(machine) * MB) / 4 / nodes : 0;
   const bounds = [
     (machine.memory - margin) / nodes - SERVICES_BYTES - database,
     // The user's other programs come first, and so do other clusters on this computer.
@@ -73,7 +82,7 @@ export function readBudget(
   kind: NodeKind,
   members: number,
   workloads: readonly Workload[],
-  database: Machine['database'],
+  hasDatabase: boolean,
 ): Budget {
   const info = readKernel('/proc/meminfo');
   const bytes = (name: string): number => sumOf(info, name) * 1024;
@@ -81,7 +90,7 @@ export function readBudget(
   return planBudget({
     kind,
     members,
-    database,
+    hasDatabase,
     memory: bytes('MemTotal'),
     available: used.reduce((sum, { resident }) => sum + resident, bytes('MemAvailable')),
     availableSwap:

@@ -1,15 +1,16 @@
 import { readKnown } from '../cluster/clusterView';
 import { describeProcess, LABEL, listContainers } from '../docker/containers';
-import { readBudget, readNodeKind, type Machine } from './budget';
+import { readBudget, readNodeKind } from './budget';
 import { findWorkloads } from './workloads';
 
 /**
  * The largest apps of this node, as many as would have to go for the rest to fit into the memory limit. It needs only Docker, so it
  * also works on a node that still runs an older agent.
  */
-export async function findMisfits(
-  plannedDatabase?: Machine['database'],
-): Promise<{ limitBytes: number; apps: { app: string; bytes: number }[] }> {
+export async function findMisfits({ addsDatabase = false } = {}): Promise<{
+  limitBytes: number;
+  apps: { app: string; bytes: number }[];
+}> {
   const listed = await listContainers([LABEL.type]);
   const workloads = findWorkloads(listed.map((each) => ({ id: each.Id.slice(0, 12), ...describeProcess(each) })));
   const { members, state } = await readKnown();
@@ -17,7 +18,7 @@ export async function findMisfits(
     readNodeKind(),
     members.length,
     workloads,
-    state.databaseServer ?? plannedDatabase,
+    addsDatabase || state.databaseServer !== undefined,
   ).withoutBuild;
   const used = new Map<string, number>();
   for (const { process, group } of workloads)

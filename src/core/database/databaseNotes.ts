@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { OperatorParts } from '../jobs/operatorParts';
 import type { DataAtRisk, DatabaseSnapshot } from '../model/databases';
 import { ignoring, messageOf } from '../model/errors';
-import { PROVIDER_NAMES, isBilled } from '../model/providers';
+import { PROVIDER_NAMES, createsMachines, isBilled } from '../model/providers';
 import { ClusterFiles } from '../plan/clusterFiles';
 import type { Run } from '../ports/step';
 
@@ -52,8 +52,11 @@ export class DatabaseNotes {
     const run = journal && (await jobs.open(clusterId, signal));
     const reading = await run?.platform.databases?.read(run);
     const { databases = [], backups } = reading?.database ?? {};
+    const keepsFiles = journal !== undefined && !createsMachines(journal.spec);
     if (reading?.hasQuorum === true)
-      return databases.length === 0 ? undefined : { databases, lastBackupAt: backups?.lastAt, isCurrent: true };
+      return databases.length === 0
+        ? undefined
+        : { databases, lastBackupAt: backups?.lastAt, isCurrent: true, keepsFiles };
 
     await this.#writes;
     const note = await this.#files.read(clusterId);
@@ -62,7 +65,7 @@ export class DatabaseNotes {
     const isUnknown = note === undefined && journal?.hasDatabaseServer === true;
     if (apps.size === 0 && !isUnknown) return undefined;
     const lastBackupAt = backups?.lastAt ?? note?.lastBackupAt;
-    return { databases: [...apps].sort().map((app) => ({ app })), lastBackupAt, isCurrent: false };
+    return { databases: [...apps].sort().map((app) => ({ app })), lastBackupAt, isCurrent: false, keepsFiles };
   }
 
   /** Call it after the cluster is destroyed. */

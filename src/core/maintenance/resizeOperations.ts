@@ -1,5 +1,6 @@
 import type { OperatorParts } from '../jobs/operatorParts';
 import type { Size } from '../model/cloud';
+import { DATABASE_NODE_MB } from '../model/databases';
 import { ClusterError, invalidInput } from '../model/errors';
 import { joinNames } from '../model/format';
 import { machineWord } from '../model/providers';
@@ -43,7 +44,7 @@ export function createResizeOperations(parts: OperatorParts): ResizeOperations {
     checkUpdate(run.journal.data, run.platform);
     const machines = await Promise.all(nodes.map(async ({ name }) => ({ ...(await machineOf(run, name)), name })));
     const diskGb = Math.max(run.platform.planning.minDiskGb, ...machines.map((machine) => machine.diskGb ?? 0));
-    const { nodeMb = 0 } = parts.snapshotOf(run.clusterId).database ?? {};
+    const nodeMb = parts.snapshotOf(run.clusterId).database === undefined ? 0 : DATABASE_NODE_MB;
     const findRefusal = (size: Size): string | undefined => {
       if (size.memoryMb < nodeMb)
         return `${size.slug} is too small: the cluster's databases need nodes with ${nodeMb} MB of memory.`;

@@ -34,8 +34,6 @@ export interface DatabaseSnapshot {
   readonly databases: readonly AppDatabase[];
   /** Absent: backups are not set up. `lastAt` is in milliseconds since the epoch. */
   readonly backups?: BackupStatus;
-  /** The memory that each node must have. */
-  readonly nodeMb?: number;
 }
 
 /** Enough for three pools of ten on the smallest nodes, and the other apps can still connect. */
@@ -89,9 +87,14 @@ export interface DataAtRisk {
   readonly lastBackupAt?: number | undefined;
   /** False: the nodes could not confirm it. */
   readonly isCurrent: boolean;
+  /** The machines are the user's, and keep their copies as files. */
+  readonly keepsFiles?: boolean;
 }
 
-export function describeDataAtRisk({ databases, lastBackupAt, isCurrent }: DataAtRisk, now = Date.now()): string {
+export function describeDataAtRisk(
+  { databases, lastBackupAt, isCurrent, keepsFiles }: DataAtRisk,
+  now = Date.now(),
+): string {
   const names = databases.map(({ app, sizeBytes }) =>
     sizeBytes === undefined ? app : `${app} (${formatSize(sizeBytes)})`,
   );
@@ -103,5 +106,9 @@ export function describeDataAtRisk({ databases, lastBackupAt, isCurrent }: DataA
     lastBackupAt === undefined
       ? `No backup ${isCurrent ? 'has been taken to a bucket' : 'is known'}.`
       : `The last backup was taken ${formatAge(now - lastBackupAt)} ago.`;
-  return `${what} will be permanently deleted. ${backup}${isCurrent ? '' : " The nodes can't confirm this, so it may be out of date."}`;
+  const fate =
+    keepsFiles === true
+      ? 'shut down for good. The data files stay on your servers until you delete them'
+      : 'permanently deleted';
+  return `${what} will be ${fate}. ${backup}${isCurrent ? '' : " The nodes can't confirm this, so it may be out of date."}`;
 }

@@ -21,7 +21,6 @@ const serverOf = (nodes: string): DatabaseServerRecord => ({
     firstSeat: 'a',
     heirs: [],
     nodes: nodes.length,
-    nodeMb: 1024,
     isSetUp: true,
   },
   members: lettersOf(nodes).map((name) => ({ name, address: name, seat: name })),
@@ -34,7 +33,7 @@ const copiesOf = (answering: string, standbys = answering.slice(1), awaited = 2)
   lettersOf(answering).map((name) => ({
     ...{ name, address: name, hostname: name, generation: 2, votes: true },
     ...(name === 'a' && {
-      primary: { timeline: 1, standbys: lettersOf(standbys), awaited, sizes: {}, isReadOnly: false },
+      primary: { timeline: 1, standbys: lettersOf(standbys), awaited, connections: 50, sizes: {}, isReadOnly: false },
     }),
   }));
 
@@ -96,12 +95,16 @@ describe('The database server', () => {
     const node = {
       kind: 'droplet',
       members: 5,
-      memory: 960 * MB,
       available: 0,
       availableSwap: 0,
       tasks: 1000,
     } as const;
-    assert.equal(planBudget(node).memory - planBudget({ ...node, database: five }).memory, 356 * MB);
+    const share = (memory: number) =>
+      planBudget({ ...node, memory }).memory - planBudget({ ...node, memory, hasDatabase: true }).memory;
+    assert.deepEqual(
+      [960, 1970, 7900].map((mb) => share(mb * MB) / MB),
+      [356, 612, 612],
+    );
   });
 
   it('refuses node changes from an extension that does not know databases', () => {

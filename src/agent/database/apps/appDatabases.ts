@@ -25,7 +25,7 @@ import type { Job } from '../../job';
 import type { Input } from '../../protocol';
 import { appNameProblem } from '../../rules';
 import { requirePrimary } from '../primary';
-import { appConnections } from '../server/sizing';
+import { appConnections, readNodeMb } from '../server/sizing';
 import { runSql } from '../sql';
 import { createRoleScript, dropRoleScript } from './roles';
 
@@ -41,7 +41,7 @@ export function listAppDatabases({ apps, databases = [] }: State, stored: readon
   });
 }
 
-const readStoredNames = (): Promise<string[]> => runSql('SELECT datname FROM pg_database');
+export const readStoredNames = (): Promise<string[]> => runSql('SELECT datname FROM pg_database');
 
 /** Without a running PostgreSQL on this node, only the records count. */
 export const readAppDatabases = async (): Promise<AppDatabases> =>
@@ -77,7 +77,7 @@ export async function addDatabase(agent: Agent, job: Job, input: Input<'addDatab
     await edit((record) => ({ ...record, database: record.database ?? {} }));
     await createRecord(databaseRecordName(name), { kind: 'database', app: name, password: newId() + newId() });
     const login = await readDatabaseLogin(agent, name);
-    const connections = connectionsOfApp(appConnections(state.databaseServer));
+    const connections = connectionsOfApp(appConnections(readNodeMb()));
     await runSql(createRoleScript(databaseNameOf(name), login.password, connections), { signal: job.signal });
 
     const url = databaseUrlOf(login);

@@ -8,9 +8,8 @@ import { AgentError, messageOf } from '../../errors';
 import type { Job } from '../../job';
 import type { Input } from '../../protocol';
 import { MINUTE, Queue, within } from '../../system/timing';
-import { listAppDatabases } from '../apps/appDatabases';
+import { listAppDatabases, readStoredNames } from '../apps/appDatabases';
 import { isPrimary, requirePrimary } from '../primary';
-import { runSql } from '../sql';
 import { Repository, type Author } from './repository';
 import { readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 
@@ -26,7 +25,7 @@ export const isBackupDue = ({ lastAt, triedAt }: Pick<BackupsRecord, 'lastAt' | 
 
 /** One database that fails does not keep the others from being saved. */
 async function backUpAll(repository: Repository, cluster: string): Promise<Author> {
-  const [state, stored] = await Promise.all([readState(), runSql('SELECT datname FROM pg_database')]);
+  const [state, stored] = await Promise.all([readState(), readStoredNames()]);
   const author = {
     cluster,
     tag: createHash('sha256').update(`${cluster} ${state.cluster?.secret}`).digest('hex').slice(0, 16),

@@ -40,14 +40,13 @@ const hasMajority = ({ address, peers }: Agent, { members }: DatabaseServerRecor
   members.filter((member) => member.address === address || peers.answers(member.address)).length >=
   quorumSize(members.length);
 
-export async function startDatabase(agent: Agent, { nodeMb }: Input<'startDatabase'>): Promise<void> {
+export async function startDatabase(agent: Agent): Promise<void> {
   requireAgents(agent, DATABASE_VERSION, 'A database');
   const fresh: DatabaseServerRecord = {
     kind: 'databaseServer',
     ...(await beginGeneration(agent)),
     heirs: [],
     nodes: agent.view.known.members.length,
-    nodeMb,
     isSetUp: false,
     passwords: { etcd: newId(), patroni: newId(), replication: newId(), rewind: newId() },
     authority: await makeAuthority(),

@@ -7,9 +7,9 @@ import { hostname, totalmem } from 'node:os';
 import path from 'node:path';
 import { joinNames } from '../../../core/model/format';
 import { newId } from '../../cluster/records';
-import { DATABASE_MEMORY, DATABASE_PORTS, DATABASE_PROXY } from '../../databaseProtocol';
+import { DATABASE_PORTS, DATABASE_PROXY } from '../../databaseProtocol';
 import { AgentError } from '../../errors';
-import { MB, readNodeKind } from '../../limits/budget';
+import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { findMisfits } from '../../limits/misfits';
 import { DATABASE_PACKAGES } from '../../packages';
 import type { Result } from '../../protocol';
@@ -42,16 +42,10 @@ async function isTaken(host: string, port: number): Promise<boolean> {
   }
 }
 
-/** Only on a droplet is all memory the cluster's. The kernel keeps a part of what the vendor sells. */
-function readNodeMb(): number {
-  const sizes = Math.floor((1.2 * totalmem()) / MB / DATABASE_MEMORY.nodeMb);
-  return DATABASE_MEMORY.nodeMb * Math.min(sizes, readNodeKind() === 'droplet' ? 2 : 1);
-}
-
 export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> {
-  const nodeMb = readNodeMb();
-  if (nodeMb === 0) throw refuse(`it has ${megabytes(totalmem())} of memory. Use nodes of at least 1 GB.`);
-  if ((await readIdentity()) !== undefined) return { isInstalled: true, nodeMb };
+  if (databaseNodeMb({ kind: readNodeKind(), memory: totalmem() }) === 0)
+    throw refuse(`it has ${megabytes(totalmem())} of memory. Use nodes of at least 1 GB.`);
+  if ((await readIdentity()) !== undefined) return { isInstalled: true };
   const { freeBytes } = await readDisk('/var/lib');
   if (freeBytes < NEEDED_BYTES)
     throw refuse(`only ${megabytes(freeBytes)} of its disk are free. Make room for ${megabytes(NEEDED_BYTES)}.`);
@@ -69,12 +63,12 @@ export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> 
       throw refuse(
         `Debian's package ${name} would take over your own ${unit}. Rename that unit, or use another server.`,
       );
-  const misfits = (await findMisfits({ nodeMb })).apps.map(({ app }) => app);
+  const misfits = (await findMisfits({ addsDatabase: true })).apps.map(({ app }) => app);
   if (misfits.length > 0)
     throw refuse(
       `it would leave too little memory for ${joinNames(misfits)}. Run fewer processes, or use larger nodes.`,
     );
-  return { isInstalled: false, nodeMb };
+  return { isInstalled: false };
 }
 
 async function installPackages(): Promise<void> {

@@ -1,6 +1,8 @@
 /** What the agent of the primary does. */
 import * as v from 'valibot';
+import { connectionsOfApp } from '../../../core/model/databases';
 import { quorumSize } from '../../../core/model/quorum';
+import { DATABASE_PREFIX } from '../../appDatabaseProtocol';
 import type { Agent } from '../../apps/agent';
 import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { APPS_ROLE } from '../../databaseProtocol';
@@ -9,7 +11,7 @@ import { readRows, runSql } from '../sql';
 import { updateServer } from './calls';
 import { tellPatroni } from './clients';
 import { sharedSettings } from './settings';
-import { chooseAccess, type Access } from './sizing';
+import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing';
 import { findDatabaseWork, readCopies } from './status';
 
 /** The standby that connected last comes first. During Update Nodes it has had its reboot, so it makes the best successor. */
@@ -30,6 +32,10 @@ GRANT CONNECT ON DATABASE postgres TO rewinder;
 -- pg_rewind refuses a read-only server.
 ALTER DATABASE postgres SET default_transaction_read_only = off;`;
 
+const limitRoles = (connections: number): string =>
+  String.raw`SELECT format('ALTER ROLE %I CONNECTION LIMIT ${connections}', rolname) FROM pg_roles
+    WHERE starts_with(rolname, '${DATABASE_PREFIX}') AND rolconnlimit <> ${connections} \gexec`;
+
 /** The sessions that go on filling the disks. The user's own psql, on the socket, is never among them. */
 const FILLERS = {
   readOnly: 'client_addr IS NOT NULL AND backend_xid IS NOT NULL',
@@ -41,6 +47,7 @@ export class PrimaryWork {
   #measuredAt = -Infinity;
   #switchedAt = -Infinity;
   #settings = '';
+  #limitedTimeline = 0;
 
   constructor(private readonly agent: Agent) {}
 
@@ -51,11 +58,17 @@ export class PrimaryWork {
       const rows = await readRows(v.object({ name: v.string(), bytes: v.number() }), SIZES, options);
       this.#sizes = Object.fromEntries(rows.map(({ name, bytes }) => [name, bytes]));
     }
-    const [row] = await readRows(v.omit(PrimaryReport, ['sizes', 'isReadOnly']), REPLICATION, options);
-    return row && { ...row, sizes: this.#sizes, isReadOnly: access !== 'open' };
+    const [row] = await readRows(v.omit(PrimaryReport, ['connections', 'sizes', 'isReadOnly']), REPLICATION, options);
+    return (
+      row && { ...row, connections: appConnections(readNodeMb()), sizes: this.#sizes, isReadOnly: access !== 'open' }
+    );
   }
 
-  async run(server: DatabaseServerRecord, { standbys, timeline }: PrimaryReport, access: Access): Promise<void> {
+  async run(
+    server: DatabaseServerRecord,
+    { standbys, timeline, connections }: PrimaryReport,
+    access: Access,
+  ): Promise<void> {
     const { agent } = this;
     if (server.isSetUp && access !== 'open') {
       await runSql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
@@ -66,6 +79,11 @@ export class PrimaryWork {
     if (settings !== this.#settings) await tellPatroni(server, agent.address, '/config', sharedSettings(server));
     this.#settings = settings;
     if (server.isSetUp) {
+      // The previous primary may have had another size. Without a standby, the commit would hang.
+      if (timeline !== this.#limitedTimeline && standbys.length > 0) {
+        await runSql(limitRoles(connectionsOfApp(connections)));
+        this.#limitedTimeline = timeline;
+      }
       await this.#handOver(server, standbys, access);
     } else if (standbys.length + 1 >= quorumSize(server.nodes)) {
       await runSql(FIRST_SQL);

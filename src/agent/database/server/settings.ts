@@ -10,7 +10,7 @@ import {
   POSTGRES_SOCKETS,
 } from '../../databaseProtocol';
 import { DATA, DATABASE_USER, ETCD_DATA } from './folders';
-import { allConnections, RESERVED_CONNECTIONS, type Access } from './sizing';
+import { MAX_CONNECTIONS, memoryParameters, readNodeMb, type Access } from './sizing';
 
 export const TLS = {
   authority: `${DATABASE_SETTINGS}/authority.crt`,
@@ -71,10 +71,7 @@ export const sharedSettings = (server: DatabaseServerRecord) => ({
     use_pg_rewind: true,
     use_slots: true,
     parameters: {
-      max_connections: allConnections(server),
-      superuser_reserved_connections: RESERVED_CONNECTIONS - 2,
-      shared_buffers: `${server.nodeMb / 32}MB`,
-      effective_cache_size: `${server.nodeMb / 8}MB`,
+      max_connections: MAX_CONNECTIONS,
       work_mem: '2MB',
       maintenance_work_mem: '16MB',
       autovacuum_max_workers: 1,
@@ -136,6 +133,7 @@ export const patroniSettings = (
       rewind: { username: 'rewinder', password: server.passwords.rewind, sslmode: 'require' },
     },
     parameters: {
+      ...memoryParameters(readNodeMb()),
       unix_socket_directories: POSTGRES_SOCKETS,
       ssl: 'on',
       ssl_cert_file: TLS.certificate,

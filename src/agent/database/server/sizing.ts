@@ -1,16 +1,29 @@
 /** How much memory and disk the server may use. */
+import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../databaseProtocol';
+import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 
-const MB = 2 ** 20;
-/** For Patroni, the agent and backups. */
-export const RESERVED_CONNECTIONS = 10;
+/** For Patroni, the agent and backups, which usually have at most `OWN_CONNECTIONS` of them open. */
+const RESERVED_CONNECTIONS = 10;
+const OWN_CONNECTIONS = 4;
 
-export const allConnections = ({ nodeMb }: { readonly nodeMb: number }): number =>
-  Math.floor(nodeMb / DATABASE_MEMORY.nodeMb) * DATABASE_MEMORY.connections;
+const allConnections = (nodeMb: number): number => (nodeMb / DATABASE_MEMORY.nodeMb) * DATABASE_MEMORY.connections;
+export const appConnections = (nodeMb: number): number => allConnections(nodeMb) - RESERVED_CONNECTIONS;
 
-export const appConnections = (server: { readonly nodeMb: number }): number =>
-  allConnections(server) - RESERVED_CONNECTIONS;
+/** The same on all nodes, because a standby can't follow a primary that has more. */
+export const MAX_CONNECTIONS = allConnections(DATABASE_MEMORY.largestNodeMb);
+
+/** A node that was shrunk too far outside the extension still gets the smallest settings. */
+export const readNodeMb = (): number =>
+  Math.max(DATABASE_MEMORY.nodeMb, databaseNodeMb({ kind: readNodeKind(), memory: totalmem() }));
+
+/** Each node has its own, so they follow a resize. A small node keeps apps from the connections that its memory does not hold. */
+export const memoryParameters = (nodeMb: number) => ({
+  superuser_reserved_connections: MAX_CONNECTIONS - appConnections(nodeMb) - OWN_CONNECTIONS,
+  shared_buffers: `${nodeMb / 32}MB`,
+  effective_cache_size: `${nodeMb / 8}MB`,
+});
 
 /** In free bytes. Swarm works down to 250 MB, and deleting rows needs room for its log. */
 export const ROOM = { warning: 4096 * MB, readOnly: 1280 * MB, closed: 768 * MB, standby: 512 * MB } as const;

@@ -5,7 +5,7 @@ import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseSer
 import { findCopyShortage } from '../../databaseCopies';
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../databaseProtocol';
 import { megabytes } from '../../system/files';
-import { appConnections, ROOM } from './sizing';
+import { appConnections, readNodeMb, ROOM } from './sizing';
 
 export type Copy = CopyReport & { readonly address: string; readonly hostname: string };
 
@@ -49,8 +49,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     withOldCopy: keepers.map(({ address }) => address),
     // Writes need a primary and one standby.
     mayFail: Math.max(0, Math.min(spareVotes, awaited, current.length - 2)),
-    connections: appConnections(server),
-    nodeMb: server.nodeMb,
+    connections: leader?.primary?.connections ?? appConnections(readNodeMb()),
     sizes,
     isReadOnly,
     warnings: [

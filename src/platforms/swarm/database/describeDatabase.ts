@@ -44,7 +44,6 @@ export function describeDatabase(
     connections,
     isReadOnly,
     warnings,
-    nodeMb: database.nodeMb,
     ...(backups !== undefined && { backups }),
     databases: appDatabases.map(({ app, state }) => {
       const sizeBytes = database.sizes[databaseNameOf(app)];

@@ -16,8 +16,6 @@ export const readDatabase = async (run: Run): Promise<DatabaseStatus | undefined
 
 const isSetUp = async (run: Run): Promise<boolean> => (await readDatabase(run))?.isSetUp === true;
 
-const checkNodes = (run: Run) => onAllNodes(run, (node) => callAgent(node, 'checkDatabaseNode', {}, run.signal));
-
 async function install(run: Run): Promise<void> {
   let done = 0;
   await onAllNodes(run, async (node) => {
@@ -66,7 +64,7 @@ export const databaseServerSteps: readonly Step[] = [
       const nodes = [...(await onAllNodes(run, (node) => readStatus(node, run.signal)))];
       const older = nodes.flatMap(([name, { agent }]) => (agent.version < DATABASE_VERSION ? name : []));
       if (older.length > 0) throw new AgentFailure('oldAgents', oldAgentsMessage('A database', joinNames(older)));
-      await checkNodes(run);
+      await onAllNodes(run, (node) => callAgent(node, 'checkDatabaseNode', {}, run.signal));
     },
     verify: unverified, // It only checks.
   },
@@ -83,8 +81,7 @@ export const databaseServerSteps: readonly Step[] = [
     title: 'Start PostgreSQL, with a copy on every node',
     observe: isSetUp,
     async apply(run) {
-      const nodeMb = Math.min(...[...(await checkNodes(run)).values()].map((node) => node.nodeMb));
-      await callCluster(run, 'startDatabase', { nodeMb });
+      await callCluster(run, 'startDatabase', {});
       await waitForCopies(run, SETUP_MINUTES);
     },
   },

@@ -4,7 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { messageOf } from '../../../src/core/model/errors';
 import type { Container } from '../../../src/providers/local/containers';
-import { deletingData, setUpDatabaseServer, turnSynchronousModeOff, waitForDatabase } from '../../cluster/rig/database';
+import {
+  deletingData,
+  setUpDatabaseServer,
+  turnSynchronousModeOff,
+  waitForFullTolerance,
+} from '../../cluster/rig/database';
 import { eventually } from '../../cluster/rig/eventually';
 import { containers, docker } from '../../cluster/rig/nodes';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
@@ -69,6 +74,7 @@ async function runRound(chosen: readonly Fault[], holdMs: number): Promise<numbe
   const seconds = Math.round((performance.now() - ended) / 1_000);
   await eventually(() => ledger.check(routers), ROUTE_MS);
   await writers?.check();
+  primary = writers && (await waitForFullTolerance(cluster)).primary;
   load.broken.clear();
   assert.deepEqual(load.wrong, []);
   return seconds;
@@ -101,11 +107,11 @@ const ledger = new Ledger(cluster);
 for (const app of APPS) await ledger.deploy(app);
 
 const writers = await startDatabase();
+let primary = writers && (await waitForFullTolerance(cluster)).primary;
 const load = new Load(routers, ledger);
 const rounds: { name: string; kinds: Kind[]; seconds?: number; pause?: number | undefined; problem?: string }[] = [];
 const deadline = performance.now() + minutes * 60_000;
 while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
-  const primary = writers && (await waitForDatabase(cluster)).primary;
   const chosen = chooseFaults(
     rounds.length,
     leader,
@@ -127,6 +133,7 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     const seconds = await runRound(chosen, holdMs);
     rounds.push({ ...round, seconds, pause: writers?.pauseSince(start) });
     say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
+    if (writers) say(`       ${writers.commits.length} rows so far, ${writers.pauseSince(start)} s without writes`);
   } catch (error) {
     rounds.push({ ...round, problem: messageOf(error) });
     say(`       FAILED: ${messageOf(error)}`);

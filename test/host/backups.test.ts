@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
 import type { Bucket } from '../../src/core/model/backups';
 import type { DatabaseSnapshot } from '../../src/core/model/databases';
 import { ClusterError } from '../../src/core/model/errors';
@@ -41,6 +42,8 @@ describe('The commands for backups and sizes', () => {
         return [{ id: 'abc', app: 'shop', cluster: 'old', takenAt: 0, bytes: 1 }];
       },
       setUp: async (_id: string, bucket: Bucket) => done.push(bucket),
+      stop: async () => done.push('stopped'),
+      download: async (_id: string, _app: string, file: string) => (done.push(file), 2 ** 23),
       restore: async (_id: string, _app: string, source: object) => (done.push(source), []),
     },
     sizes: {
@@ -84,6 +87,29 @@ describe('The commands for backups and sizes', () => {
     await run('restore');
     await run('restore');
     assert.deepEqual(done, [{ kind: 'backup', id: 'abc', bucket: { ...PLACE, passphrase } }]);
+  });
+
+  it('Stop Backups needs a confirmation, which says that the backups stay', async () => {
+    const { shown } = stub(answerBoxes(undefined, 'Stop Backups'));
+    await assert.rejects(run('stopBackups', { cluster: cluster.id }), /"confirmed": true/);
+    await run('stopBackups');
+    assert.equal(done.length, 0);
+    await run('stopBackups');
+    assert.deepEqual(done, ['stopped']);
+    assert.match(shown[0]?.text ?? '', /existing backups stay in the bucket/);
+  });
+
+  it('Download Backup asks where to save the dump, and says that it is not encrypted', async () => {
+    const { showSaveDialog } = vscode.window;
+    const file = vscode.Uri.file('/dumps/shop.dump');
+    const answers = [undefined, file];
+    Object.assign(vscode.window, { showSaveDialog: async () => answers.shift() });
+    stub({ restore: () => Object.assign(vscode.window, { showSaveDialog }) });
+    const { shown } = stub(answerBoxes());
+    await run('download');
+    await run('download');
+    assert.deepEqual(done, [file.fsPath]);
+    assert.match(shown[0]?.text ?? '', /shop\.dump \(8 MB\)\. The file is not encrypted/);
   });
 
   it('the row warns without backups, and when they fail or are overdue', () => {

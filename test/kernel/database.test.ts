@@ -25,7 +25,8 @@ const SHARE_MB = 356;
 it('A droplet of 1 GB holds an app and the database with all its connections', async (t) => {
   const guest = startGuest(userData(swapSizeMbFor(25)), 1024);
   t.after(() => guest.stop());
-  const patiently = <T>(attempt: () => Promise<T>) => eventually(attempt, PATIENCE_MS, 2_000);
+  // Each attempt takes the emulated processor for seconds.
+  const patiently = <T>(attempt: () => Promise<T>) => eventually(attempt, PATIENCE_MS, 10_000);
   const node = await guest.logIn();
   assert.equal(await node.shell("until grep -sE '^(ready|failed)' /run/deis/base; do sleep 1; done"), 'ready');
   await node.form(CARDS.private.v4.address);
@@ -40,6 +41,7 @@ it('A droplet of 1 GB holds an app and the database with all its connections', a
     const { database } = await node.call('status', {});
     return database?.isSetUp === true ? database : assert.fail(JSON.stringify(database));
   });
+  assert.equal(connections, 50);
   const idle = await node.shell(MEGABYTES);
 
   await node.shell(
@@ -61,6 +63,7 @@ it('A droplet of 1 GB holds an app and the database with all its connections', a
     `The database has ${idle} MB when idle, and ${busy} MB with ${connections} connections.\n${await node.shell('free -m')}`,
   );
   assert.ok(busy > 0 && busy <= SHARE_MB, `The database has ${busy} MB.`);
+  assert.match(await node.shell(`pgbench -nS --client=5 '${URL}' 2>&1 || true`), /connection slots are reserved/);
   assert.equal(await node.visit('steady'), steady);
   assert.doesNotMatch(await node.shell('dmesg'), /Out of memory/);
 });

@@ -106,6 +106,9 @@ it('A database on servers of the user', async (story) => {
   });
 
   await story.test("leaves its copy and the user's programs on a server, and says where the copy is", async () => {
+    await operator.apps.create(cluster.id, 'shop', context);
+    await operator.databases.add(cluster.id, 'shop', context);
+    await assert.rejects(operator.clusters.destroy(cluster.id, context), /shop.*files stay on your servers/);
     const notes: string[] = [];
     await operator.clusters.destroy(cluster.id, { ...deletingData, onLeft: (note) => notes.push(note) });
     assert.match(notes.join(), /copy of the databases stays in \/var\/lib\/deis-database/);

@@ -55,21 +55,25 @@ it('A new cluster on droplets, made on another computer', { timeout: 1_500_000 }
     assert.match(await psql('TABLE days'), /the first day/);
   });
 
-  await t.test(
-    'keeps the data and the disks through Resize Nodes, and allows more connections afterwards',
-    async () => {
-      await assert.rejects(operator.sizes.resize(id, 's-1vcpu-512mb-10gb', context), /databases need nodes with/);
-      // The rig's droplets all see this computer's memory, so the limit of a smaller size is set by hand.
-      const cluster = openCluster(operator, id);
-      await sqlOn(cluster, (await waitForDatabase(cluster)).primary, 'ALTER ROLE app_diary CONNECTION LIMIT 37');
-      const { cost, database } = await operator.sizes.resize(id, 's-2vcpu-4gb', context);
-      assert.deepEqual([cost.monthly, database?.copies.length], [72, 3]);
-      assert.match(await psql('TABLE days'), /the first day/);
-      assert.match(await psql('SELECT rolconnlimit FROM pg_roles WHERE rolname = current_user'), /^82$/m);
-      const smaller = (await operator.sizes.listSizes(id, context.signal)).find(
-        ({ size }) => size.slug === 's-1vcpu-2gb',
-      );
-      assert.deepEqual([smaller?.nodes.length, smaller?.refusal], [3, undefined]);
-    },
-  );
+  await t.test('keeps the data and the disks through Resize Nodes, and raises the connection limit', async () => {
+    await assert.rejects(operator.sizes.resize(id, 's-1vcpu-512mb-10gb', context), /databases need nodes with/);
+    // The rig's droplets all see this computer's memory, so the limit of a smaller size is set by hand.
+    const cluster = openCluster(operator, id);
+    await sqlOn(cluster, (await waitForDatabase(cluster)).primary, 'ALTER ROLE app_diary CONNECTION LIMIT 37');
+    const { cost, database } = await operator.sizes.resize(id, 's-2vcpu-4gb', context);
+    assert.deepEqual([cost.monthly, database?.copies.length], [72, 3]);
+    assert.match(await psql('TABLE days'), /the first day/);
+    assert.match(await psql('SELECT rolconnlimit FROM pg_roles WHERE rolname = current_user'), /^82$/m);
+    const smaller = (await operator.sizes.listSizes(id, context.signal)).find(
+      ({ size }) => size.slug === 's-1vcpu-2gb',
+    );
+    assert.deepEqual([smaller?.nodes.length, smaller?.refusal], [3, undefined]);
+  });
+
+  await t.test('names its database to a computer that has only the token', async () => {
+    await secretsOf('colleague').store(tokenSecret('digitalocean'), rig.token);
+    const colleague = await openOperator('colleague', rig.apiUrl);
+    t.after(() => colleague.dispose());
+    await assert.rejects(colleague.clusters.destroy(id, context), /The database of diary will be permanently deleted/);
+  });
 });

@@ -93,7 +93,7 @@ class OwnCopy {
     }
     if (this.#isOutOfRoom) {
       await control('stop', 'patroni');
-      return 'its disk is full. Free some space, or replace the node.';
+      return 'its disk is full. Free some space there.';
     }
     if (this.#patroni === undefined && this.#etcd?.votes === true) {
       if (isFounding(server, own)) await requireEtcdLogin(server);
@@ -143,7 +143,7 @@ class OwnCopy {
     const isDown = hasQuorum && (this.#etcd === undefined || this.#patroni === undefined);
     const hasFailed = this.#down.longerThan(2 * MINUTE, isDown ? [seat + unit] : []).length > 0;
     this.agent.database.brokenSeat = hasFailed && this.#etcd === undefined ? seat : undefined;
-    return hasFailed ? `${unit} does not answer. See its journal, or replace the node.` : undefined;
+    return hasFailed ? `${unit} does not answer. See its journal, or power the node off and replace it.` : undefined;
   }
 
   async observe(server: DatabaseServerRecord | undefined): Promise<void> {

@@ -28,6 +28,12 @@ const HEALTHY: DatabaseSnapshot = {
   backups: { url: 's3', lastAt: Date.now() - 3 * 3_600_000 },
 };
 
+/** Every app exists. */
+const APPS = {
+  rules: { appNameProblem: ignore },
+  readDetails: () => Promise.resolve({ configNames: [], withImage: [] }),
+} as unknown as Platform['apps'];
+
 /** A cluster whose database takes no writes for 30 s after its primary goes off, and then lacks its last `losesRows` rows. */
 async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> = {}, losesRows = 0) {
   const world = new TinyWorld();
@@ -36,6 +42,8 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
   let failedAt: number | undefined;
   const databases: Partial<Databases> = {
     read: () => Promise.resolve(server.answers ? { database: server.database, hasQuorum: true } : undefined),
+    add: () => Promise.resolve(),
+    destroy: () => Promise.resolve(),
     readUrl: () => Promise.resolve('postgres://app_shop:secret@192.0.2.54:5432/app_shop'),
     tunnel: ({ signal }, client) => pipeline(client, client, { signal }),
     drillRows: {
@@ -56,6 +64,7 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
   const { watch } = world.platform;
   const platform: Platform = {
     ...world.platform,
+    apps: APPS,
     databases: databases as Databases,
     watch: { ...watch, describe: (seen, view) => ({ ...watch.describe(seen, view), database: server.database }) },
   };
@@ -90,6 +99,16 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
   const { id } = await operator.clusters.create(spec, context);
   await operator.refresh(id);
   return { world, server, folder, operator, id };
+}
+
+function giveTags({ provider }: TinyWorld, ...names: string[]): Set<string> {
+  const tags = new Set(names);
+  Object.assign(provider.cloud, {
+    listTags: () => Promise.resolve([...tags]),
+    createTag: (name: string) => Promise.resolve(void tags.add(name)),
+    deleteTag: (name: string) => Promise.resolve(void tags.delete(name)),
+  });
+  return tags;
 }
 
 describe('A cluster with databases', () => {
@@ -143,9 +162,18 @@ describe('A cluster with databases', () => {
 
   it('is protected by its tags on a computer that has no record of it', async (t) => {
     const { operator, world } = await createCluster(t);
-    const tags = ['deis-database:far-abcde:wiki', 'deis-database:far-abcdef:other'];
-    Object.assign(world.provider.cloud, { listTags: () => Promise.resolve(tags) });
+    const tags = giveTags(world, 'deis-database:far-abcde:wiki', 'deis-database:far-abcdef:other');
     await assert.rejects(operator.clusters.destroy('far-abcde', context), /The database of wiki will be/);
+    await operator.clusters.destroy('far-abcde', { ...context, deleteDatabases: true });
+    assert.deepEqual([...tags], ['deis-database:far-abcdef:other']);
+  });
+
+  it('has a tag in the account for each database', async (t) => {
+    const { operator, world, id } = await createCluster(t);
+    const tags = giveTags(world);
+    for (const app of ['shop', 'wiki']) await operator.databases.add(id, app, context);
+    await operator.databases.destroy(id, 'shop', context);
+    assert.deepEqual([...tags], [`deis-database:${id}:wiki`]);
   });
 
   it('needs no consent once its last database is destroyed', async (t) => {

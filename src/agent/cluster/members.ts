@@ -67,5 +67,5 @@ const Info = v.object({
 });
 export type OwnSwarm = v.InferOutput<typeof Info>['Swarm'];
 
-/** This node's own part in a swarm. Answers without quorum too, but slowly. */
-export const readOwnSwarm = async (): Promise<OwnSwarm> => (await readDocker(Info, '/info', { idleMs: 20_000 })).Swarm;
+/** This node's own part in a swarm. Without quorum, Docker answers only after it has waited up to 20 s for a leader. */
+export const readOwnSwarm = async (): Promise<OwnSwarm> => (await readDocker(Info, '/info', { idleMs: 30_000 })).Swarm;

@@ -55,6 +55,9 @@ describe('The nodes of a cluster with a database', () => {
         t.diagnostic(`${writers.commits.length} rows so far. The longest pause was ${writers.pauseSince(start)} s.`);
       } catch (error) {
         for (const node of [primary, ...standbys]) t.diagnostic(await shell(node, JOURNALS).catch(String));
+        // The next tests need all nodes.
+        for (const { id, status } of await containers.list(clusterTag(cluster.id)))
+          if (status === 'off') await containers.power(id, 'power_on');
         throw error;
       }
     });

@@ -4,6 +4,7 @@ import { changeRegistration } from './ui/admin/changeRegistration';
 import { copyPassword } from './ui/admin/copyPassword';
 import { logIn } from './ui/admin/logIn';
 import { openPorts } from './ui/admin/openPorts';
+import { alertCommands } from './ui/alerts/commands';
 import { appCommands } from './ui/apps/commands';
 import { breakLinks } from './ui/breakLinks';
 import type { Command, Services } from './ui/calls/services';
@@ -104,6 +105,7 @@ export const commands: Readonly<Record<string, Command>> = {
   ...appCommands,
   ...databaseCommands,
   ...backupCommands,
+  ...alertCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
   'deis.git.removeKey': removeGitKey,

@@ -28,6 +28,7 @@ import { Address, AppName, Nothing, OfApp, ruled, text, whole } from './schemas'
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 import { APP_DATABASE_CALLS, APP_DATABASE_JOBS, AppDatabases } from './appDatabaseProtocol';
 import { BACKUP_JOBS, BackupStatus } from './backupProtocol';
+import { ALERT_CALLS, AlertStatus } from './alertProtocol';
 
 /** Raise it with every released change of the agent. */
 export const VERSION = 2;
@@ -302,7 +303,10 @@ export const CALLS = {
   /** From the agent's memory, about 5 s behind a fault. Never waits for Swarm. */
   status: { input: Nothing, result: NodeStatus },
   /** One call to Swarm. Without quorum `isCurrent` is false: the apps are the last known, their processes are current. */
-  apps: { input: Nothing, result: v.object({ apps: v.array(App), isCurrent: v.boolean() }) },
+  apps: {
+    input: Nothing,
+    result: v.object({ apps: v.array(App), isCurrent: v.boolean(), alerts: v.optional(AlertStatus) }),
+  },
   createApp: { input: OfApp, result: Nothing },
   destroyApp: { input: OfApp, result: Nothing },
   config: { input: OfApp, result: v.object({ values: v.record(v.string(), v.string()) }) },
@@ -315,6 +319,7 @@ export const CALLS = {
   /** Routers believe the X-Forwarded-* headers of requests from these networks. Replaces the list. */
   setTrustedProxies: { input: v.object({ networks: Networks }), result: Nothing },
   ...HTTPS_CALLS,
+  ...ALERT_CALLS,
   ...APP_DATABASE_CALLS,
 
   gitAccess: { input: Nothing, result: GitAccess },

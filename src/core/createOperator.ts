@@ -38,6 +38,7 @@ import { createResizeOperations } from './maintenance/resizeOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
 import { createBackupOperations } from './database/backupOperations';
+import { createAlertOperations } from './alerts/alertOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -146,6 +147,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     apps,
     databases,
     backups: createBackupOperations(parts),
+    alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
     dns,

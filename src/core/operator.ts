@@ -28,6 +28,7 @@ import type { ResizeOperations } from './maintenance/resizeOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
 import type { BackupOperations } from './database/backupOperations';
+import type { AlertOperations } from './alerts/alertOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -67,6 +68,7 @@ export interface Operator extends Disposable {
   readonly deploys: DeployOperations;
   readonly databases: DatabaseOperations;
   readonly backups: BackupOperations;
+  readonly alerts: AlertOperations;
   readonly git: GitOperations;
   readonly dns: DnsOperations;
 

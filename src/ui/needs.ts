@@ -62,6 +62,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   ...Object.fromEntries(FIXED_NEEDS.map(([name, isMet]): [string, Need] => [name, ({ cluster }) => isMet(cluster)])),
   database: ({ cluster }) => cluster.database !== undefined,
   backups: ({ cluster }) => cluster.database?.backups !== undefined,
+  webhook: ({ cluster }) => cluster.alerts !== undefined,
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),

@@ -23,6 +23,8 @@ export interface Agent {
   readonly builder: Builder;
   /** What this node reports about its copy of the database. */
   readonly database: CopyReport;
+  /** What this node reports about its alerts. */
+  readonly alerts: { coversQuorum: boolean };
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

@@ -19,6 +19,7 @@ const Report = v.object({
   /** The ids of the changes of apps that the node is working on. */
   changes: v.array(v.string()),
   freeBytes: v.number(),
+  totalBytes: v.optional(v.number()),
   /** Its disk has no room for new images or processes. */
   isFull: v.optional(v.boolean()),
   missingImages: v.number(),
@@ -26,6 +27,8 @@ const Report = v.object({
   agentVersion: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
   database: v.optional(CopyReport),
+  /** `coversQuorum`: the node has a quorum or has reported its loss, so the nodes that reach it need not report one. */
+  alerts: v.optional(v.object({ coversQuorum: v.boolean() })),
 });
 export type Report = v.InferOutput<typeof Report>;
 

@@ -12,6 +12,7 @@ import { Config, create, createRecord, parseRecord, readConfig, RECORD, recordOf
 import { MoverSettings, Purpose } from '../upkeepProtocol';
 import { DatabaseLogin } from '../appDatabaseProtocol';
 import { BackupsRecord } from '../backupProtocol';
+import { AlertsRecord } from './alertsRecord';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -122,6 +123,7 @@ export const State = v.object({
   databases: v.optional(v.array(DatabaseRecord)),
   databaseServer: v.optional(DatabaseServerRecord),
   backups: v.optional(BackupsRecord),
+  alerts: v.optional(AlertsRecord),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
   /** The names of the records that are damaged, or that only a newer agent understands. */
@@ -181,6 +183,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     domains: records.filter((record) => v.is(DomainRecord, record)),
     databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
     backups: records.find((record) => v.is(BackupsRecord, record)),
+    alerts: records.find((record) => v.is(AlertsRecord, record)),
     databases: records.filter((record) => v.is(DatabaseRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),

@@ -15,7 +15,7 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 
 async function readReport(agent: Agent, after: number): Promise<Report> {
   await agent.news.after(after, HOLD_MS);
-  const { freeBytes } = await readDisk();
+  const { freeBytes, totalBytes } = await readDisk();
   return {
     count: agent.news.count,
     containers: agent.containers.list,
@@ -23,12 +23,14 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     routedStarts: agent.router.dockerStarts,
     changes: [...agent.changes],
     freeBytes,
+    totalBytes,
     isFull: await agent.images.isFull(),
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     agentVersion: VERSION,
     incidents: agent.incidents.list,
     database: agent.database,
+    alerts: agent.alerts,
   };
 }
 

@@ -38,6 +38,7 @@ import {
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
 import { dumpDatabase, listBackups, restoreDatabase } from '../database/backups/restoreJobs';
 import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
+import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -58,6 +59,11 @@ const HANDLERS: Handlers = {
   readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
   enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
   disableHttps: ({ peers }) => disableHttps(peers),
+
+  setUpAlerts: (agent, _, input) => setUpAlerts(agent, input),
+  testAlerts,
+  turnOffAlerts,
+  announceMaintenance: (_agent, _job, input) => announceMaintenance(input),
 
   appDatabases: async () => ({ databases: await readAppDatabases() }),
   databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),

@@ -36,6 +36,8 @@ import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
 import { tidyAfterRestores } from '../database/backups/restoreJobs';
 import { backUpWhenDue } from '../database/backups/schedule';
+import { AlertWatch } from '../alerts/alertWatch';
+import { openOwnLedger } from '../alerts/ledgers';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -87,6 +89,7 @@ export async function serve(address: string, user: string): Promise<void> {
     changes,
     news,
     database: {},
+    alerts: { coversQuorum: false },
   };
 
   if (await needsNameRelay())
@@ -120,6 +123,8 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('reconcile', 3 * SECOND, () => reconciler.run(), memberHints);
   const mover = new ReservedIpMover(agent);
   repeat('reserved IP', SECOND, () => mover.run());
+  const alerts = new AlertWatch(agent, await openOwnLedger());
+  repeat('alerts', 2 * SECOND, () => alerts.run());
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   const guard = new SessionGuard(view, () => images.isFull());
   repeat('session', 5 * SECOND, () => guard.run());

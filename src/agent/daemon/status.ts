@@ -1,8 +1,9 @@
 import type { Agent } from '../apps/agent';
-import { readState, withLastReadable, type AppRecord, type State } from '../cluster/records';
-import { readReported, type Reported } from '../cluster/reported';
+import { readState, withLastReadable, type State } from '../cluster/records';
+import { readReported } from '../cluster/reported';
 import { readDatabaseStatus } from '../database/server/status';
-import { recentEnds } from '../health/crashLoop';
+import { describeHealth } from '../health/appHealth';
+import { describeAlerts } from '../alerts/alertCalls';
 import { describeCertificate } from '../https/schedule';
 import { OWN_REGISTRY } from '../images/registry';
 import {
@@ -63,25 +64,6 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
   };
 }
 
-function describeHealth(
-  { name, scale, releases: [release] }: AppRecord,
-  reported: Reported,
-): Pick<App, 'incidents' | 'isFailing'> {
-  // A failed deploy has the version that the next release gets too.
-  const incidents = reported.incidents
-    .filter(({ app, version, at }) => app === name && version === release?.version && at >= release.createdAt)
-    .sort((a, b) => b.at - a.at);
-  const isFailing = Object.entries(scale).some(([type, count]) => {
-    const own = reported.containers.filter((each) => each.app === name && each.type === type);
-    if (count === 0 || own.some(({ state, health }) => state === 'up' && health !== 'failing')) return false;
-    return own.some(({ health }) => health === 'failing') || recentEnds(incidents, name, type, Date.now()).length > 0;
-  });
-  return {
-    isFailing,
-    incidents: incidents.filter((each) => incidents.find(({ kind }) => kind === each.kind) === each),
-  };
-}
-
 /** Processes are those that reachable nodes see themselves. Swarm keeps reporting a failed node's tasks as running. */
 export function describeApps(
   known: State,
@@ -131,5 +113,9 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
   const state = view.hasQuorum ? await readState(3 * SECOND).catch(() => undefined) : undefined;
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
   const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
-  return { apps: describeApps(known, nodes, readReported(peers).incidents), isCurrent: state !== undefined };
+  return {
+    apps: describeApps(known, nodes, readReported(peers).incidents),
+    isCurrent: state !== undefined,
+    alerts: describeAlerts(known),
+  };
 }

@@ -37,6 +37,8 @@ export interface Job {
   readonly changesNodes?: boolean;
   /** Called before the first step, with the lock held. */
   readonly before?: (run: PlatformRun) => Promise<void>;
+  /** Wraps the run of the steps, with the lock held. */
+  readonly around?: (run: PlatformRun, work: () => Promise<unknown>) => Promise<unknown>;
   /** Called if the cluster has a member that the journal lacks. True: it has changed the journal. */
   readonly correctRecords?: (run: PlatformRun) => Promise<boolean>;
   /** Called after a failure or a cancel, with the lock held. The error is still thrown. */
@@ -64,6 +66,7 @@ export class Jobs {
     needsQuorum = false,
     changesNodes = false,
     before,
+    around = (_, work) => work(),
     correctRecords,
     onFailure,
   }: Job): Promise<void> {
@@ -85,11 +88,13 @@ export class Jobs {
         }
       }
       try {
-        await runPlan(stepsFor(run.provider, plan), run, {
-          ownsSteps: activity !== 'working',
-          onProgress: (...progress) => context.report(...progress),
-          explain: needsQuorum ? explainFailure : ensureSameAccount,
-        });
+        await around(run, () =>
+          runPlan(stepsFor(run.provider, plan), run, {
+            ownsSteps: activity !== 'working',
+            onProgress: (...progress) => context.report(...progress),
+            explain: needsQuorum ? explainFailure : ensureSameAccount,
+          }),
+        );
       } catch (error) {
         await onFailure?.(run, error);
         throw command === undefined ? error : withRemedy(error, command.remedy);

@@ -15,6 +15,7 @@ import { createsMachines } from '../model/providers';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { undoServersStep } from '../provision/ownServers/leave';
+import { announceDestroy } from '../alerts/maintenance';
 
 /** Cancels a running operation, then deletes the cluster's resources in the account and its files on this computer. */
 export async function destroyCluster(
@@ -55,6 +56,7 @@ export async function destroyCluster(
       // Checked before the journal records the destroy: it must not begin with the token of another team.
       await ensureSameAccount(run);
       await rememberOtherIps(run);
+      await announceDestroy(parts, run);
       machines = await beginDestroy(run, deletions);
     },
     onFailure: (run, error) => endFailedDestroy(run, deletions, { machines, error }),

@@ -25,6 +25,7 @@ import type { ServerLogin } from '../model/serverLogin';
 import { needsDns, machineWord } from '../model/providers';
 import { renderNewServerPlan } from '../preflight/serversPlan';
 import { checkNewServer } from '../provision/ownServers/checkServers';
+import { duringMaintenance } from '../alerts/maintenance';
 
 export type NodeVerb = NodeChange['verb'];
 
@@ -106,6 +107,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
         await refusePartlyDeleted(run);
         if (wanted?.verb !== 'add') await rememberOtherIps(run);
       },
+      // A new node has no copy of the database at first.
+      around: (run, work) => duringMaintenance(parts, run, [], work),
       correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
       async onFailure({ journal }, error) {
         // The account does not allow the machine, so Resume Setup could not finish the change.

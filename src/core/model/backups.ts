@@ -81,3 +81,13 @@ export const bucketProblem = ({ url, accessKeyId, secretAccessKey, region, passp
   bucketValueProblem('secret key', secretAccessKey) ??
   bucketValueProblem('passphrase', passphrase) ??
   (region === undefined ? undefined : bucketValueProblem('region', region));
+
+const OVERDUE_MS = 2 * 3_600_000;
+
+export function findBackupTrouble(
+  { lastAt, problem }: Omit<BackupStatus, 'url'>,
+  now: number,
+): 'failing' | 'overdue' | undefined {
+  if (problem !== undefined) return 'failing';
+  return now - lastAt > OVERDUE_MS ? 'overdue' : undefined;
+}

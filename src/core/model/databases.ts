@@ -65,11 +65,15 @@ export function addDatabaseProblem(
   return undefined;
 }
 
-export const describeCopies = ({ copies, wantedCopies }: DatabaseSnapshot): string =>
+type ServerState = Pick<DatabaseSnapshot, 'isCurrent' | 'isSetUp' | 'isReadOnly' | 'copies' | 'wantedCopies'> & {
+  readonly primary?: string | undefined;
+};
+
+export const describeCopies = ({ copies, wantedCopies }: ServerState): string =>
   `${copies.length} of ${wantedCopies} copies`;
 
 /** A clause for the cluster's summary. That already counts the members that are down, so only the `nodesUp` need a copy. */
-export function findDatabaseTrouble(database: DatabaseSnapshot | undefined, nodesUp: number): string | undefined {
+export function findDatabaseTrouble(database: ServerState | undefined, nodesUp: number): string | undefined {
   if (database?.isCurrent !== true || !database.isSetUp) return undefined;
   if (database.primary === undefined) return 'the database has no primary';
   if (database.isReadOnly) return 'the database is read-only';
@@ -77,8 +81,10 @@ export function findDatabaseTrouble(database: DatabaseSnapshot | undefined, node
 }
 
 /** How many nodes may fail, if the votes alone would allow `tolerance`. */
-export const limitByCopies = (tolerance: number, database: DatabaseSnapshot | undefined): number =>
-  database?.isSetUp === true ? Math.min(tolerance, database.mayFail) : tolerance;
+export const limitByCopies = (
+  tolerance: number,
+  database: Pick<DatabaseSnapshot, 'isSetUp' | 'mayFail'> | undefined,
+): number => (database?.isSetUp === true ? Math.min(tolerance, database.mayFail) : tolerance);
 
 /** What a destroy would delete. */
 export interface DataAtRisk {

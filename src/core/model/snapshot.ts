@@ -5,6 +5,7 @@ import type { Exposure } from './exposure';
 import type { DatabaseSnapshot } from './databases';
 import type { Process } from './processes';
 import type { ProviderName } from './providers';
+import type { AlertStatus } from './alerts';
 
 /** Everything that the tree shows, as plain JSON. Programs get it through `toPublicSnapshot`. */
 export type ClusterState =
@@ -210,6 +211,8 @@ export interface ClusterSnapshot {
   readonly quorum?: QuorumSnapshot;
   /** Absent until the first Add Database. */
   readonly database?: DatabaseSnapshot;
+  /** Absent while alerts are off. */
+  readonly alerts?: AlertStatus;
   readonly nodes: readonly NodeSnapshot[];
   readonly units: readonly ObservedUnit[];
   /** The processes of all apps. Absent: none. */

@@ -9,6 +9,7 @@ import type { ClusterSpec } from '../model/cluster';
 import type { UnitInstance } from '../model/snapshot';
 import type { Databases } from './databases';
 import type { Process } from '../model/processes';
+import type { Alerts } from './alerts';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -47,6 +48,7 @@ export interface Platform extends PlatformTraits {
   readonly https?: Https;
   /** A replicated PostgreSQL database for each app. */
   readonly databases?: Databases;
+  readonly alerts?: Alerts;
 
   // Manage the platform itself
   /** Its domain. */

@@ -47,6 +47,7 @@ export interface Units extends Required<
 > {
   readonly platform?: ClusterSnapshot['platform'];
   readonly database?: ClusterSnapshot['database'];
+  readonly alerts?: ClusterSnapshot['alerts'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;
   /** Whether the platform's services exist, as far as it is known. */

@@ -6,10 +6,10 @@ import { memberOf, OUTDATED_RECORDS, type Member } from '../model/quorum';
 import { findLeader, lacksQuorum as isWithoutQuorum } from './seenVotes';
 import { DRILL_TIMER } from '../model/outage';
 import { isBilled, hasAccount, canPowerOn, machineWord } from '../model/providers';
+import { isDiskNearlyFull } from '../model/disks';
 
 /** How long an active machine may take to boot, in the provider's time, before it counts as unreachable. */
 const BOOT_MS = 5 * 60_000;
-const MIN_FREE_DISK = 0.1;
 const MIN_FREE_MEMORY_MB = 64;
 
 /** The nodes of the journal in their order, then unexpected machines with the cluster's tag. */
@@ -139,7 +139,7 @@ function problemOf(node: {
 
 /** Reports low disk space or memory. */
 function shortage(vitals: NodeVitals): string | undefined {
-  if (vitals.diskTotalMb > 0 && vitals.diskFreeMb < vitals.diskTotalMb * MIN_FREE_DISK) {
+  if (isDiskNearlyFull(vitals.diskFreeMb, vitals.diskTotalMb)) {
     return `The disk is almost full: ${vitals.diskFreeMb} MB of ${vitals.diskTotalMb} MB are free.`;
   }
   const free = vitals.memoryAvailableMb + vitals.swapTotalMb - vitals.swapUsedMb;

@@ -19,6 +19,7 @@ import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
 import { swarmReservedIpMover } from './members/reservedIpMover';
 import { swarmDatabases } from './database/swarmDatabases';
+import { swarmAlerts } from './alerts/swarmAlerts';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -34,6 +35,7 @@ export const swarmPlatform: Platform = {
   votes: swarmVotes,
   unitNames: SWARM_UNIT_NAMES,
   watch: swarmWatch,
+  alerts: swarmAlerts,
 
   // Change nodes
   members: swarmMembership,

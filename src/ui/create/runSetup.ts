@@ -37,6 +37,7 @@ const TERMINAL = 'Open SSH Terminal';
 const COPY_RECORDS = 'Copy DNS Records';
 const DEPLOY = 'Deploy App';
 const GIVE_TOKEN = 'Give Reserved IP Token';
+const SET_UP_ALERTS = 'Set Up Alerts';
 
 /** Undefined until the new cluster has an id. */
 type FindCluster = () => ClusterSnapshot | undefined;
@@ -53,6 +54,7 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
     );
     if (setup.isInteractive && setup.goesOn !== true) void showNextSteps(services, cluster);
     if (setup.isInteractive) void offerReservedIpToken(cluster);
+    if (setup.isInteractive) void offerAlerts(cluster);
     return cluster;
   } catch (error) {
     if (!setup.isInteractive) {
@@ -132,6 +134,13 @@ async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
     `give it a second token with ${tokenRulesOf(cluster).reservedIpScopes}.`;
   if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
     await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));
+}
+
+async function offerAlerts(cluster: ClusterSnapshot): Promise<void> {
+  if (!canUse(cluster, 'alerts') || isOnComputer(cluster) || cluster.alerts !== undefined) return;
+  const message = `${cluster.name} keeps running when a node fails, so you may not notice it. It can send alerts to Slack, Discord, ntfy or your own webhook.`;
+  if ((await showInfo(message, SET_UP_ALERTS)) === SET_UP_ALERTS)
+    await vscode.commands.executeCommand('deis.alerts.setUp', new Target(cluster.id));
 }
 
 /** The setup has verified every node and unit. The snapshot may be slightly older, so their states are not used here. */

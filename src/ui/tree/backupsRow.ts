@@ -1,12 +1,10 @@
-import { BACKUP_SCHEDULE } from '../../core/model/backups';
+import { BACKUP_SCHEDULE, findBackupTrouble } from '../../core/model/backups';
 import type { DatabaseSnapshot } from '../../core/model/databases';
 import { formatAge } from '../../core/model/format';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
-
-const OVERDUE_MS = 2 * 3_600_000;
 
 export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSnapshot): Row {
   const target = new Target(clusterId);
@@ -23,7 +21,7 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
     });
   const { url, lastAt, problem } = backups;
   const age = Date.now() - lastAt;
-  const trouble = problem === undefined ? (age > OVERDUE_MS ? 'overdue' : undefined) : 'failing';
+  const trouble = findBackupTrouble(backups, Date.now());
   const state = isCurrent ? trouble : 'unknown';
   return new Row({
     ...facts,

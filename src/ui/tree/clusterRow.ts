@@ -18,6 +18,7 @@ import { tooltip } from './tooltip';
 import { databasesRow } from './databaseRows';
 import { describeSlowdown, describeSpeed } from '../speedWords';
 import * as vscode from 'vscode';
+import { alertsRow } from './alertsRow';
 
 export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?: StepProgress): Row {
   const stale = lastSeen(cluster);
@@ -105,6 +106,7 @@ function clusterChildren(
     isBuilding ? undefined : platformRow(cluster),
     otherUnitsRow(cluster),
     reservedIpRow(cluster),
+    alertsRow(cluster),
     operator && securityRow(cluster, operator),
     isBilled(cluster) || isSimulated(cluster) ? costRow(cluster) : undefined,
     operator && speedRow(cluster, operator),

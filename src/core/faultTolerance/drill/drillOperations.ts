@@ -8,6 +8,7 @@ import { DrillRecords } from './recordDrill';
 import { createReport } from './createReport';
 import { createNodeRestorer } from './interruptedDrills';
 import { runDrill } from './runDrill';
+import { duringMaintenance } from '../../alerts/maintenance';
 
 /** Fault drills. */
 export interface DrillOperations extends Disposable {
@@ -50,7 +51,9 @@ export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperati
           const report: OperationContext['report'] = (message, fraction) => {
             if (message !== last) context.report((last = message), fraction);
           };
-          const measured = await dns.followDuring(run, () => runDrill({ run, prepared, records, report }));
+          const measured = await duringMaintenance(parts, run, prepared.plan.nodes, () =>
+            dns.followDuring(run, () => runDrill({ run, prepared, records, report })),
+          );
           const { spec } = run.journal.data;
           return createReport(measured, clusterId, spec, deps.speedOf?.(spec.provider)?.current());
         });

@@ -6,7 +6,7 @@ import { withQuorum } from './agentApps';
 import { changeApp } from './swarmApps';
 
 /** A new agent checks all nodes itself. An old one only says that it does not know the request. */
-const explainOldAgent =
+export const explainOldAgent =
   (feature: string) =>
   (error: unknown): never => {
     if (!failedWith(error, 'incompatible')) throw error;

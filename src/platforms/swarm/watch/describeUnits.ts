@@ -36,6 +36,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       activity === undefined && reported.length > 0 ? { state: 'complete', missing: [], stopped: [] } : undefined,
     isCurrent: current.length > 0,
     isInstalled: true,
+    alerts: seen?.alerts,
     database:
       describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
       describeDatabase(databasesIn(reported), nodes, false),

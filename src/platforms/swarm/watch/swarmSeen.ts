@@ -3,6 +3,7 @@ import { Container } from '../../../agent/protocol';
 import { nodeUpkeep } from './nodeUpkeep';
 import { DatabaseSeen } from '../database/describeDatabase';
 import { publicProcessName, type ProcessId } from '../../../core/model/processes';
+import { AlertStatus } from '../../../agent/alertProtocol';
 
 const STORED_NAME = /^([a-z0-9-]+)_(v\d+)\.(.+)\.(\d+)\.service$/;
 const storedName = v.pipe(v.string(), v.regex(STORED_NAME));
@@ -58,6 +59,7 @@ export const swarmSeen = v.object({
   ),
   /** By machine id. */
   reports: v.record(v.string(), report),
+  alerts: v.optional(AlertStatus),
 });
 export type SwarmSeen = v.InferOutput<typeof swarmSeen>;
 

@@ -1,0 +1,40 @@
+/** The part of `protocol.ts` for alerts. `core/model/alerts.ts` describes the fields. */
+import * as v from 'valibot';
+import { ALERT_FORMATS, alertSettingsProblem } from '../core/model/alerts';
+import { Address, Nothing, text, whole } from './schemas';
+
+/** The first agent that knows alerts. */
+export const ALERTS_VERSION = 2;
+
+const format = v.picklist(ALERT_FORMATS);
+
+export const AlertSettings = v.pipe(
+  v.object({ url: v.string(), format, heartbeatUrl: v.optional(v.string()) }),
+  v.check(
+    (settings) => alertSettingsProblem(settings) === undefined,
+    ({ input }) => alertSettingsProblem(input) ?? '',
+  ),
+);
+
+export const AlertStatus = v.object({
+  format,
+  hasHeartbeat: v.boolean(),
+  waiting: v.number(),
+  problem: v.optional(v.string()),
+  heartbeatProblem: v.optional(v.string()),
+});
+
+export const ALERT_CALLS = {
+  /** The settings are stored only after this node has called the heartbeat and delivered a test message. */
+  setUpAlerts: { input: v.object({ cluster: text(253), settings: AlertSettings }), result: Nothing },
+  testAlerts: { input: Nothing, result: Nothing },
+  turnOffAlerts: { input: Nothing, result: Nothing },
+  /** Announces work that may take down the nodes at these addresses. It replaces the last announcement, and 0 minutes end it. */
+  announceMaintenance: {
+    input: v.object({
+      addresses: v.pipe(v.array(Address), v.maxLength(99)),
+      minutes: whole(0, 15),
+    }),
+    result: Nothing,
+  },
+} as const;

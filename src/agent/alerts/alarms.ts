@@ -1,0 +1,98 @@
+/** Decides when a problem is reported, and when it is over. There is no I/O here. */
+import type { Alarm, Ledger, Message } from '../cluster/alertsRecord';
+import { MINUTE, SECOND } from '../system/timing';
+
+/** For how many seconds a problem must last before it is reported, and be gone before it is over. */
+const DELAYS = {
+  node: { begin: 75, end: 20 },
+  quorum: { begin: 75, end: 20 },
+  database: { begin: 120, end: 30 },
+  backup: { begin: 0, end: 0 },
+  job: { begin: 0, end: 0 },
+  app: { begin: 60, end: 120 },
+  disk: { begin: 60, end: 60 },
+  // The error of an order is not known while the next one runs.
+  certificate: { begin: 120, end: 240 },
+  reservedIp: { begin: 30, end: 30 },
+} as const;
+export type Kind = keyof typeof DELAYS;
+
+/** A problem that returns within an hour must then be gone for much longer. This allows at most five messages an hour. */
+export const RECURRING = { withinMs: 60 * MINUTE, endMs: 30 * MINUTE } as const;
+/** While the outbox is full, alarms don't change. So every problem that still exists afterwards is reported. */
+export const MAX_WAITING = 20;
+
+/** The present state of one thing that is watched. */
+export interface Check {
+  readonly kind: Kind;
+  readonly subject: string;
+  readonly problem: { readonly cause: string; readonly advice: string } | undefined;
+  /** Its state is unknown, or planned work affects it. Its alarm neither begins nor ends. */
+  readonly isSuspended?: boolean;
+  readonly extraDelayMs?: number;
+}
+
+/** `removed`: the subject of an alarm no longer exists. */
+export type Change = Pick<Check, 'kind' | 'subject'> &
+  (
+    | { readonly event: 'began'; readonly problem: NonNullable<Check['problem']>; readonly isRecurring: boolean }
+    | { readonly event: 'ended' | 'removed' }
+  );
+
+const keyOf = ({ kind, subject }: Pick<Check | Alarm, 'kind' | 'subject'>): string => `${kind} ${subject}`;
+const isKnown = (kind: string): kind is Kind => Object.hasOwn(DELAYS, kind);
+
+interface History {
+  readonly check: Check;
+  /** A short recovery, as in a crash loop, does not reset it. */
+  readonly badSince: number | undefined;
+  readonly goodSince: number | undefined;
+}
+
+/** Every node observes all the time, so that a new leader knows how long a problem has lasted. */
+export class Alarms {
+  #histories = new Map<string, History>();
+  #now = 0;
+
+  /** `now` is monotonic. */
+  observe(checks: readonly Check[], now: number): void {
+    const follow = (check: Check): History => {
+      const { badSince, goodSince = now } = this.#histories.get(keyOf(check)) ?? {};
+      if (check.isSuspended === true) return { check, badSince: undefined, goodSince: undefined };
+      if (check.problem !== undefined) return { check, badSince: badSince ?? now, goodSince: undefined };
+      return { check, badSince: now - goodSince < DELAYS[check.kind].end * SECOND ? badSince : undefined, goodSince };
+    };
+    this.#histories = new Map(checks.map((check) => [keyOf(check), follow(check)]));
+    this.#now = now;
+  }
+
+  /** The ledger with the messages that are due, or undefined if there are none. `time` is the wall clock. */
+  advance(ledger: Ledger, time: number, write: (change: Change) => Message): Ledger | undefined {
+    const recent = ledger.alarms.filter(({ endedAt = time }) => Math.abs(time - endedAt) <= RECURRING.withinMs);
+    const alarms = new Map(recent.map((alarm) => [keyOf(alarm), alarm]));
+    const changes = [...new Set([...this.#histories.keys(), ...alarms.keys()])]
+      .flatMap((key) => this.#findChange(this.#histories.get(key), alarms.get(key)) ?? [])
+      .slice(0, Math.max(0, MAX_WAITING - ledger.outbox.length));
+    if (changes.length === 0) return undefined;
+    for (const change of changes) {
+      const state =
+        change.event === 'began' ? { isRecurring: change.isRecurring } : { isRecurring: false, endedAt: time };
+      alarms.set(keyOf(change), { kind: change.kind, subject: change.subject, ...state });
+    }
+    return { ...ledger, alarms: [...alarms.values()], outbox: [...ledger.outbox, ...changes.map(write)] };
+  }
+
+  #findChange(history: History | undefined, alarm: Alarm | undefined): Change | undefined {
+    const isOpen = alarm !== undefined && alarm.endedAt === undefined;
+    if (history === undefined)
+      return isOpen && isKnown(alarm.kind) ? { event: 'removed', kind: alarm.kind, subject: alarm.subject } : undefined;
+    const { check, badSince = Infinity, goodSince = Infinity } = history;
+    const { kind, subject, problem, extraDelayMs = 0 } = check;
+    if (isOpen) {
+      const neededMs = alarm.isRecurring ? RECURRING.endMs : DELAYS[kind].end * SECOND;
+      return this.#now - goodSince >= neededMs ? { event: 'ended', kind, subject } : undefined;
+    }
+    if (problem === undefined || this.#now - badSince < DELAYS[kind].begin * SECOND + extraDelayMs) return undefined;
+    return { event: 'began', kind, subject, problem, isRecurring: alarm !== undefined };
+  }
+}

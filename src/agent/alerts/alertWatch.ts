@@ -1,0 +1,94 @@
+import type { Agent } from '../apps/agent';
+import { EMPTY_LEDGER, type AlertsRecord, type Ledger } from '../cluster/alertsRecord';
+import { Durations, MINUTE, now, SECOND } from '../system/timing';
+import { Alarms } from './alarms';
+import { Delivery } from './delivery';
+import { changeRecord, changeSharedLedger, type OwnLedger } from './ledgers';
+import { writeMessage } from './messages';
+import { checkNodes, checkQuorum, findMaintenance, summarize } from './nodeChecks';
+import { checkServices } from './serviceChecks';
+import { sendHeartbeat, sendMessage } from './webhook';
+
+/** After an election or a lost quorum, Swarm needs a while to learn which nodes are up. */
+const SETTLE_MS = 30 * SECOND;
+const HEARTBEAT = { everyMs: 5 * MINUTE, retryMs: MINUTE } as const;
+
+const EFFECTS = { changeRecord, changeSharedLedger, sendHeartbeat, sendMessage };
+
+/** One node decides, so that differing views don't raise and end an alarm in turn. It is the leader, unless its agent is down. */
+function isInCharge({ address, view, peers }: Agent): boolean {
+  const able = view.known.members.filter((member) => member.isReachable && peers.answers(member.address));
+  return (able.find(({ isLeader }) => isLeader) ?? able[0])?.address === address;
+}
+
+/** The loop for alerts, which runs on every node. */
+export class AlertWatch {
+  readonly #alarms = { shared: new Alarms(), own: new Alarms() };
+  readonly #deliveries: Readonly<Record<'shared' | 'own', Delivery>>;
+  readonly #quorum = new Durations();
+  #maintenanceAt = -Infinity;
+  #nextHeartbeatAt = -Infinity;
+
+  constructor(
+    private readonly agent: Agent,
+    private readonly ownLedger: OwnLedger,
+    private readonly effects = EFFECTS,
+  ) {
+    this.#deliveries = { shared: new Delivery(effects.changeSharedLedger), own: new Delivery(ownLedger.change) };
+  }
+
+  async run(): Promise<void> {
+    const { agent, effects } = this;
+    const { hasQuorum, known } = agent.view;
+    const record = known.state.alerts;
+    const isSettled = this.#quorum.longerThan(SETTLE_MS, hasQuorum ? ['quorum'] : []).length > 0;
+    this.#observe(record !== undefined);
+    if (record === undefined) {
+      // A node also lacks the record while it rejoins after Recover Quorum, and must then still report the end.
+      if (hasQuorum) await this.ownLedger.change(({ alarms }) => (alarms.length > 0 ? EMPTY_LEDGER : undefined));
+      return;
+    }
+    await this.#reportQuorum(record);
+    if (!hasQuorum) return;
+    if (isSettled && isInCharge(agent)) {
+      const advance = (ledger: Ledger) => this.#advance('shared', record, ledger);
+      if (advance(record.ledger) !== undefined) await effects.changeSharedLedger(advance);
+      await this.#beat(record);
+    }
+    await this.#deliveries.shared.run(record.ledger, (message) => effects.sendMessage(record.settings, message));
+  }
+
+  #observe(isOn: boolean): void {
+    const [{ agent }, time] = [this, now()];
+    if (findMaintenance(agent.view.known.state) !== undefined) this.#maintenanceAt = time;
+    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent, time - this.#maintenanceAt)] : [];
+    this.#alarms.shared.observe(checks, time);
+    this.#alarms.own.observe(isOn ? [checkQuorum(agent)] : [], time);
+  }
+
+  #advance(which: 'shared' | 'own', { cluster }: AlertsRecord, ledger: Ledger): Ledger | undefined {
+    return this.#alarms[which].advance(ledger, Date.now(), (change) =>
+      writeMessage(summarize(this.agent, cluster), change),
+    );
+  }
+
+  async #reportQuorum(record: AlertsRecord): Promise<void> {
+    const { agent, ownLedger, effects } = this;
+    await ownLedger.change((ledger) => this.#advance('own', record, ledger));
+    await this.#deliveries.own.run(ownLedger.read(), (message) => effects.sendMessage(record.settings, message));
+    const { alarms, outbox } = ownLedger.read();
+    const hasReported = outbox.length === 0 && alarms.some(({ endedAt }) => endedAt === undefined);
+    agent.alerts.coversQuorum = agent.view.hasQuorum || hasReported;
+  }
+
+  async #beat({ settings: { heartbeatUrl }, heartbeatProblem }: AlertsRecord): Promise<void> {
+    const startedAt = now();
+    if (heartbeatUrl === undefined || startedAt < this.#nextHeartbeatAt) return;
+    const problem = (await this.effects.sendHeartbeat(heartbeatUrl))?.problem;
+    this.#nextHeartbeatAt = startedAt + (problem === undefined ? HEARTBEAT.everyMs : HEARTBEAT.retryMs);
+    if (problem === heartbeatProblem) return;
+    await this.effects.changeRecord((record) =>
+      record.settings.heartbeatUrl === heartbeatUrl ? { ...record, heartbeatProblem: problem } : undefined,
+    );
+  }
+}

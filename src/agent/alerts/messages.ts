@@ -1,0 +1,79 @@
+/** Messages consist of fixed sentences, numbers and names. They never quote an error, which could contain a secret. */
+import type { Message } from '../cluster/alertsRecord';
+import { newId } from '../cluster/records';
+import { MINUTE } from '../system/timing';
+import { RECURRING, type Change, type Kind } from './alarms';
+
+/** Chat apps turn even a bare domain into a link, so its dots are put in brackets. */
+export const plainName = (name: string): string =>
+  name
+    .slice(0, 100)
+    .replaceAll(/[^a-z0-9 .-]/gi, '-')
+    .replaceAll('.', '[.]');
+
+const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed', string> | string>> = {
+  node: (name) => ({ ended: `Node ${name} is back.`, removed: `Node ${name} has been removed from the cluster.` }),
+  quorum: (name) => `Node ${name} reports that the quorum is back.`,
+  database: () => 'The database accepts writes, and has a current copy on every node that is up.',
+  backup: () => ({ ended: 'Backups work again.', removed: 'The failing backups have been stopped.' }),
+  job: (name) => ({
+    ended: `The scheduled job ${name} has succeeded again.`,
+    removed: `The failed scheduled job ${name} has been changed or removed.`,
+  }),
+  app: (name) => ({ ended: `App ${name} is no longer failing.`, removed: `App ${name} has been destroyed.` }),
+  disk: (name) => ({
+    ended: `The disk of ${name} has enough free space again.`,
+    removed: `Node ${name}, whose disk was nearly full, has been removed.`,
+  }),
+  certificate: (name) => ({
+    ended: `The certificate of ${name} has been renewed.`,
+    removed: `The certificate of ${name} is no longer used.`,
+  }),
+  reservedIp: () => ({
+    ended: 'The cluster can move its reserved IP again.',
+    removed: 'The reserved IP token has been withdrawn.',
+  }),
+};
+
+/** What every message says about the cluster. */
+export interface Summary {
+  readonly cluster: string;
+  readonly nodes: number;
+  readonly up: number;
+  readonly mayFail: number;
+  /** Absent without a database. */
+  readonly copies?: number | undefined;
+}
+
+function compose(
+  { cluster, nodes, up, mayFail, copies = nodes }: Summary,
+  about: Pick<Message, 'status' | 'kind' | 'subject'>,
+  cause: string,
+  ...advice: string[]
+): Message {
+  const time = new Date().toISOString();
+  const sentences = [
+    `Cluster ${plainName(cluster)}: ${cause}`,
+    `${up} of ${nodes} nodes ${up === 1 ? 'is' : 'are'} up, and ${mayFail === 0 ? 'no' : mayFail} more may fail.`,
+    ...(copies < nodes ? [`The database has ${copies} of ${nodes} copies.`] : []),
+    ...advice,
+    // A message may be delivered much later.
+    `(${time.slice(0, 10)} ${time.slice(11, 16)} UTC)`,
+  ];
+  return { id: newId(), time, cluster, ...about, mayFail, text: sentences.join(' ') };
+}
+
+export function writeMessage(summary: Summary, change: Change): Message {
+  const { kind, subject } = change;
+  if (change.event !== 'began') {
+    const ending = ENDINGS[kind](plainName(subject));
+    const cause = typeof ending === 'string' ? ending : ending[change.event];
+    return compose(summary, { status: 'resolved', kind, subject }, cause);
+  }
+  const note = `This problem has returned, so its end will be reported only after ${RECURRING.endMs / MINUTE} minutes without it.`;
+  const { cause, advice } = change.problem;
+  return compose(summary, { status: 'problem', kind, subject }, cause, advice, ...(change.isRecurring ? [note] : []));
+}
+
+export const writeTestMessage = (summary: Summary, node: string): Message =>
+  compose(summary, { status: 'test', kind: 'test', subject: node }, `This is a test alert from ${plainName(node)}.`);

@@ -1,0 +1,101 @@
+/** The checks of what runs on the nodes. They apply the same rules as the tree. */
+import { findBackupTrouble } from '../../core/model/backups';
+import { findDatabaseTrouble } from '../../core/model/databases';
+import { capitalize } from '../../core/model/format';
+import type { Agent } from '../apps/agent';
+import type { AppRecord, State } from '../cluster/records';
+import { readReported, type Reported } from '../cluster/reported';
+import { readDatabaseStatus } from '../database/server/status';
+import { describeHealth, incidentsOfRelease } from '../health/appHealth';
+import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
+import { allHosts } from '../routing/routes';
+import { MINUTE } from '../system/timing';
+import type { Check } from './alarms';
+import { plainName } from './messages';
+
+/** Nodes remember incidents for an hour. */
+const MEMORY_KILLS = 3;
+/** A backup that planned work has interrupted is repeated within this time. */
+const BACKUP_RETRY_MS = 15 * MINUTE;
+
+function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
+  const name = plainName(app.name);
+  if (incidentsOfRelease(app, reported).filter(({ kind }) => kind === 'outOfMemory').length >= MEMORY_KILLS)
+    return {
+      cause: `App ${name} keeps running out of memory.`,
+      advice: 'Run App Settings to raise its memory limit, or Show App Logs to find the cause.',
+    };
+  if (describeHealth(app, reported).isFailing !== true) return undefined;
+  return {
+    cause: `App ${name} is failing: its processes keep exiting or fail their health check.`,
+    advice: 'Run Show App Logs to find the cause, or Roll Back App.',
+  };
+}
+
+/** The message about a dead node already counts the copies, so only the nodes that are up need one. */
+function checkDatabase(agent: Agent, isSuspended: boolean): Check[] {
+  const status = readDatabaseStatus(agent);
+  if (status === undefined) return [];
+  const { members } = agent.view.known;
+  const up = members.filter(({ address, isReachable }) => isReachable && agent.peers.answers(address));
+  const trouble = findDatabaseTrouble({ ...status, isCurrent: true, wantedCopies: members.length }, up.length);
+  const advice = status.isReadOnly ? 'The disks are nearly full. Run Open psql to delete data.' : 'Run Repair Cluster.';
+  const problem = trouble === undefined ? undefined : { cause: `${capitalize(trouble)}.`, advice };
+  return [{ kind: 'database', subject: '', problem, isSuspended }];
+}
+
+function checkBackups({ backups }: State, mayBeInterrupted: boolean): Check[] {
+  if (backups === undefined) return [];
+  const trouble = findBackupTrouble(backups, Date.now());
+  const problem = trouble && {
+    cause: trouble === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
+    advice: 'Run Back Up Now to try again and see the cause.',
+  };
+  // A cluster that has been off catches up by itself.
+  const extraDelayMs = mayBeInterrupted || trouble === 'overdue' ? BACKUP_RETRY_MS : 0;
+  return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
+}
+
+/** A domain that has never had a certificate is not reported. */
+function checkCertificates(state: State): Check[] {
+  if (activeAccount(state) === undefined) return [];
+  return [...allHosts(state)].flatMap((domain): Check[] => {
+    const { issued } = recordOf(state, domain);
+    if (issued === undefined) return [];
+    const expiry = `${issued.expiresAt > Date.now() ? 'expires' : 'expired'} on ${new Date(issued.expiresAt).toISOString().slice(0, 10)}`;
+    const problem = {
+      cause: `The certificate of ${plainName(domain)} could not be renewed. It ${expiry}.`,
+      advice: 'Run Show Certificates to see the cause.',
+    };
+    const isIssued = describeCertificate(state, domain, Date.now()).state === 'issued';
+    return [{ kind: 'certificate', subject: domain, problem: isIssued ? undefined : problem }];
+  });
+}
+
+function checkReservedIp({ mover }: State): Check[] {
+  if (mover === undefined) return [];
+  const problem = {
+    cause: "The provider rejects the reserved IP token or does not answer, so the address can't leave a dead node.",
+    advice: 'Run Give Reserved IP Token.',
+  };
+  return [{ kind: 'reservedIp', subject: '', problem: mover.problem === undefined ? undefined : problem }];
+}
+
+/** `sinceMaintenanceMs` is 0 during planned work on nodes. */
+export function checkServices(agent: Agent, sinceMaintenanceMs: number): Check[] {
+  const { state } = agent.view.known;
+  const reported = readReported(agent.peers);
+  const isDisturbed = sinceMaintenanceMs === 0 || !agent.view.hasQuorum;
+  return [
+    ...checkDatabase(agent, isDisturbed),
+    ...checkBackups(state, sinceMaintenanceMs < BACKUP_RETRY_MS),
+    ...checkReservedIp(state),
+    ...state.apps.map((app): Check => ({
+      kind: 'app',
+      subject: app.name,
+      problem: findAppProblem(app, reported),
+      isSuspended: isDisturbed || app.change !== undefined,
+    })),
+    ...checkCertificates(state),
+  ];
+}

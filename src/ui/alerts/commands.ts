@@ -1,0 +1,115 @@
+import {
+  ALERT_FORMATS,
+  alertUrlProblem,
+  detectFormat,
+  FORMAT_TITLES,
+  type AlertFormat,
+  type AlertSettings,
+} from '../../core/model/alerts';
+import { invalidInput } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import type { Arguments } from '../arguments';
+import type { Command } from '../calls/services';
+import { choose, confirm, showInputBox, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { resolveTarget, type Call } from '../target';
+
+const TITLE = 'Set Up Alerts';
+const FORMAT_HINTS: Readonly<Record<AlertFormat, string>> = {
+  slack: 'also for services that accept its webhooks',
+  discord: 'the webhook of a channel',
+  ntfy: 'a topic on your own server',
+  json: 'for your own program',
+};
+
+/** `allowed` are the further arguments of a program. */
+const onCluster =
+  (
+    allowed: readonly string[],
+    work: (core: Operator, cluster: ClusterSnapshot, call: Call) => Promise<void>,
+  ): Command =>
+  async ({ operator }, call) => {
+    if (call.by === 'program') call.args.allow('cluster', ...allowed);
+    const found = await resolveTarget(operator, call, {
+      question: "Which cluster's alerts do you mean?",
+      needs: 'alerts',
+      none: 'No cluster can send alerts. Create a cluster with Docker Swarm.',
+    });
+    if (found !== undefined) await work(await operator.get(), found.cluster, call);
+  };
+
+function readSettings(args: Arguments): AlertSettings {
+  // `args.string` would quote a wrong value in its error.
+  const readUrl = (name: string): string => {
+    const value = args.value(name);
+    if (typeof value !== 'string') throw invalidInput(`"${name}" must be a string.`);
+    return value.trim();
+  };
+  const url = readUrl('url');
+  const format = args.oneOf('format', ALERT_FORMATS, detectFormat(url) ?? 'json');
+  return { url, format, ...(args.has('heartbeatUrl') && { heartbeatUrl: readUrl('heartbeatUrl') }) };
+}
+
+async function askForUrl(
+  what: 'webhook' | 'heartbeat',
+  placeHolder: string,
+  prompt: string,
+): Promise<string | undefined> {
+  const validateInput = (text: string): string | undefined =>
+    what === 'heartbeat' && text.trim() === '' ? undefined : alertUrlProblem(text.trim(), what);
+  const options = { title: TITLE, password: true, ignoreFocusOut: true };
+  return (await showInputBox({ ...options, placeHolder, prompt, validateInput }))?.trim();
+}
+
+async function askForFormat(): Promise<AlertFormat | undefined> {
+  const items = ALERT_FORMATS.map((format) => ({
+    format,
+    label: FORMAT_TITLES[format],
+    description: FORMAT_HINTS[format],
+  }));
+  return (await choose(items, { title: TITLE, placeHolder: 'Which format does the webhook expect?' }))?.format;
+}
+
+async function askForSettings({ alerts }: ClusterSnapshot): Promise<AlertSettings | undefined> {
+  const url = await askForUrl(
+    'webhook',
+    'Webhook address',
+    'Paste the address of a Slack or Discord webhook, an ntfy topic, or your own service. It is stored only in the cluster.',
+  );
+  if (url === undefined) return undefined;
+  const format = detectFormat(url) ?? (await askForFormat());
+  if (format === undefined) return undefined;
+  const heartbeatUrl = await askForUrl(
+    'heartbeat',
+    'Heartbeat address (optional)',
+    `The cluster calls this address every five minutes, so that a monitoring service notices if all nodes are down. Leave it empty ${alerts?.hasHeartbeat === true ? 'to stop the current' : 'for no'} heartbeat.`,
+  );
+  return heartbeatUrl === undefined ? undefined : { url, format, ...(heartbeatUrl !== '' && { heartbeatUrl }) };
+}
+
+const setUp = onCluster(['url', 'format', 'heartbeatUrl'], async (core, cluster, call) => {
+  const { id, name } = cluster;
+  const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
+  if (settings === undefined) return;
+  await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.setUp(id, settings, context));
+  tell(call, `Alerts are on for ${name}. Check that the test message has arrived.`);
+});
+
+const sendTest = onCluster([], async (core, { id, name }, call) => {
+  await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.sendTest(id, context));
+  tell(call, `The webhook has accepted a test alert from ${name}.`);
+});
+
+const turnOff = onCluster(['confirmed'], async (core, { id, name }, call) => {
+  const detail = 'The cluster forgets the webhook, the heartbeat address and any messages that it has not delivered.';
+  if (call.by === 'program') call.args.confirmed('Turning off the alerts');
+  else if (!(await confirm(`Turn off the alerts of ${name}?`, detail, 'Turn Off Alerts'))) return;
+  await withProgress(`Turning off the alerts of ${name}`, (context) => core.alerts.turnOff(id, context));
+});
+
+export const alertCommands: Readonly<Record<string, Command>> = {
+  'deis.alerts.setUp': setUp,
+  'deis.alerts.sendTest': sendTest,
+  'deis.alerts.turnOff': turnOff,
+};

@@ -29,10 +29,11 @@ import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeepProtocol';
 import { APP_DATABASE_CALLS, APP_DATABASE_JOBS, AppDatabases } from './appDatabaseProtocol';
 import { BACKUP_JOBS, BackupStatus } from './backupProtocol';
 import { ALERT_CALLS, AlertStatus } from './alertProtocol';
+import { JobStatus } from './cronProtocol';
 
 /** Raise it with every released change of the agent. */
 export const VERSION = 2;
-/** The first agent that knows app settings, health checks, build values and trusted proxies. */
+/** The first agent that knows app settings, health checks, build values, scheduled jobs and trusted proxies. */
 export const SETTINGS_VERSION = 2;
 /** The oldest extension that the agent serves. `status` is served to all. */
 export const OLDEST_CLIENT = 1;
@@ -287,6 +288,7 @@ export const App = v.object({
   incidents: v.optional(v.array(Incident)),
   /** All processes of a type fail their health check or keep ending. */
   isFailing: v.optional(v.boolean()),
+  jobs: v.optional(v.array(JobStatus)),
 });
 export type App = v.InferOutput<typeof App>;
 
@@ -318,6 +320,8 @@ export const CALLS = {
   setClusterDomain: { input: v.object({ domain: Domain }), result: Nothing },
   /** Routers believe the X-Forwarded-* headers of requests from these networks. Replaces the list. */
   setTrustedProxies: { input: v.object({ networks: Networks }), result: Nothing },
+  /** Asks for one run of a scheduled job. A repeated `requestId` is ignored. */
+  requestRun: { input: v.object({ app: AppName, name: text(100), requestId: text(100) }), result: Nothing },
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
   ...APP_DATABASE_CALLS,
@@ -363,6 +367,8 @@ export const JOBS = {
       logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
       /** From the folder's .env files, with their references to other values. */
       publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
+      /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
+      appJson: v.optional(text(LIMITS.textFileBytes)),
     }),
     result: Released,
   },

@@ -22,8 +22,11 @@ export const LIMITS = {
   /** Names and values of one app together. */
   configBytes: 200_000,
   command: 8_192,
+  /** The entries of `cron` in app.json, and the length of each command. */
+  jobs: 20,
+  jobCommand: 1_000,
   imageName: 512,
-  /** A Dockerfile or a Procfile. */
+  /** A Dockerfile, a Procfile or an app.json. */
   textFileBytes: 256_000,
   archiveBytes: 2 ** 30,
   /** The size of one git push, packed and with its history. */
@@ -94,9 +97,9 @@ export function configValueProblem(value: string, key = 'The value'): string | u
   return lengthProblem(key, value, LIMITS.configValue);
 }
 
-export function commandProblem(command: string): string | undefined {
+export function commandProblem(command: string, limit: number = LIMITS.command): string | undefined {
   if (command.includes('\0')) return 'The command contains a NUL byte. Remove it.';
-  return checkCommand(command, LIMITS.command);
+  return checkCommand(command, limit);
 }
 
 export function imageNameProblem(image: string): string | undefined {
@@ -112,3 +115,6 @@ export const asksForLogin = (reason: string): boolean =>
 /** `feature` is the subject of the sentence. */
 export const oldAgentsMessage = (feature: string, nodes: string): string =>
   `${feature} needs a newer agent on ${nodes}. Run Update Nodes.`;
+
+export const jobsIgnoredMessage = (nodes: string): string =>
+  `The jobs in app.json are not scheduled, because they need a newer agent on ${nodes}. Run Update Nodes, then deploy again.`;

@@ -12,6 +12,7 @@ import { changeApp, type Change } from './change';
 import { forAllAgents } from './healthOfRelease';
 import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
 import { DATABASE_VARIABLE } from '../../core/model/databases';
+import { announceJob, jobsOf, warnOfLostJobs, type AppJob } from '../schedules/describeJobs';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -22,13 +23,14 @@ interface PushedCommit {
 }
 
 /** `make` leaves the image under `stagedName(id)`. */
-function deploy(
+async function deploy(
   agent: Agent,
   job: Job,
   { push, ...input }: Input<'deployArchive'> & { readonly push?: PushedCommit | undefined },
   make: (change: Change) => Promise<Source>,
 ): Released {
-  return changeApp(agent, job, { ...input, what: 'deploy' }, async (change) => {
+  let scheduled: AppJob[] = [];
+  const released = await changeApp(agent, job, { ...input, what: 'deploy' }, async (change) => {
     const { id, old, edit } = change;
     const warn = (text: string): void => job.send({ event: 'warning', text });
     push?.check(old);
@@ -50,12 +52,16 @@ function deploy(
       const data = forAllAgents(agent, job, { config: change.data.config, build });
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data, push?.commit);
       warnOfTypes(old.scale, app.scale).forEach(warn);
+      warnOfLostJobs(old, app).forEach(warn);
+      scheduled = jobsOf(app);
       return { app, data };
     } finally {
       // The builder removes it later if this fails.
       await untagImage(stagedName(id)).catch(() => undefined);
     }
   });
+  for (const each of scheduled) job.send({ event: 'output', text: announceJob(each, Date.now()) });
+  return released;
 }
 
 export const deployArchive = (agent: Agent, job: Job, input: Input<'deployArchive'>, push?: PushedCommit): Released =>
@@ -105,7 +111,8 @@ export const rollBack = (agent: Agent, job: Job, input: Input<'rollBack'>): Rele
       old.database?.url === undefined ? undefined : changeConfig(stored.config, { [DATABASE_VARIABLE]: null });
     const data = { ...stored, config: cleaned?.config ?? stored.config };
     const app = withRelease(old, id, rollBackSummary(input.version), data);
-    for (const text of warnOfTypes(old.scale, app.scale)) job.send({ event: 'warning', text });
+    for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
+      job.send({ event: 'warning', text });
     return { app, data };
   });
 

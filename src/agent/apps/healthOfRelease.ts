@@ -5,17 +5,18 @@ import { findOlderAgents } from '../cluster/versions';
 import type { Job } from '../job';
 import { SETTINGS_VERSION } from '../protocol';
 import { defaultHost } from '../routing/routes';
-import { oldAgentsMessage } from '../rules';
+import { jobsIgnoredMessage, oldAgentsMessage } from '../rules';
 import type { Agent } from './agent';
 import { serviceTargets } from './services';
 
-/** An old agent would neither watch a HEALTHCHECK nor keep it in the service. While any node has an old agent, releases use the old format. */
+/** An old agent would drop the HEALTHCHECK and the scheduled jobs. While any node has an old agent, releases use the old format. */
 export function forAllAgents(agent: Agent, job: Job, data: ReleaseData): ReleaseData {
   const older = findOlderAgents(agent, SETTINGS_VERSION);
   if (older.length === 0 || data.build === undefined) return data;
   if (data.build.check !== undefined)
     job.send({ event: 'warning', text: oldAgentsMessage('The HEALTHCHECK is ignored, because it', joinNames(older)) });
-  return { ...data, build: { ...data.build, check: undefined, waitsForChildren: undefined } };
+  if (data.build.cron !== undefined) job.send({ event: 'warning', text: jobsIgnoredMessage(joinNames(older)) });
+  return { ...data, build: { ...data.build, cron: undefined, check: undefined, waitsForChildren: undefined } };
 }
 
 const webGeneration = (app: AppRecord): string | undefined =>

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import * as v from 'valibot';
 import { readApp, readRelease, type ReleaseData } from '../cluster/records';
-import { readDocker, removeFromDocker } from '../docker/api';
-import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers } from '../docker/containers';
+import { readDocker } from '../docker/api';
+import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { hasImage, pullImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageName } from '../images/registry';
@@ -19,33 +19,53 @@ const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>
   `exited with code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
 
-const remove = (id: string): Promise<void> => removeFromDocker(`/containers/${id}`, { force: true, v: true });
+interface ContainerOptions {
+  readonly name?: string;
+  readonly entrypoint: readonly string[];
+  readonly env?: readonly string[];
+  readonly labels: Readonly<Record<string, string>>;
+  readonly hasTerminal?: boolean;
+  readonly hostConfig: object;
+}
 
-/** The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
-async function withContainer<T>(
+/** Returns the container's id. The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
+export async function createContainer(
   { config, build }: ReleaseData,
-  command: string,
-  hasTerminal: boolean,
-  work: (id: string) => Promise<T>,
-): Promise<T> {
+  { name = '', entrypoint, env = [], labels, hasTerminal = false, hostConfig }: ContainerOptions,
+): Promise<string> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
   const image = imageName(build.tag);
   if (!(await hasImage(image))) await pullImage(image);
   const json = {
     Image: image,
-    Entrypoint: shellCommand(command),
-    Env: environment(config, build),
-    Labels: { [LABEL.owner]: `${process.pid}` },
+    Entrypoint: entrypoint,
+    Env: [...environment(config, build), ...env],
+    Labels: labels,
     Healthcheck: { Test: ['NONE'] },
     ...{ AttachStdout: true, AttachStderr: true },
     ...{ Tty: hasTerminal, OpenStdin: hasTerminal, AttachStdin: hasTerminal, StdinOnce: hasTerminal },
-    HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT], LogConfig: { Type: 'none' } },
+    HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT], ...hostConfig },
   };
-  const { Id } = await readDocker(v.object({ Id: v.string() }), '/containers/create', { json, idleMs: MINUTE });
+  const ask = { json, query: { name }, idleMs: MINUTE };
+  return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask)).Id;
+}
+
+async function withContainer<T>(
+  data: ReleaseData,
+  command: string,
+  hasTerminal: boolean,
+  work: (id: string) => Promise<T>,
+): Promise<T> {
+  const id = await createContainer(data, {
+    entrypoint: shellCommand(command),
+    labels: { [LABEL.owner]: `${process.pid}` },
+    hasTerminal,
+    hostConfig: { LogConfig: { Type: 'none' } },
+  });
   try {
-    return await work(Id);
+    return await work(id);
   } finally {
-    await remove(Id);
+    await removeContainer(id);
   }
 }
 
@@ -139,6 +159,6 @@ export async function runInTerminal(app: string, command: string): Promise<numbe
 export async function removeAbandonedCommands(): Promise<void> {
   for (const { Id, Labels, State, Created } of await listContainers([LABEL.owner], { all: true })) {
     const isOver = State !== 'running' && Date.now() - Created * SECOND > 10 * MINUTE;
-    if (isOver || !existsSync(`/proc/${Labels[LABEL.owner] ?? ''}`)) await remove(Id);
+    if (isOver || !existsSync(`/proc/${Labels[LABEL.owner] ?? ''}`)) await removeContainer(Id);
   }
 }

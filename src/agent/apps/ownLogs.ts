@@ -35,9 +35,10 @@ async function sendContainer(
   send: Send,
 ): Promise<void> {
   const { type, number, version } = describeProcess(container);
+  const process = container.Labels[LABEL.jobName] ?? `${type}.${number}`;
   if (only === 'check') {
     for (const text of await readCheckOutput(container.Id))
-      await send({ time: logTime(Date.now()), process: `${type}.${number}`, version, text });
+      await send({ time: logTime(Date.now()), process, version, text });
     return;
   }
   const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
@@ -46,7 +47,7 @@ async function sendContainer(
   for await (const entry of logMessages(stream)) {
     const space = entry.indexOf(' ');
     const [time, text] = [entry.slice(0, space), entry.slice(space + 1).replace(/\r?\n$/, '')];
-    if (v.is(Time, time) && time > (after ?? '')) await send({ time, process: `${type}.${number}`, version, text });
+    if (v.is(Time, time) && time > (after ?? '')) await send({ time, process, version, text });
   }
 }
 

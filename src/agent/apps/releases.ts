@@ -8,6 +8,7 @@ import type { Source } from '../images/builder';
 import { tagOf } from '../images/registry';
 import { configValueProblem, DEFAULT_PORT, FIRST_WEB_PROCESSES, LIMITS } from '../rules';
 import { lastPushOf, pushOfImage } from './pushedCommits';
+import { parseAppJson } from '../schedules/appJson';
 
 function findPort({ Config }: Image, exposedPort: number | undefined): number | undefined {
   const named = Config.Env.find((entry) => entry.startsWith('PORT='))?.slice('PORT='.length);
@@ -18,7 +19,7 @@ function findPort({ Config }: Image, exposedPort: number | undefined): number | 
 
 export function describeBuild(
   image: Image,
-  { procfile, exposedPort }: Source,
+  { procfile, exposedPort, appJson = '' }: Source,
   givenPort?: number,
 ): { build: Build; warnings: string[] } {
   const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
@@ -30,7 +31,7 @@ export function describeBuild(
   const commands: Build['commands'] = { ...(isWeb && { web: null }), ...listed };
   if (Object.keys(commands).length === 0)
     throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
-  const warnings = [];
+  const { jobs, warnings } = parseAppJson(appJson);
   if (Volumes.length > 0)
     warnings.push(
       `The image has a VOLUME (${joinNames(Volumes)}). Files there are lost whenever a process is replaced. Keep data in a database, which Add Database provides.`,
@@ -45,6 +46,7 @@ export function describeBuild(
     stopSignal: StopSignal,
     commands,
     releaseCommand,
+    ...(jobs.length > 0 && { cron: jobs }),
     check: imageCheck(image.Config),
     waitsForChildren: true,
   };
@@ -89,8 +91,12 @@ export function withRelease(
     createdAt: Date.now(),
     tag: build?.tag,
     push: push ?? pushOfImage(app, build?.tag),
+    cron: build?.cron,
   };
-  const releases = [added, ...app.releases].slice(0, LIMITS.keptReleases);
+  const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined }))].slice(
+    0,
+    LIMITS.keptReleases,
+  );
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
   const counts = { ...app.formerScale, ...app.scale };
   const scale = scaleFor(counts, Object.keys(build?.commands ?? {}));

@@ -29,7 +29,7 @@ export const shellCommand = (command: string): string[] => [
  * Debian's sh passes no signal on, and its end would kill the command. So init signals the whole group, and the trap makes the shell
  * wait for the command.
  */
-const procfileCommand = (command: string, onSignal: string): string[] =>
+export const procfileCommand = (command: string, onSignal: string): string[] =>
   shellCommand(`trap ${onSignal} INT QUIT TERM; ${command}`);
 /** npm ends before the program that it has started. For web processes, `stopProcess` does the waiting. */
 const WAIT_FOR_CHILDREN = `'while kill -0 -1 2> /dev/null; do ${BUSYBOX} sleep 1; done; exit'`;

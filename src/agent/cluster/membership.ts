@@ -1,7 +1,7 @@
 import { rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
-import { LABEL } from '../docker/containers';
+import { LABEL, listContainers, removeContainer } from '../docker/containers';
 import { AgentError } from '../errors';
 import { PORTS, UNITS, type Input, type Result } from '../protocol';
 import { mustRun } from '../system/program';
@@ -16,6 +16,8 @@ import { FIRST_SETTINGS, storeSwarmSettings } from './swarmSettings';
 const SLOW = { idleMs: 100 * SECOND };
 
 const membership = new Queue();
+
+export const isChangingMembers = (): boolean => membership.length > 0;
 
 /** A request that is repeated after a lost connection waits for the first. `status` shows the change at once. */
 export const changeMembers = (view: ClusterView, work: () => Promise<void>): Promise<void> =>
@@ -131,6 +133,9 @@ export async function removeMember(nodeId: string): Promise<void> {
 export async function leaveSwarm(): Promise<void> {
   const own = await readOwnSwarm();
   if (own.LocalNodeState !== 'inactive') await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
+  // Swarm does not know the containers of scheduled jobs.
+  for (const { Id } of await listContainers([LABEL.job], { all: true }).catch(() => []))
+    await removeContainer(Id).catch(() => undefined);
   // Docker removes the stopped containers of the apps only if Swarm was running.
   if (hasFailed(own))
     await tellDocker('/containers/prune', {

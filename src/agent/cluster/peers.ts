@@ -75,6 +75,8 @@ export const readProgress = (address: string, app: string): Promise<Progress | u
 
 interface Peer {
   report?: Report;
+  /** What its clock showed at `heardAt`, to the second. */
+  clock?: number;
   heardAt: number;
   missedAt: number;
   hasTried: boolean;
@@ -103,6 +105,16 @@ export class Peers {
   /** The addresses of the members that answer. */
   get living(): string[] {
     return [...this.#peers.keys()].filter((address) => this.answers(address));
+  }
+
+  /** The median of the members' clocks, so that one wrong clock has no effect. Undefined unless most members answer. */
+  get time(): number | undefined {
+    const times = [...this.#peers]
+      .filter(([address]) => this.answers(address))
+      .map(([, { clock = NaN, heardAt }]) => Math.round(clock + now() - heardAt))
+      .filter(Number.isFinite)
+      .sort((a, b) => a - b);
+    return times.length > this.#peers.size / 2 ? times[Math.floor((times.length - 1) / 2)] : undefined;
   }
 
   answers(address: string): boolean {
@@ -141,6 +153,7 @@ export class Peers {
         const reply = await askPeer(address, '/report', { after: `${seen ?? ''}` }, { reusesConnection: true });
         peer.report = v.parse(Report, await readJson(reply));
         peer.heardAt = now();
+        peer.clock = Date.parse(reply.headers.date ?? '');
       } catch {
         peer.missedAt = now();
         await sleep(500);

@@ -13,6 +13,7 @@ import { MoverSettings, Purpose } from '../upkeepProtocol';
 import { DatabaseLogin } from '../appDatabaseProtocol';
 import { BackupsRecord } from '../backupProtocol';
 import { AlertsRecord } from './alertsRecord';
+import { CronRecord, JobDefinition } from '../cronProtocol';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -31,6 +32,8 @@ const ReleaseEntry = v.looseObject({
   tag: v.optional(v.string()),
   /** The push from which its image was built. */
   push: v.optional(Push),
+  /** A copy of the build's scheduled jobs, in the current release only. */
+  cron: v.optional(v.array(JobDefinition)),
 });
 export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
 
@@ -124,6 +127,7 @@ export const State = v.object({
   databaseServer: v.optional(DatabaseServerRecord),
   backups: v.optional(BackupsRecord),
   alerts: v.optional(AlertsRecord),
+  cron: v.optional(v.array(CronRecord)),
   https: v.optional(HttpsRecord),
   certificates: v.optional(v.array(CertificateRecord)),
   /** The names of the records that are damaged, or that only a newer agent understands. */
@@ -138,6 +142,7 @@ const Build = v.object({
   /** By process type. Null stands for the image's own command. */
   commands: v.record(v.string(), v.nullable(v.string())),
   releaseCommand: v.optional(v.string()),
+  cron: v.optional(v.array(JobDefinition)),
   /** The image's own command must be process 1, as that of s6-overlay. */
   hasOwnInit: v.optional(v.boolean()),
   /** The image's HEALTHCHECK, with durations in nanoseconds. Releases that version 1 of the agent made lack it. */
@@ -185,6 +190,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     backups: records.find((record) => v.is(BackupsRecord, record)),
     alerts: records.find((record) => v.is(AlertsRecord, record)),
     databases: records.filter((record) => v.is(DatabaseRecord, record)),
+    cron: records.filter((record) => v.is(CronRecord, record)),
     https: records.find((record) => v.is(HttpsRecord, record)),
     certificates: records.filter((record) => v.is(CertificateRecord, record)),
   };

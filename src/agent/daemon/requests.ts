@@ -39,6 +39,7 @@ import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../d
 import { dumpDatabase, listBackups, restoreDatabase } from '../database/backups/restoreJobs';
 import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
+import { requestRun } from '../cron/scheduler';
 
 type Name = CallName | JobName;
 /** A result without fields needs no value. */
@@ -56,6 +57,7 @@ const HANDLERS: Handlers = {
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
   setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
+  requestRun: (agent, _, input) => requestRun(agent, input),
   readTerms: async (_, job, { directory }) => ({ url: await readTerms(directory, job.signal) }),
   enableHttps: ({ peers }, job, input) => enableHttps(peers, input, job.signal),
   disableHttps: ({ peers }) => disableHttps(peers),

@@ -38,6 +38,7 @@ import { tidyAfterRestores } from '../database/backups/restoreJobs';
 import { backUpWhenDue } from '../database/backups/schedule';
 import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';
+import { startScheduler } from '../cron/scheduler';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -138,6 +139,7 @@ export async function serve(address: string, user: string): Promise<void> {
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));
+  startScheduler(agent, memberHints);
   serveGit(agent, memberHints);
 
   await rm(SOCKET_PATH, { force: true });

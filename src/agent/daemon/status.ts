@@ -25,6 +25,7 @@ import { readChangedAt } from '../cluster/clusterView';
 import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
 import { describeBackups } from '../database/backups/settings';
+import { describeJobs } from '../schedules/describeJobs';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -104,6 +105,7 @@ export function describeApps(
       configNames,
       busyWith: change?.job,
       settings,
+      jobs: describeJobs(known, record, Date.now()),
       ...describeHealth(record, { containers: all, incidents }),
     };
   });

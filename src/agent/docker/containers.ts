@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { ignoreMissing, Labels, readDocker, tellDocker } from './api';
+import { ignoreMissing, Labels, readDocker, removeFromDocker, tellDocker } from './api';
 
 /** Nanoseconds per second. Docker gives durations in nanoseconds. */
 export const NANOSECONDS = 1e9;
@@ -26,6 +26,10 @@ export const LABEL = {
   checkRetries: 'deis.check-retries',
   /** On a one-off container: the id of the process that waits for it. */
   owner: 'deis.owner',
+  /** On a run of a scheduled job: the job's id, its name in the log, and the run's id. */
+  job: 'deis.job',
+  jobName: 'deis.job-name',
+  run: 'deis.run',
 } as const;
 
 const Listed = v.object({
@@ -59,6 +63,9 @@ const Inspected = v.object({
 /** Undefined if it has been removed. */
 export const inspectContainer = (id: string): Promise<v.InferOutput<typeof Inspected> | undefined> =>
   readDocker(Inspected, `/containers/${id}/json`, { idleMs: 4_000 }).catch(ignoreMissing);
+
+export const removeContainer = (id: string): Promise<void> =>
+  removeFromDocker(`/containers/${id}`, { force: true, v: true });
 
 /** Does nothing if the container has ended by itself. */
 export const signalContainer = (id: string, signal: string): Promise<void> =>

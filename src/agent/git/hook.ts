@@ -64,12 +64,12 @@ export async function packCommit(
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
   const commit = chooseCommit(await text(process.stdin), isShallowPush(), warn);
-  const { packed, port, publicValues, stickyLibrary } = await packCommit(process.cwd(), commit, {
+  const { packed, port, publicValues, appJson, stickyLibrary } = await packCommit(process.cwd(), commit, {
     ...(await readDisk('.')),
     warn,
   });
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
-  const deploy = { source: commit.slice(0, 7), port, publicValues };
+  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson };
   const history = await readHistory(commit, (await askAgent(request)).expected ?? []);
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(
     async (error: unknown) => {

@@ -16,13 +16,13 @@ import { defaultHost } from '../routing/routes';
 import { checkPush } from './checkPush';
 import { CommitId, PushHistory } from './history';
 
-const { source, port, publicValues } = JOBS.deployArchive.input.entries;
+const { source, port, publicValues, appJson } = JOBS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port, publicValues })),
+  deploy: v.optional(v.object({ source, port, publicValues, appJson })),
   history: v.optional(PushHistory),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });

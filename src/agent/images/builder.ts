@@ -18,6 +18,8 @@ import { readUnpacked, unpackArchive } from './archive';
 import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
+import { readAppJson } from './packFolder';
+import { folderReader } from '../../adapters/folder/folderReader';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -31,6 +33,7 @@ export const stagedName = (id: string): string => `${STAGING}:${id}`;
 /** What a deploy knows in addition to the image. */
 export interface Source {
   readonly procfile: Procfile | undefined;
+  readonly appJson?: string;
   readonly exposedPort?: number | undefined;
 }
 
@@ -64,7 +67,12 @@ export class Builder {
       await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
   }
 
-  async build(job: Job, id: string, { logins = [] }: Input<'deployArchive'>, values: AppValues): Promise<Source> {
+  async build(
+    job: Job,
+    id: string,
+    { logins = [], appJson }: Input<'deployArchive'>,
+    values: AppValues,
+  ): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
     const context = `${folder}/context`;
     try {
@@ -77,7 +85,8 @@ export class Builder {
       const { proxy } = parseNodeNetwork(await readIfPresent(NODE_NETWORK_FILE));
       const inputs = withProxy(planBuildInputs(withoutSyntaxDownload(dockerfile), values), proxy);
       for (const text of inputs.notes) job.send({ event: 'output', text });
-      for (const text of inputs.warnings) job.send({ event: 'warning', text });
+      const warn = (text: string): void => job.send({ event: 'warning', text });
+      inputs.warnings.forEach(warn);
       await writeFile(`${folder}/Dockerfile`, inputs.dockerfile);
       // BuildKit looks for it beside the Dockerfile, and prefers it to .dockerignore.
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
@@ -85,7 +94,11 @@ export class Builder {
       await this.#guarded(job, 'build', 'Building the image', (signal) =>
         withLoginFile(logins, proxy, () => runBuild(job, folder, id, inputs, signal)),
       );
-      return { procfile, exposedPort: lastExposedPort(dockerfile) };
+      return {
+        procfile,
+        appJson: appJson ?? (await readAppJson(folderReader, context, '', warn)),
+        exposedPort: lastExposedPort(dockerfile),
+      };
     } finally {
       await rm(folder, { recursive: true, force: true });
     }

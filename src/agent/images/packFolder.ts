@@ -6,12 +6,14 @@ import { findStickyLibrary } from '../../core/apps/stickyLibraries';
 import { joinNames } from '../../core/model/format';
 import type { FolderReader, PackedFolder } from '../../core/ports/tools';
 import { LIMITS } from '../rules';
+import { messageOf } from '../errors';
 
 export interface PreparedFolder {
   readonly packed: PackedFolder;
   readonly port: number | undefined;
   readonly instructions: readonly Instruction[];
   readonly publicValues: Readonly<Record<string, string>>;
+  readonly appJson: string;
   readonly stickyLibrary: string | undefined;
 }
 
@@ -21,6 +23,25 @@ interface Folder {
   readonly dockerfile: string;
   /** Where the Dockerfile is, such as `apps/web/`. Absent: at the top. */
   readonly place?: string | undefined;
+}
+
+/** As in Dokku, .dockerignore does not hide the file. In a monorepo, each app.json belongs to the Dockerfile beside it. */
+export async function readAppJson(
+  folders: FolderReader,
+  folder: string,
+  place: string,
+  warn: (text: string) => void,
+): Promise<string> {
+  try {
+    let text = await folders.readText(folder, `${place}app.json`);
+    if (place !== '' && !(await folders.list(folder, '.')).some((name) => name.toLowerCase() === 'dockerfile'))
+      text ??= await folders.readText(folder, 'app.json');
+    if (Buffer.byteLength(text ?? '') <= LIMITS.textFileBytes) return text ?? '';
+    warn(`app.json is larger than ${LIMITS.textFileBytes} bytes, so no jobs are scheduled.`);
+  } catch (error) {
+    warn(`app.json can't be read, so no jobs are scheduled. ${messageOf(error)}`);
+  }
+  return '';
 }
 
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
@@ -53,6 +74,7 @@ export async function packFolder(
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
   const stickyLibrary = await findStickyLibrary(folders, folder, ownNames);
+  const appJson = await readAppJson(folders, folder, place, warn);
   // The built image does not distinguish its own EXPOSE from that of its base image.
-  return { packed, instructions, publicValues, stickyLibrary, port: readPorts(dockerfile, true).port };
+  return { packed, instructions, publicValues, appJson, stickyLibrary, port: readPorts(dockerfile, true).port };
 }

@@ -11,7 +11,7 @@ export type Unit = 'bytes' | 'files';
 
 export interface Written {
   readonly id: string;
-  /** Undefined for a one-off command. */
+  /** Undefined for a one-off command or a scheduled job. */
   readonly process: AppProcess | undefined;
   /** Undefined unless it runs. */
   readonly workload: Workload | undefined;
@@ -52,7 +52,9 @@ async function measureDeleted({ group }: Workload): Promise<number> {
 
 /** Containers that had ended by the time of `earlier` are not measured again. */
 export async function measureWritten(unit: Unit, earlier: readonly Written[]): Promise<Written[]> {
-  const lists = await Promise.all([LABEL.type, LABEL.owner].map((label) => listContainers([label], { all: true })));
+  const lists = await Promise.all(
+    [LABEL.type, LABEL.owner, LABEL.job].map((label) => listContainers([label], { all: true })),
+  );
   const containers = lists.flat().map((listed) => {
     const id = listed.Id.slice(0, 12);
     const process = LABEL.type in listed.Labels ? { id, ...describeProcess(listed) } : undefined;

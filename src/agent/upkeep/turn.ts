@@ -10,6 +10,8 @@ import { HEALTH_PATH, PORTS, type Input, type Result } from '../protocol';
 import { answersOk } from '../system/http';
 import { TURN } from '../upkeepProtocol';
 
+const JOB_WAIT_MS = TURN.drainMs - 60_000;
+
 export const routerAnswers = (host: string): Promise<boolean> => answersOk({ host, port: PORTS.router }, HEALTH_PATH);
 
 export const withoutTurn = (turn: TurnRecord): TurnRecord => ({
@@ -74,13 +76,18 @@ function findChange({ view, peers }: Agent): string | undefined {
 }
 
 /** What keeps a node that has the turn from going down. */
-export function findWork({ peers }: Agent, { address, availability, state }: SwarmMember): string | undefined {
+export function findWork({ peers, view }: Agent, { address, availability, state }: SwarmMember): string | undefined {
   // It has died during its drain. Its last report still lists its processes.
   if (state === 'down' && !peers.answers(address)) return undefined;
   const { containers = [], changes = [] } = peers.lastReport(address) ?? {};
   const apps = [...new Set(containers.map(({ app }) => app))].sort();
   if (apps.length > 0) return `the processes of ${joinNames(apps)} have not moved yet`;
   if (changes.length > 0) return 'the node is changing an app';
+  // A longer run is interrupted, so that it can't make the drain fail.
+  const job = view.known.state.cron?.find(
+    ({ run }) => run?.node === address && Date.now() - run.startedAt < JOB_WAIT_MS,
+  );
+  if (job !== undefined) return `a scheduled job of ${job.app} is running`;
   return availability === 'drain' ? undefined : 'the leader has not drained the node yet';
 }
 

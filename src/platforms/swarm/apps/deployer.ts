@@ -1,7 +1,7 @@
 import { explainBuild, findBuildError, findFailedLine } from '../../../agent/images/explainBuild';
 import { packFolder, type PreparedFolder } from '../../../agent/images/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../agent/protocol';
-import { asksForLogin, imageNameProblem } from '../../../agent/rules';
+import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../agent/rules';
 import { BuildFailure } from '../../../core/apps/buildFailure';
 import { rotationOf } from '../../../core/apps/deployNotes';
 import { neededImages, readStages } from '../../../core/apps/stages';
@@ -90,8 +90,8 @@ async function deployFolder(
   context.report('Reading the folder', 0.05);
   const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
   const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (text) => warn(request, text));
-  const { packed, instructions, publicValues } = prepared;
-  const input = { app, publicValues, port: source.port ?? prepared.port };
+  const { packed, instructions, publicValues, appJson } = prepared;
+  const input = { app, publicValues, appJson, port: source.port ?? prepared.port };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
@@ -186,10 +186,11 @@ export async function offerUnlisted(app: App, { instructions }: PreparedFolder, 
 export function checkBuilder(
   { agent }: NodeStatus,
   app: App | undefined,
-  { instructions, publicValues }: PreparedFolder,
+  { instructions, publicValues, appJson }: PreparedFolder,
   warn: (text: string) => void,
 ): void {
   if (agent.version >= SETTINGS_VERSION) return;
+  if (/"cron"\s*:/i.test(appJson)) warn(jobsIgnoredMessage('every node'));
   const uses = findUses(instructions, [...(app?.configNames ?? []), ...Object.keys(publicValues)].filter(isPublicName));
   if (uses.length === 0) return;
   const message = `The cluster's agents are too old to pass ${joinNames(namesOf(uses))} to a build. Run Update Nodes, then deploy again.`;

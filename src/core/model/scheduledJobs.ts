@@ -1,0 +1,36 @@
+/** A run is stopped after this time, as in Dokku. */
+export const JOB_HOURS = 24;
+
+/** All times are in milliseconds since the epoch. */
+export interface JobResult {
+  /** `succeeded`, `failed`, `timedOut` or `interrupted`. A newer cluster may report others. */
+  readonly outcome: string;
+  readonly exitCode?: number | undefined;
+  readonly startedAt: number;
+  readonly endedAt: number;
+}
+
+/** A command from the `cron` list of an app's app.json. */
+export interface ScheduledJob {
+  /** `cron.1` for the first entry of the list. The app's log uses the same name. */
+  readonly name: string;
+  readonly command: string;
+  /** Empty if the job is paused. */
+  readonly schedules: readonly string[];
+  readonly nextAt?: number | undefined;
+  readonly runningSince?: number | undefined;
+  readonly last?: JobResult | undefined;
+  /** How many runs were missed, and when the latest of them was due. */
+  readonly missed?: { readonly count: number; readonly lastAt: number } | undefined;
+}
+
+/** Completes a sentence that begins with the job's name. */
+export function describeResult({ outcome, exitCode }: JobResult): string {
+  if (outcome === 'succeeded') return 'succeeded';
+  if (outcome === 'timedOut') return `was stopped at its time limit of ${JOB_HOURS} hours`;
+  if (outcome === 'interrupted') return 'was interrupted by a restart or a failure of its node';
+  return exitCode === undefined ? 'failed' : `exited with code ${exitCode}`;
+}
+
+/** `2027-01-31 03:00 UTC`. */
+export const formatUtc = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;

@@ -68,6 +68,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
   resize: ({ cluster }) => hasAccount(cluster) && hasAbility(cluster, 'updates'),
+  jobs: inState(({ apps }) => apps === undefined || apps.apps.some(({ jobs }) => jobs !== undefined)),
   apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),
 };
 

@@ -19,6 +19,7 @@ export interface AppTarget {
   readonly domain?: string;
   readonly release?: number;
   readonly configName?: string;
+  readonly job?: string;
   readonly setting?: keyof AppSettings;
 }
 

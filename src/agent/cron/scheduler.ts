@@ -1,5 +1,4 @@
 /** Any node may start a job that is due, and then holds a lease on it. The leader records what no node has started or finished. */
-import { joinNames } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import { isChangingMembers } from '../cluster/membership';
 import { claimOnce } from '../cluster/once';
@@ -192,13 +191,8 @@ export function startScheduler(agent: Agent, hints: Changes): void {
 
 /** Run Now. A node starts the run in the same way as one that is due. */
 export async function requestRun({ view, peers }: Agent, { app, name, requestId }: Input<'requestRun'>): Promise<void> {
-  const jobs = jobsOf(await readApp(app));
-  const job = jobs.find((each) => each.name === name);
-  if (job === undefined)
-    throw new AgentError(
-      'notFound',
-      `${app} has no such job. Its jobs: ${joinNames(jobs.map((each) => each.name)) || 'none'}.`,
-    );
+  const job = jobsOf(await readApp(app)).find((each) => each.name === name);
+  if (job === undefined) throw new AgentError('notFound', `${app} has no such scheduled job.`);
   const facts = factsOf(view.known.state, job, peers.time ?? Date.now());
   await upsert(job.id, CronRecord, newRecord(job.id, app, facts), (record) => {
     if (record.request?.id === requestId) return record;

@@ -13,6 +13,7 @@ import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
 import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
+import type { JobResult } from '../model/scheduledJobs';
 
 /** The platform has answered, so that no other cause needs to be looked for. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -59,6 +60,7 @@ export interface AppOperations extends Disposable {
     context: OperationContext,
     terminal?: CommandTerminal,
   ): Promise<CommandOutput>;
+  runJob(clusterId: string, app: string, name: string, context: OperationContext): Promise<JobResult>;
   findProxyProblem(clusterId: string, networks: readonly string[]): string | undefined;
   readTrustedProxies(clusterId: string, signal: AbortSignal): Promise<readonly string[]>;
   setTrustedProxies(clusterId: string, networks: readonly string[], context: OperationContext): Promise<void>;
@@ -226,6 +228,16 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
           .catch(explain(id, app, signal));
       });
     },
+
+    runJob: (id, app, name, context) =>
+      jobs
+        .use(id, 'scheduledJobs', context, (scheduled, run) =>
+          scheduled.runNow(run, app, name, () => {
+            context.report('The job continues if you cancel');
+            void watch.reread(id);
+          }),
+        )
+        .finally(() => void watch.reread(id)),
 
     dispose() {
       subscription.dispose();

@@ -2,6 +2,7 @@ import type { AppSettings } from './appSettings';
 import type { AppIncident } from './incidents';
 import type { Certificate } from './certificates';
 import type { ClusterSnapshot } from './snapshot';
+import type { ScheduledJob } from './scheduledJobs';
 
 export interface App {
   /** The name, which is also the first part of its address. */
@@ -13,6 +14,7 @@ export interface App {
   readonly incidents?: readonly AppIncident[];
   /** All processes of a type fail their health check or keep ending. */
   readonly isFailing?: true;
+  readonly jobs?: readonly ScheduledJob[];
 }
 
 export interface AppProcess {

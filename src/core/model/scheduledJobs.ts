@@ -24,6 +24,14 @@ export interface ScheduledJob {
   readonly missed?: { readonly count: number; readonly lastAt: number } | undefined;
 }
 
+/** What happened most recently. */
+export function stateOfJob({ runningSince, last, missed }: ScheduledJob) {
+  if (missed !== undefined && missed.lastAt > (runningSince ?? last?.startedAt ?? 0)) return 'missed';
+  if (runningSince !== undefined) return 'running';
+  if (last === undefined) return 'not run yet';
+  return last.outcome === 'succeeded' ? 'succeeded' : 'failed';
+}
+
 /** Completes a sentence that begins with the job's name. */
 export function describeResult({ outcome, exitCode }: JobResult): string {
   if (outcome === 'succeeded') return 'succeeded';

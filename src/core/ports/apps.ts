@@ -9,6 +9,7 @@ import type { OperationContext } from '../model/requests';
 import type { DeployTools } from './tools';
 import type { PublicKey } from '../model/publicKey';
 import type { Process } from '../model/processes';
+import type { JobResult } from '../model/scheduledJobs';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -83,6 +84,12 @@ export interface AppSettingsSupport {
   /** The networks whose X-Forwarded-* headers the routers pass on. */
   readTrustedProxies(run: Run): Promise<readonly string[]>;
   setTrustedProxies(networks: readonly string[]): AppChange;
+}
+
+/** Commands that the cluster runs on a schedule. `App` has their state. */
+export interface ScheduledJobs {
+  /** Resolves when the run has ended. After `onAccepted`, a cancel only ends the wait. @throws ClusterError locked if the job is running */
+  runNow(run: Run, app: string, name: string, onAccepted: () => void): Promise<JobResult>;
 }
 
 /** For the registry of a private image. */

@@ -1,4 +1,4 @@
-import type { AppSettingsSupport, Deployer, GitServer, Https, PlatformApps } from './apps';
+import type { AppSettingsSupport, Deployer, GitServer, Https, PlatformApps, ScheduledJobs } from './apps';
 import type { PlatformTraits } from './platformTraits';
 import type { Installation, Settings, Units, Users } from './platformAdmin';
 import type { NodeConnection } from './nodeConnection';
@@ -40,6 +40,7 @@ export interface Platform extends PlatformTraits {
   readonly apps: PlatformApps;
   /** Memory limits, health checks and the routers' options. */
   readonly appSettings?: AppSettingsSupport;
+  readonly scheduledJobs?: ScheduledJobs;
   /** Builds and releases. */
   readonly deployer: Deployer;
   /** `git push` with the users' own keys. */

@@ -3,6 +3,7 @@ import { swarmDeployer } from './apps/deployer';
 import { swarmRouting } from './apps/routing';
 import { swarmApps } from './apps/swarmApps';
 import { swarmHttps } from './apps/swarmHttps';
+import { swarmJobs } from './apps/swarmJobs';
 import { swarmSettings } from './apps/swarmSettings';
 import { swarmGit } from './apps/swarmGit';
 import { SWARM_PORTS, swarmSetup } from './setup/setup';
@@ -48,6 +49,7 @@ export const swarmPlatform: Platform = {
   // Apps
   apps: swarmApps,
   appSettings: swarmSettings,
+  scheduledJobs: swarmJobs,
   deployer: swarmDeployer,
   git: swarmGit,
   routing: swarmRouting,

@@ -15,6 +15,7 @@ import { Row, fitParts } from './row';
 import { tooltip } from './tooltip';
 import { summarizeUnits, worstHealth, summarizeBriefly } from './unitSummary';
 import { appDatabaseRows } from './databaseRows';
+import { describeJobTrouble, healthsOfJobs, jobRows } from './jobRows';
 
 /** Older releases are offered by Roll Back. */
 const MAX_RELEASES = 20;
@@ -106,9 +107,12 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     description: [
       ...(isBuilding ? ['building'] : []),
       ...describeIncidents(app),
+      ...describeJobTrouble(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
     ].join(' · '),
-    icon: isBuilding ? BUILDING_ICON : groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app)])),
+    icon: isBuilding
+      ? BUILDING_ICON
+      : groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app)])),
     context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
@@ -126,6 +130,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       return [
         ...incidentRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
+        ...jobRows(cluster, app),
         releasesRow(cluster, app.id, details),
         domainsRow(cluster, app.id, details),
         configRow(cluster, app.id, details),

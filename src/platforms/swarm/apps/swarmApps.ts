@@ -108,7 +108,8 @@ const appOf = ({
   scale,
   incidents = [],
   isFailing,
-}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing'>): App => ({
+  jobs = [],
+}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs'>): App => ({
   id: name,
   owner: '',
   structure: scale,
@@ -121,6 +122,7 @@ const appOf = ({
     })),
   }),
   ...(isFailing === true && { isFailing }),
+  ...(jobs.length > 0 && { jobs }),
 });
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({

@@ -29,5 +29,6 @@ CMD ["node", "/chat.js"]
 `,
   'chat.js': "require('http').createServer((_, reply) => reply.writeHead(require('/status.json')).end()).listen(80);",
   'package.json': JSON.stringify({ dependencies: { 'socket.io': '4' } }),
+  'app.json': JSON.stringify({ cron: [{ command: 'test $CHANNEL = beta', schedule: '0 3 29 2 *' }] }),
   '.env.chat': 'STATUS=500\nCHANNEL=beta\nVITE_API=/api\n',
 };

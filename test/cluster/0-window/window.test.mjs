@@ -16,6 +16,7 @@ import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { deployGuestbook, findEntryAgain } from './guestbook.mjs';
+import { runJobNow } from './scheduledJob.mjs';
 import { APP, CHAT, serverOf } from './folders.mjs';
 
 const VIEW = 'Clusters';
@@ -401,6 +402,8 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.notification(page, 'Changed the settings of chat');
     await rowSays(/^Settings\s*\d/, '3 changed');
   });
+
+  storyStep('a scheduled job shows its next run, and its result after Run Now', () => runJobNow(page));
 
   storyStep('the tree names an app whose process has crashed', async () => {
     const first = '$(docker ps -q --filter label=deis.app=chat --filter label=deis.version=3 | head -1)';

@@ -38,6 +38,9 @@ it('git push to Docker Swarm', async (story) => {
       '.env.production': 'VITE_A=file\nVITE_B=file',
       'db.sqlite3': '',
       'requirements.txt': 'streamlit',
+      'app.json': `{"cron": [
+        {"command": "echo $VITE_A at $DEIS_DUE_AT", "schedule": "* * * * *"},
+        {"command": "true", "schedule": "nightly"}]}`,
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
     await commit(
@@ -47,6 +50,7 @@ it('git push to Docker Swarm', async (story) => {
     const output = await git('push', remoteAt(first), 'main');
     assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
     assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*Requests rotate.*streamlit/);
+    assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');
   });
@@ -105,5 +109,13 @@ it('git push to Docker Swarm', async (story) => {
     await eventually(async () =>
       assert.match(await git('ls-remote', remoteAt(first)), /Permission denied \(publickey\)/),
     );
+  });
+
+  await story.test("has run the job of app.json, with the app's values and once for each due time", async () => {
+    const runs = await eventually(async () => {
+      const log = await operator.apps.readLogs(id, 'pushed', 1_000, signal);
+      return log.match(/(?<=cron\.1 v\d: config at )\S+:00\.000Z/g) ?? assert.fail(log);
+    });
+    assert.deepEqual([...new Set(runs)], [...runs]);
   });
 });

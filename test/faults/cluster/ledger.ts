@@ -10,8 +10,9 @@ import { onMessage } from '../../onMessage';
 export const APPS = ['red', 'green', 'blue'];
 
 /** The page has the app's name, the number of its build, and its values: `red 7 K3=3 K9=9`. It is in memory: the disk may be full. */
-const sourceOf = (app: string, build: number) =>
+const sourceOf = (app: string, build: number, command: string) =>
   folderOf({
+    ...(app === APPS[0] && { 'app.json': JSON.stringify({ cron: [{ command, schedule: '* * * * *' }] }) }),
     page: `${app} ${build}`,
     Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /dev/shm/index.html; exec httpd -f -h /dev/shm\n`,
   });
@@ -32,9 +33,12 @@ export class Ledger {
     APPS.map((app) => [app, { build: 0, release: 0, values: [], domains: [] }]),
   );
   readonly #cluster: OpenCluster;
+  readonly #jobCommand: string;
   #number = 0;
 
-  constructor(cluster: OpenCluster) {
+  /** The first app runs `jobCommand` every minute. */
+  constructor(cluster: OpenCluster, jobCommand: string) {
+    this.#jobCommand = jobCommand;
     this.#cluster = cluster;
   }
 
@@ -44,7 +48,7 @@ export class Ledger {
 
   async deploy(app: string, context = quiet): Promise<void> {
     const [known, build] = [this.#of(app), ++this.#number];
-    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build), context);
+    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build, this.#jobCommand), context);
     assert.ok(release > known.release, `${app} got v${release} after v${known.release}.`);
     Object.assign(known, { build, release });
     this.counts.releases += 1;

@@ -11,6 +11,7 @@ import {
   waitForFullTolerance,
 } from '../../cluster/rig/database';
 import { eventually } from '../../cluster/rig/eventually';
+import { startJobWitness } from '../../cluster/rig/jobWitness';
 import { containers, docker } from '../../cluster/rig/nodes';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { startWriters, type Writers } from '../../cluster/rig/writers';
@@ -77,6 +78,7 @@ async function runRound(chosen: readonly Fault[], holdMs: number): Promise<numbe
   primary = writers && (await waitForFullTolerance(cluster)).primary;
   load.broken.clear();
   assert.deepEqual(load.wrong, []);
+  witness.check();
   return seconds;
 }
 
@@ -86,6 +88,19 @@ async function startDatabase(): Promise<Writers | undefined> {
   await setUpDatabaseServer(cluster);
   if (process.env['FAULTS_ASYNCHRONOUS'] === '1') await turnSynchronousModeOff(cluster);
   return await startWriters(cluster);
+}
+
+/** The job must still run after the last fault. The short form has no time to wait for that, so any run will do. */
+async function checkJob() {
+  try {
+    await witness.waitForRun(minutes === 0 ? 0 : Date.now());
+    witness.check();
+    const apps = await eventually(() => operator.apps.list(cluster.id, context.signal), ROUTE_MS);
+    const [job] = apps.flatMap(({ jobs = [] }) => jobs);
+    return { ...witness.count(scheduledAt), shownAsMissed: job?.missed?.count ?? 0 };
+  } catch (error) {
+    return { ...witness.count(scheduledAt), problem: messageOf(error) };
+  }
 }
 
 async function showJournals(): Promise<void> {
@@ -103,8 +118,11 @@ const nodes = await containers.list(clusterTag(cluster.id));
 const routers = nodes.map(({ address }) => address);
 await giveSmallDisks(nodes);
 let leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
-const ledger = new Ledger(cluster);
+// Every fifth run lasts beyond the next due time, so that it would overlap if nothing prevented that.
+const witness = await startJobWitness(nodes, ({ due }) => (new Date(due).getUTCMinutes() % 5 === 0 ? 70 : 20));
+const ledger = new Ledger(cluster, witness.command);
 for (const app of APPS) await ledger.deploy(app);
+const scheduledAt = Date.now();
 
 const writers = await startDatabase();
 let primary = writers && (await waitForFullTolerance(cluster)).primary;
@@ -133,6 +151,7 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     const seconds = await runRound(chosen, holdMs);
     rounds.push({ ...round, seconds, pause: writers?.pauseSince(start) });
     say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
+    say(`       ${witness.runs().length} runs of the job so far`);
     if (writers) say(`       ${writers.commits.length} rows so far, ${writers.pauseSince(start)} s without writes`);
   } catch (error) {
     rounds.push({ ...round, problem: messageOf(error) });
@@ -144,8 +163,17 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
 }
 await load.stop();
 writers?.stop();
-await operator.clusters.destroy(cluster.id, deletingData);
+const job = await checkJob();
+// A failure here must not lose the figures.
+const destroyProblem = await operator.clusters.destroy(cluster.id, deletingData).then(() => undefined, messageOf);
 process.stdout.write(
-  JSON.stringify({ rounds, requests: load.counts, changes: ledger.counts, rows: writers?.commits.length }),
+  JSON.stringify({
+    rounds,
+    job,
+    destroyProblem,
+    requests: load.counts,
+    changes: ledger.counts,
+    rows: writers?.commits.length,
+  }),
   () => process.exit(),
 );

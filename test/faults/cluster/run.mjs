@@ -6,15 +6,24 @@ const MINUTES = 30;
 
 const median = (numbers) => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
 
-/** Resolves with {passed, failed, skipped, failures}. Each round counts as one. */
+/** Resolves with {passed, failed, skipped, failures}. Each round counts as one, and so do the job and the final destroy. */
 export async function runClusterFaults({ short, seed }) {
   const reason = whyNoMachines();
   if (reason !== undefined) {
     console.log(`Skipped: ${reason}.`);
     return { passed: 0, failed: 0, skipped: 1 };
   }
-  const { rounds, requests, changes, rows } = await runInRig('test/faults/cluster/main.ts', short ? 0 : MINUTES, seed);
-  const failures = rounds.flatMap(({ name, problem }) => (problem === undefined ? [] : `cluster: ${name}: ${problem}`));
+  const { rounds, job, destroyProblem, requests, changes, rows } = await runInRig(
+    'test/faults/cluster/main.ts',
+    short ? 0 : MINUTES,
+    seed,
+  );
+  const checks = [
+    ...rounds,
+    { name: 'the scheduled job', problem: job.problem },
+    { name: 'Destroy Cluster', problem: destroyProblem },
+  ];
+  const failures = checks.flatMap(({ name, problem }) => (problem === undefined ? [] : `cluster: ${name}: ${problem}`));
   const kinds = rounds.flatMap((round) => round.kinds);
   const counted = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
   const seconds = rounds.flatMap((round) => round.seconds ?? []);
@@ -24,8 +33,9 @@ export async function runClusterFaults({ short, seed }) {
 Faults: ${counted.join(', ')}
 Acknowledged: ${changes.releases} deploys, ${changes.values} values, ${changes.domains} domains. Failed changes: ${changes.refused}
 Failed requests at the other routers: ${requests.failed} of ${requests.sent}
+Scheduled job: ${job.due} due, ${job.ran} ran, ${job.missed} missed (the cluster shows ${job.shownAsMissed ?? '-'} as missed). ${job.problem ?? 'None ran twice or overlapped.'}
 Whole again after: median ${median(seconds) ?? '-'} s, at most ${Math.max(0, ...seconds)} s
 ${rows === undefined ? '' : writes}
-${rounds.length - failures.length} passed, ${failures.length} failed, seed ${seed}`);
-  return { passed: rounds.length - failures.length, failed: failures.length, skipped: 0, failures };
+${checks.length - failures.length} passed, ${failures.length} failed, seed ${seed}`);
+  return { passed: checks.length - failures.length, failed: failures.length, skipped: 0, failures };
 }

@@ -39,6 +39,23 @@ describe('A folder that is deployed', () => {
     };
   }
 
+  it('has its own app.json read, even if that is ignored or in UTF-16', async () => {
+    const read = async (files: Files, place = '') => (await pack(files, { place })).appJson;
+    assert.equal(await read({ 'app.json': Buffer.from('\uFEFF{}', 'utf16le'), '.dockerignore': '*.json' }), '{}');
+    assert.equal(await read({ 'app.json/file': '' }), '');
+    assert.equal(await read({ 'app.json': 'top', 'web/app.json': 'own' }, 'web/'), 'own');
+    assert.equal(await read({ 'app.json': 'top' }, 'docker/'), 'top');
+    assert.equal(await read({ 'app.json': 'top', Dockerfile: '' }, 'web/'), '');
+  });
+
+  it('gets only a warning for an app.json that is too large, or that an old agent would ignore', async () => {
+    for (const bytes of [300_000, 2_000_000])
+      assert.match((await pack({ 'app.json': ' '.repeat(bytes) })).warnings.join(), /no jobs are scheduled/);
+    const { warnings, ...prepared } = await pack({ 'app.json': '{"cron": [{}]}' });
+    checkBuilder({ agent: { version: 1 } } as NodeStatus, undefined, prepared, (text) => warnings.push(text));
+    assert.match(warnings.join(), /not scheduled.*Update Nodes/);
+  });
+
   it('has the scripts named that fail because of Windows line endings', async () => {
     const scripts = {
       'start.sh': '#!/bin/sh\r\nhttpd\r\n',

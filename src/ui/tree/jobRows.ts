@@ -75,7 +75,7 @@ export function jobRows(cluster: ClusterSnapshot, app: App): Row[] {
       label: 'Scheduled jobs',
       description: `${jobs.length}`,
       icon: groupIcon('calendar', healthsOfJobs(app)[0]),
-      tooltip: 'The "cron" list of app.json. The cluster runs these jobs even when the editor is closed.',
+      tooltip: 'The "cron" list of app.json. The cluster runs these jobs even when VS Code is closed.',
       isExpanded: true,
       children: () => jobs.map((job) => jobRow(cluster, id, job)),
     }),

@@ -156,6 +156,16 @@ describe('The cluster that a command acts on', () => {
     assert.deepEqual(await executed, ['deis.reservedIp.giveToken', new Target('deis-first')]);
   });
 
+  it('the end of a setup offers alerts, except on this computer', async () => {
+    boxes = answerBoxes('Set Up Alerts');
+    for (const provider of ['local', 'servers'] as const) {
+      const cluster = { ...createCluster(provider), provider, software: { ...DEIS, hasAlerts: true as const } };
+      const run = () => Promise.resolve(cluster);
+      await runSetup(window.services, { title: 'Creating', isInteractive: true, goesOn: true, run });
+    }
+    assert.deepEqual(await executed, ['deis.alerts.setUp', new Target('servers')]);
+  });
+
   it('a create that is refused offers nothing for a cluster that another setup has created meanwhile', async () => {
     boxes = answerBoxes();
     await setUp(() => {

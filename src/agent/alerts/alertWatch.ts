@@ -3,7 +3,7 @@ import { EMPTY_LEDGER, type AlertsRecord, type Ledger } from '../cluster/alertsR
 import { Durations, MINUTE, now, SECOND } from '../system/timing';
 import { Alarms } from './alarms';
 import { Delivery } from './delivery';
-import { changeRecord, changeSharedLedger, type OwnLedger } from './ledgers';
+import { changeRecord, sharedLedger, type OwnLedger } from './ledgers';
 import { writeMessage } from './messages';
 import { checkNodes, checkQuorum, findMaintenance, summarize } from './nodeChecks';
 import { checkServices } from './serviceChecks';
@@ -13,7 +13,7 @@ import { sendHeartbeat, sendMessage } from './webhook';
 const SETTLE_MS = 30 * SECOND;
 const HEARTBEAT = { everyMs: 5 * MINUTE, retryMs: MINUTE } as const;
 
-const EFFECTS = { changeRecord, changeSharedLedger, sendHeartbeat, sendMessage };
+const EFFECTS = { changeRecord, sendHeartbeat, sendMessage };
 
 /** One node decides, so that differing views don't raise and end an alarm in turn. It is the leader, unless its agent is down. */
 function isInCharge({ address, view, peers }: Agent): boolean {
@@ -26,7 +26,6 @@ export class AlertWatch {
   readonly #alarms = { shared: new Alarms(), own: new Alarms() };
   readonly #deliveries: Readonly<Record<'shared' | 'own', Delivery>>;
   readonly #quorum = new Durations();
-  #maintenanceAt = -Infinity;
   #nextHeartbeatAt = -Infinity;
 
   constructor(
@@ -34,7 +33,10 @@ export class AlertWatch {
     private readonly ownLedger: OwnLedger,
     private readonly effects = EFFECTS,
   ) {
-    this.#deliveries = { shared: new Delivery(effects.changeSharedLedger), own: new Delivery(ownLedger.change) };
+    this.#deliveries = {
+      shared: new Delivery(sharedLedger(effects.changeRecord)),
+      own: new Delivery(ownLedger.change),
+    };
   }
 
   async run(): Promise<void> {
@@ -52,7 +54,8 @@ export class AlertWatch {
     if (!hasQuorum) return;
     if (isSettled && isInCharge(agent)) {
       const advance = (ledger: Ledger) => this.#advance('shared', record, ledger);
-      if (advance(record.ledger) !== undefined) await effects.changeSharedLedger(advance);
+      if (advance(record.ledger) !== undefined) await sharedLedger(effects.changeRecord)(advance);
+      await this.#noteMaintenance(record);
       await this.#beat(record);
     }
     await this.#deliveries.shared.run(record.ledger, (message) => effects.sendMessage(record.settings, message));
@@ -60,8 +63,7 @@ export class AlertWatch {
 
   #observe(isOn: boolean): void {
     const [{ agent }, time] = [this, now()];
-    if (findMaintenance(agent.view.known.state) !== undefined) this.#maintenanceAt = time;
-    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent, time - this.#maintenanceAt)] : [];
+    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent)] : [];
     this.#alarms.shared.observe(checks, time);
     this.#alarms.own.observe(isOn ? [checkQuorum(agent)] : [], time);
   }
@@ -79,6 +81,11 @@ export class AlertWatch {
     const { alarms, outbox } = ownLedger.read();
     const hasReported = outbox.length === 0 && alarms.some(({ endedAt }) => endedAt === undefined);
     agent.alerts.coversQuorum = agent.view.hasQuorum || hasReported;
+  }
+
+  async #noteMaintenance({ maintainedAt = 0 }: AlertsRecord): Promise<void> {
+    if (findMaintenance(this.agent.view.known.state) !== undefined && Math.abs(Date.now() - maintainedAt) > MINUTE)
+      await this.effects.changeRecord((record) => ({ ...record, maintainedAt: Date.now() }));
   }
 
   async #beat({ settings: { heartbeatUrl }, heartbeatProblem }: AlertsRecord): Promise<void> {

@@ -13,20 +13,23 @@ export const changeRecord = (
   edit: (record: AlertsRecord) => AlertsRecord | undefined,
 ): Promise<AlertsRecord | undefined> => claimOnce(ALERTS_NAME, AlertsRecord, edit).catch(ignoreMissing);
 
-export const changeSharedLedger: ChangeLedger = async (edit) => {
-  const changed = await changeRecord((record) => {
-    const ledger = edit(record.ledger);
-    return ledger && { ...record, ledger };
-  });
-  return changed?.ledger;
-};
+export const sharedLedger =
+  (change: typeof changeRecord): ChangeLedger =>
+  async (edit) => {
+    const changed = await change((record) => {
+      const ledger = edit(record.ledger);
+      return ledger && { ...record, ledger };
+    });
+    return changed?.ledger;
+  };
 
 export interface OwnLedger {
   readonly read: () => Ledger;
   readonly change: ChangeLedger;
 }
 
-export async function openOwnLedger(file = `${STATE_FOLDER}/alerts.json`): Promise<OwnLedger> {
+export async function openOwnLedger(): Promise<OwnLedger> {
+  const file = `${STATE_FOLDER}/alerts.json`;
   const stored = v.fallback(v.pipe(v.string(), v.parseJson(), Ledger), EMPTY_LEDGER);
   let ledger: Ledger = v.parse(stored, await readIfPresent(file).catch(() => undefined));
   return {

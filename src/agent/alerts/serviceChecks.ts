@@ -12,6 +12,7 @@ import { allHosts } from '../routing/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName } from './messages';
+import { findMaintenance } from './nodeChecks';
 
 /** Nodes remember incidents for an hour. */
 const MEMORY_KILLS = 3;
@@ -44,13 +45,14 @@ function checkDatabase(agent: Agent, isSuspended: boolean): Check[] {
   return [{ kind: 'database', subject: '', problem, isSuspended }];
 }
 
-function checkBackups({ backups }: State, mayBeInterrupted: boolean): Check[] {
+function checkBackups({ backups, alerts }: State): Check[] {
   if (backups === undefined) return [];
   const trouble = findBackupTrouble(backups, Date.now());
   const problem = trouble && {
     cause: trouble === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
     advice: 'Run Back Up Now to try again and see the cause.',
   };
+  const mayBeInterrupted = Math.abs(Date.now() - (alerts?.maintainedAt ?? 0)) < BACKUP_RETRY_MS;
   // A cluster that has been off catches up by itself.
   const extraDelayMs = mayBeInterrupted || trouble === 'overdue' ? BACKUP_RETRY_MS : 0;
   return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
@@ -81,14 +83,13 @@ function checkReservedIp({ mover }: State): Check[] {
   return [{ kind: 'reservedIp', subject: '', problem: mover.problem === undefined ? undefined : problem }];
 }
 
-/** `sinceMaintenanceMs` is 0 during planned work on nodes. */
-export function checkServices(agent: Agent, sinceMaintenanceMs: number): Check[] {
+export function checkServices(agent: Agent): Check[] {
   const { state } = agent.view.known;
   const reported = readReported(agent.peers);
-  const isDisturbed = sinceMaintenanceMs === 0 || !agent.view.hasQuorum;
+  const isDisturbed = findMaintenance(state) !== undefined || !agent.view.hasQuorum;
   return [
     ...checkDatabase(agent, isDisturbed),
-    ...checkBackups(state, sinceMaintenanceMs < BACKUP_RETRY_MS),
+    ...checkBackups(state),
     ...checkReservedIp(state),
     ...state.apps.map((app): Check => ({
       kind: 'app',

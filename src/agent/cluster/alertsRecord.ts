@@ -44,6 +44,8 @@ export const AlertsRecord = v.looseObject({
   settings: AlertSettings,
   ledger: v.looseObject(Ledger.entries),
   heartbeatProblem: v.optional(v.string()),
+  /** When planned work on nodes was last seen, to the minute. */
+  maintainedAt: v.optional(v.number()),
   maintenance: v.optional(v.object({ addresses: v.array(v.string()), at: v.number(), ms: v.number() })),
 });
 export type AlertsRecord = v.InferOutput<typeof AlertsRecord>;

@@ -18,6 +18,7 @@ import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { deployGuestbook, findEntryAgain } from './guestbook.mjs';
 import { runJobNow } from './scheduledJob.mjs';
 import { APP, CHAT, serverOf } from './folders.mjs';
+import { setUpAlerts } from './alerts.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
@@ -253,6 +254,11 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await tabSays('The next answer is 42, unset');
   });
 
+  let alerts;
+  storyStep('Set Up Alerts sends a test from a node, and adds a row to the tree', async () => {
+    alerts = await setUpAlerts(page, pictureInAllThemes);
+  });
+
   storyStep('an .env file from the Explorer makes one release', async () => {
     await ui.chooseFromContextMenu(page, explorerRow('.env'), 'Set App Configuration…');
     await ui.dialog(page).waitFor();
@@ -341,6 +347,12 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     assert.match(text, /shop kept answering while deis-\d and deis-\d/);
     assert.match(text, /took no writes for \d+ seconds and lost 0 of \d+ rows[^]*database primary/);
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
+    // The nodes share this computer's disk, which may really be nearly full.
+    assert.deepEqual(
+      alerts.filter(({ kind }) => kind !== 'disk'),
+      [],
+      'Deploys and the drill raise no alarm.',
+    );
     await pictureInAllThemes('drill');
   });
 

@@ -3,13 +3,14 @@ import type { Message } from '../cluster/alertsRecord';
 import { newId } from '../cluster/records';
 import { MINUTE } from '../system/timing';
 import { RECURRING, type Change, type Kind } from './alarms';
+import { quorumSize } from '../../core/model/quorum';
 
-/** Chat apps turn even a bare domain into a link, so its dots are put in brackets. */
+/** Chat apps turn even a bare domain into a link, so its dots are put in brackets. A name like `cron.1` is safe. */
 export const plainName = (name: string): string =>
   name
     .slice(0, 100)
     .replaceAll(/[^a-z0-9 .-]/gi, '-')
-    .replaceAll('.', '[.]');
+    .replaceAll(/\.(?!\d{1,3}$)/g, '[.]');
 
 const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed', string> | string>> = {
   node: (name) => ({ ended: `Node ${name} is back.`, removed: `Node ${name} has been removed from the cluster.` }),
@@ -52,10 +53,12 @@ function compose(
   ...advice: string[]
 ): Message {
   const time = new Date().toISOString();
+  const needed = quorumSize(nodes);
+  const margin = up < needed ? `${needed} are needed` : `${mayFail === 0 ? 'no' : mayFail} more may fail`;
   const sentences = [
     `Cluster ${plainName(cluster)}: ${cause}`,
-    `${up} of ${nodes} nodes ${up === 1 ? 'is' : 'are'} up, and ${mayFail === 0 ? 'no' : mayFail} more may fail.`,
-    ...(copies < nodes ? [`The database has ${copies} of ${nodes} copies.`] : []),
+    `${up} of ${nodes} nodes ${up === 1 ? 'is' : 'are'} up, and ${margin}.`,
+    ...(copies < nodes && about.kind !== 'database' ? [`The database has ${copies} of ${nodes} copies.`] : []),
     ...advice,
     // A message may be delivered much later.
     `(${time.slice(0, 10)} ${time.slice(11, 16)} UTC)`,

@@ -1,7 +1,7 @@
 /** The checks of nodes, their disks and the quorum. */
 import { limitByCopies } from '../../core/model/databases';
 import { isDiskNearlyFull } from '../../core/model/disks';
-import { quorumSize, remainingTolerance } from '../../core/model/quorum';
+import { remainingTolerance } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import type { State } from '../cluster/records';
@@ -36,7 +36,7 @@ export function summarize(agent: Agent, cluster: string): Summary {
   const managers = view.known.members.filter(({ isManager }) => isManager);
   const nodes = managers.length;
   if (!view.hasQuorum) return { cluster, nodes, up: peers.living.length, mayFail: 0 };
-  const up = managers.filter(({ isReachable }) => isReachable).length;
+  const up = managers.filter(({ address, isReachable }) => isReachable && peers.answers(address)).length;
   const database = readDatabaseStatus(agent);
   const mayFail = Math.max(0, limitByCopies(remainingTolerance(nodes, up), database));
   return { cluster, nodes, up, mayFail, copies: database?.isSetUp === true ? database.copies.length : undefined };
@@ -84,15 +84,14 @@ export function checkQuorum(agent: Agent): Check {
   const { address, view, peers } = agent;
   const about = { kind: 'quorum', subject: ownName(agent) } as const;
   if (view.hasQuorum) return { ...about, problem: undefined };
-  const { members, state } = view.known;
+  const { state } = view.known;
   const others = peers.living.filter((each) => each !== address);
   const isLeaving = state.turn?.address === address && state.turn.purposes.includes('leave');
   const isPlanned = isLeaving || findAnnounced(state, UNSEEN_RENEWALS_MS)?.includes(address) === true;
-  const needed = quorumSize(members.filter(({ isManager }) => isManager).length);
   return {
     ...about,
     problem: {
-      cause: `The quorum of ${needed} nodes is lost, as seen from ${plainName(about.subject)}. Without it, apps can't be changed or moved.`,
+      cause: `The quorum is lost, as seen from ${plainName(about.subject)}. Without it, apps can't be changed or moved.`,
       advice: 'Power on the other nodes and check their network. Run Recover Quorum only if they are lost for good.',
     },
     isSuspended: isPlanned || others.some((each) => peers.lastReport(each)?.alerts?.coversQuorum === true),

@@ -13,6 +13,8 @@ import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
+import { describeResult } from '../../core/model/scheduledJobs';
+import { jobsOf } from '../schedules/describeJobs';
 
 /** Nodes remember incidents for an hour. */
 const MEMORY_KILLS = 3;
@@ -24,7 +26,7 @@ function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
   if (incidentsOfRelease(app, reported).filter(({ kind }) => kind === 'outOfMemory').length >= MEMORY_KILLS)
     return {
       cause: `App ${name} keeps running out of memory.`,
-      advice: 'Run App Settings to raise its memory limit, or Show App Logs to find the cause.',
+      advice: `Run Show App Logs to find the cause, or ${typeof app.settings?.memoryMb === 'number' ? 'App Settings to raise its limit' : 'Scale App to run fewer processes'}.`,
     };
   if (describeHealth(app, reported).isFailing !== true) return undefined;
   return {
@@ -56,6 +58,22 @@ function checkBackups({ backups, alerts }: State): Check[] {
   // A cluster that has been off catches up by itself.
   const extraDelayMs = mayBeInterrupted || trouble === 'overdue' ? BACKUP_RETRY_MS : 0;
   return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
+}
+
+/** The message leaves out the job's command, which may contain a secret. */
+function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[] {
+  return apps.flatMap(jobsOf).flatMap(({ id, app, name }): Check[] => {
+    const last = cron?.find((record) => record.id === id)?.last;
+    if (last === undefined) return [];
+    const subject = `${app} ${name}`;
+    if (last.outcome === 'succeeded') return [{ kind: 'job', subject, problem: undefined }];
+    const problem = {
+      cause: `The scheduled job ${plainName(subject)} ${describeResult(last)}.`,
+      advice: 'Run Show App Logs to find the cause, then Run Now.',
+    };
+    const wasPlanned = last.outcome === 'interrupted' && last.startedAt < (alerts?.maintainedAt ?? 0) + MINUTE;
+    return [{ kind: 'job', subject, problem, isSuspended: isDisturbed || wasPlanned }];
+  });
 }
 
 /** A domain that has never had a certificate is not reported. */
@@ -97,6 +115,7 @@ export function checkServices(agent: Agent): Check[] {
       problem: findAppProblem(app, reported),
       isSuspended: isDisturbed || app.change !== undefined,
     })),
+    ...checkJobs(state, isDisturbed),
     ...checkCertificates(state),
   ];
 }

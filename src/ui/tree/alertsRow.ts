@@ -44,7 +44,7 @@ export function alertsRow(cluster: ClusterSnapshot): Row | undefined {
       ],
       ...problems,
       problems.length > 0
-        ? 'The cluster keeps trying. If the address has changed, run Set Up Alerts.'
+        ? 'Waiting messages and the heartbeat are retried. Run Send Test Alert to try the webhook now, or Set Up Alerts to change an address.'
         : 'The nodes report problems even while VS Code is closed.',
     ),
   });

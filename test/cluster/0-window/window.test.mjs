@@ -227,6 +227,11 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     },
   );
 
+  let alerts;
+  storyStep('Set Up Alerts sends a test from a node, and adds a row to the tree', async () => {
+    alerts = await setUpAlerts(page, pictureInAllThemes);
+  });
+
   storyStep('a line that fails is in Problems until it is changed', async () => {
     await ui.openContainer(page, 'Explorer');
     await explorerRow('Dockerfile').click();
@@ -252,11 +257,6 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await deployButton().click();
     await ui.notification(page, 'shop v2 is running');
     await tabSays('The next answer is 42, unset');
-  });
-
-  let alerts;
-  storyStep('Set Up Alerts sends a test from a node, and adds a row to the tree', async () => {
-    alerts = await setUpAlerts(page, pictureInAllThemes);
   });
 
   storyStep('an .env file from the Explorer makes one release', async () => {

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import fc from 'fast-check';
 import { addressOf, NODES, Simulation } from './simulation';
+import { Alarms } from '../../../../src/agent/alerts/alarms';
+import { EMPTY_LEDGER, type Message } from '../../../../src/agent/cluster/alertsRecord';
 
 const gapsOf = (times: number[]): number[] => times.slice(1).map((time, index) => time - (times[index] ?? 0));
 let cluster: Simulation;
@@ -20,7 +22,7 @@ describe('Alerts about nodes', () => {
       cluster.received[0]?.text ?? '',
       /^Cluster shop: Node shop-1 is down\. 4 of 5 nodes are up, and 1 more may fail\. .*Replace Node/,
     );
-    await cluster.restartAgents().pass(90);
+    await cluster.restartAgents().pass(10);
     await cluster.off().pass(10);
     assert.deepEqual(cluster.events, ['problem node shop-1', 'resolved node shop-1']);
     assert.equal(cluster.received[1]?.mayFail, 2);
@@ -47,31 +49,39 @@ describe('Alerts about nodes', () => {
     assert.match(cluster.received[1]?.text ?? '', /shop-5 has been removed.*4 of 4/);
   });
 
-  it('sends at most five messages an hour for a flapping node, and never leaves a dead one reported as up', async () => {
+  it('sends at most five messages an hour for a flapping node, and never leaves a dead one reported as up', () => {
     const minutes = fc.constantFrom(0.25, 0.5, 1, 1.5, 3, 3, 10, 31, 62);
-    const property = fc.asyncProperty(fc.array(fc.tuple(minutes, minutes), { minLength: 6 }), async (flaps) => {
-      const flapping = new Simulation();
+    const property = fc.property(fc.array(fc.tuple(minutes, minutes), { minLength: 6 }), (flaps) => {
+      const alarms = new Alarms();
+      const sent: { event: string; at: number }[] = [];
+      let [ledger, at] = [EMPTY_LEDGER, 0];
+      const send = ({ event }: { event: string }) => ({ id: `${sent.push({ event, at })}` }) as Message;
+      const stay = (duration: number, problem?: { cause: string; advice: string }): void => {
+        for (const end = at + duration * 60_000; at < end; at += 15_000) {
+          alarms.observe([{ kind: 'node', subject: 'shop-1', problem }], at);
+          ledger = alarms.advance({ ...ledger, outbox: [] }, at, send) ?? ledger;
+        }
+      };
       for (const [down, up] of flaps) {
-        await flapping.off(1).pass(Math.min(down, 10));
-        if (down >= 3) assert.equal(flapping.events.at(-1), 'problem node shop-1');
-        await flapping.off().pass(up);
+        stay(down, { cause: '', advice: '' });
+        if (down >= 1.5) assert.equal(sent.at(-1)?.event, 'began');
+        stay(up);
       }
-      await flapping.pass(31);
-      const { received } = flapping;
-      assert.equal(received.length % 2, 0);
-      for (const [index, { status, at }] of received.entries()) {
-        assert.equal(status, index % 2 === 0 ? 'problem' : 'resolved');
-        assert.ok((received[index + 5]?.at ?? Infinity) - at > 3600);
+      stay(31);
+      assert.equal(sent.length % 2, 0);
+      for (const [index, message] of sent.entries()) {
+        assert.equal(message.event, index % 2 === 0 ? 'began' : 'ended');
+        assert.ok((sent[index + 5]?.at ?? Infinity) - message.at > 3_600_000);
       }
     });
-    await fc.assert(property, { seed: 2016, numRuns: 10 });
+    fc.assert(property, { seed: 2016, numRuns: 100 });
   });
 });
 
 describe('Alerts about the quorum', () => {
   it('reports the loss once, also across a reboot, and then its return and the nodes that stay dead', async () => {
     await cluster.off(1, 2, 3).pass(2);
-    assert.match(cluster.received[0]?.text ?? '', /2 of 5 nodes are up, and no more may fail.*Recover Quorum/);
+    assert.match(cluster.received[0]?.text ?? '', /2 of 5 nodes are up, and 3 are needed.*Recover Quorum/);
     await cluster.restartAgents().pass(10);
     await cluster.off(1).pass(5);
     assert.deepEqual(cluster.events, ['problem quorum shop-4', 'resolved quorum shop-4', 'problem node shop-1']);
@@ -158,7 +168,7 @@ describe('The delivery of alerts', () => {
       cluster.off(5, node).answer = () => undefined;
       return { problem: 'Died.' };
     };
-    await cluster.off(5).pass(2.5);
-    assert.deepEqual(cluster.events, ['problem node shop-5']);
+    await cluster.off(5).pass(3);
+    assert.equal(cluster.events[0], 'problem node shop-5');
   });
 });

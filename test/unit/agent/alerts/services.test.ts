@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict';
+import { beforeEach, describe, it } from 'node:test';
+import { MAX_WAITING } from '../../../../src/agent/alerts/alarms';
+import { describeAlerts } from '../../../../src/agent/alerts/alertCalls';
+import type { AppRecord } from '../../../../src/agent/cluster/records';
+import { jobsOf } from '../../../../src/agent/schedules/describeJobs';
+import { addressOf, NODES, Simulation } from './simulation';
+
+const SECRET = 's3cret';
+const cron = [{ name: 'cron.1', command: SECRET, schedules: [] }];
+const APP: AppRecord = {
+  ...{ kind: 'app', name: 'blog', configNames: [], scale: { web: 1 }, restarts: {} },
+  releases: [{ id: 'a', version: 1, summary: '', createdAt: 0, cron }],
+};
+const PROCESS = { id: 'a', app: 'blog', type: 'web', number: 1, version: 1, state: 'up' } as const;
+
+let cluster: Simulation;
+const store = (records: object): unknown => Object.assign(cluster.state, records);
+const report = (fields: Simulation['reports'][number]): unknown => (cluster.reports[2] = fields);
+const endJob = (outcome: string) =>
+  store({ cron: [{ id: jobsOf(APP)[0]?.id, last: { outcome, exitCode: 3, startedAt: cluster.time } }] });
+const failApp = (isBad: boolean) => report({ containers: [{ ...PROCESS, health: isBad ? 'failing' : undefined }] });
+
+function certify(domains: string[], isBad: boolean): void {
+  const issued = { directory: 'ca', renewAt: 0, expiresAt: Date.UTC(2026, 1, 1) };
+  const tries = isBad ? { directory: 'ca', count: 1, lastAt: 0, error: SECRET } : undefined;
+  store({
+    https: { directory: 'ca', onSince: 0 },
+    domains: domains.map((domain) => ({ domain, app: 'blog' })),
+    certificates: domains.map((domain) => ({ domain, issued, tries })),
+  });
+}
+
+function loseCopy(isBad: boolean): void {
+  const members = NODES.map((node) => ({ name: `n${node}`, address: addressOf(node) }));
+  store({ databaseServer: { generation: 1, isSetUp: true, members } });
+  const standbys = ['n2', 'n3', 'n4', ...(isBad ? [] : ['n5'])];
+  const primary = { timeline: 1, standbys, awaited: 2, connections: 50, sizes: {}, isReadOnly: false };
+  for (const node of NODES)
+    cluster.reports[node] = {
+      database: { name: `n${node}`, generation: 1, votes: true, ...(node === 1 && { primary }) },
+    };
+}
+
+const CASES: Record<string, (isBad: boolean) => unknown> = {
+  'The database has 4 of 5 copies': loseCopy,
+  'The last backup has failed': (isBad) =>
+    store({ backups: { lastAt: cluster.time, problem: isBad ? SECRET : undefined } }),
+  'The scheduled job blog cron.1 exited with code 3': (isBad) => endJob(isBad ? 'failed' : 'succeeded'),
+  'App blog is failing': failApp,
+  'App blog keeps running out of memory': (isBad) => {
+    const incident = { ...PROCESS, kind: 'outOfMemory', at: cluster.time, detail: SECRET };
+    report({ containers: [PROCESS], incidents: Array.from({ length: isBad ? 3 : 2 }, () => incident) });
+  },
+  'The disk of shop-2 is nearly full': (isBad) => report({ freeBytes: isBad ? 9e8 : 11e8 }),
+  'The certificate of example[.]com could not be renewed': (isBad) => certify(['example.com'], isBad),
+  'The provider rejects the reserved IP token': (isBad) =>
+    store({ mover: { token: SECRET, problem: isBad ? SECRET : undefined } }),
+};
+
+describe('Alerts about what runs on the nodes', () => {
+  beforeEach(() => {
+    cluster = new Simulation();
+    store({ apps: [APP] });
+  });
+
+  for (const [cause, arrange] of Object.entries(CASES))
+    it(`reports "${cause}" once, and its end`, async () => {
+      for (const [count, isBad] of [false, true, false].entries()) {
+        arrange(isBad);
+        await cluster.pass(5);
+        assert.equal(cluster.received.length, count);
+      }
+      const [began = assert.fail(), ended] = cluster.received;
+      assert.equal(began.text.split(cause).length, 2, began.text);
+      assert.match(began.text, /^Cluster shop: .* more may fail\. Run [A-Z]/);
+      assert.equal(ended?.status, 'resolved');
+      assert.ok(!JSON.stringify(cluster.received).includes(SECRET));
+    });
+
+  it('counts the copies in the message about a dead node, and sends no second one', async () => {
+    loseCopy(true);
+    await cluster.off(5).pass(10);
+    assert.deepEqual(cluster.events, ['problem node shop-5']);
+    assert.match(cluster.received[0]?.text ?? '', /4 of 5 copies/);
+  });
+
+  it('reports an app that runs briefly between crashes, but not during a deploy', async () => {
+    store({ apps: [{ ...APP, change: {} }] });
+    failApp(true);
+    await cluster.pass(5);
+    assert.equal(cluster.events.length, 0);
+    store({ apps: [APP] });
+    for (let round = 0; round < 20; round++) {
+      failApp(round % 2 === 0);
+      await cluster.pass(0.25);
+    }
+    store({ apps: [] });
+    await cluster.pass(1);
+    assert.deepEqual(cluster.events, ['problem app blog', 'resolved app blog']);
+    assert.match(cluster.received[1]?.text ?? '', /has been destroyed/);
+  });
+
+  it('does not report a job or a backup that an update has interrupted, but a later interruption', async () => {
+    store({ turn: { address: addressOf(5), purposes: ['reboot'] } });
+    await cluster.pass(1);
+    endJob('interrupted');
+    store({ turn: undefined, backups: { lastAt: cluster.time, problem: SECRET } });
+    await cluster.restartAgents().pass(11);
+    assert.equal(cluster.events.length, 0);
+    endJob('interrupted');
+    await cluster.pass(5);
+    assert.deepEqual(cluster.events, ['problem job blog cron.1', 'problem backup']);
+  });
+
+  it('limits the waiting messages without losing a problem, and shows the failure without the address', async () => {
+    cluster.answer = () => ({ problem: 'Down.' });
+    certify(
+      Array.from({ length: 25 }, (_, index) => `a${index}.example.com`),
+      true,
+    );
+    await cluster.pass(3);
+    const status = describeAlerts({ ...cluster.state, alerts: cluster.record });
+    assert.deepEqual([status?.waiting, status?.problem], [MAX_WAITING, 'Down.']);
+    assert.doesNotMatch(JSON.stringify(status), /example/);
+    cluster.answer = () => undefined;
+    await cluster.pass(6);
+    assert.deepEqual([cluster.events.length, new Set(cluster.events).size], [25, 25]);
+  });
+});

@@ -7,9 +7,9 @@ import * as ui from '../../ui/recipes.mjs';
 /** The rig's computer, as the nodes see it. */
 const ADDRESS = '203.0.113.1';
 
-/** Returns a list that keeps growing with the messages that follow the test message. */
+const messages = [];
+
 export async function setUpAlerts(page, picture) {
-  const messages = [];
   const server = http.createServer(async (request, reply) => {
     messages.push(await json(request));
     reply.end();
@@ -24,8 +24,16 @@ export async function setUpAlerts(page, picture) {
   await ui.inputMessage(page, 'every five minutes');
   await ui.accept(page);
   await ui.notification(page, 'Alerts are on');
-  assert.equal(messages.shift().status, 'test');
+  assert.equal(messages.shift()?.status, 'test');
   await ui.rowSays(page, 'Clusters', 'Alerts', 'JSON');
   await picture('alerts');
-  return messages;
+}
+
+export function assertNoAlarm() {
+  // The nodes share this computer's disk, which may really be nearly full.
+  assert.deepEqual(
+    messages.filter(({ kind }) => kind !== 'disk'),
+    [],
+    'Deploys and the drill raise no alarm.',
+  );
 }

@@ -18,7 +18,7 @@ import { PRIVATE_IMAGE } from '../rig/privateImage.mjs';
 import { deployGuestbook, findEntryAgain } from './guestbook.mjs';
 import { runJobNow } from './scheduledJob.mjs';
 import { APP, CHAT, serverOf } from './folders.mjs';
-import { setUpAlerts } from './alerts.mjs';
+import { assertNoAlarm, setUpAlerts } from './alerts.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
@@ -227,10 +227,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     },
   );
 
-  let alerts;
-  storyStep('Set Up Alerts sends a test from a node, and adds a row to the tree', async () => {
-    alerts = await setUpAlerts(page, pictureInAllThemes);
-  });
+  storyStep('Set Up Alerts sends a test from a node, and adds a row', () => setUpAlerts(page, pictureInAllThemes));
 
   storyStep('a line that fails is in Problems until it is changed', async () => {
     await ui.openContainer(page, 'Explorer');
@@ -347,12 +344,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     assert.match(text, /shop kept answering while deis-\d and deis-\d/);
     assert.match(text, /took no writes for \d+ seconds and lost 0 of \d+ rows[^]*database primary/);
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
-    // The nodes share this computer's disk, which may really be nearly full.
-    assert.deepEqual(
-      alerts.filter(({ kind }) => kind !== 'disk'),
-      [],
-      'Deploys and the drill raise no alarm.',
-    );
+    assertNoAlarm();
     await pictureInAllThemes('drill');
   });
 

@@ -12,7 +12,7 @@ import { addNode } from './ui/commands/addNode';
 import { breakSomething } from './ui/commands/breakSomething';
 import { clearToken } from './ui/commands/clearToken';
 import { configurePlatform } from './ui/commands/configurePlatform';
-import { copyAddress, copyMachineId, copySshCommand, openInControlPanel } from './ui/commands/copy';
+import { copyAddress, copyInstanceId, copySshCommand, openInControlPanel } from './ui/commands/copy';
 import { createCluster } from './ui/commands/createCluster';
 import { destroyCluster } from './ui/commands/destroyCluster';
 import { exportAccess } from './ui/commands/exportAccess';
@@ -70,7 +70,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.reservedIp.withdrawToken': withdrawReservedIpToken,
   'deis.node.openTerminal': openTerminal,
   'deis.node.copyAddress': copyAddress,
-  'deis.node.copyId': copyMachineId,
+  'deis.node.copyId': copyInstanceId,
   'deis.node.copySshCommand': copySshCommand,
   'deis.node.openInControlPanel': openInControlPanel,
   'deis.unit.showJournal': showJournal,

@@ -77,7 +77,7 @@ export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surro
     name,
     publicAddress,
     privateAddress,
-    dropletId: index + 1,
+    instanceId: index + 1,
     hostKeys: [HOST_KEY],
   }));
   const cloud: Partial<CloudApi> = {

@@ -36,12 +36,12 @@ export class Target {
     readonly unitName?: string,
     readonly app?: AppTarget,
     /** Tells two nodes with one name apart. */
-    readonly dropletId?: number,
+    readonly instanceId?: number,
   ) {}
 }
 
-export const nodeTarget = ({ id }: { readonly id: string }, { name, dropletId }: NodeSnapshot): Target =>
-  new Target(id, name, undefined, undefined, dropletId);
+export const nodeTarget = ({ id }: { readonly id: string }, { name, instanceId }: NodeSnapshot): Target =>
+  new Target(id, name, undefined, undefined, instanceId);
 
 /**
  * How a command was called: by the user, possibly on a tree row, or by a program with an argument object. A choice in a quick
@@ -160,9 +160,9 @@ async function findTarget(
   if (options.node === undefined) {
     return { cluster };
   }
-  const { nodeName, dropletId } = call.target;
+  const { nodeName, instanceId } = call.target;
   const node =
-    nodeName === undefined ? await pickNode(cluster, options, options.node) : findNode(cluster, nodeName, dropletId);
+    nodeName === undefined ? await pickNode(cluster, options, options.node) : findNode(cluster, nodeName, instanceId);
   call.target = node === undefined ? new Target(cluster.id) : nodeTarget(cluster, node);
   if (node !== undefined && options.anyMachine !== true) ensureRecorded(cluster, node);
   return node && { cluster, node };
@@ -208,8 +208,8 @@ function findCluster(operator: LazyOperator, id: string): ClusterSnapshot {
   return cluster;
 }
 
-function findNode(cluster: ClusterSnapshot, name: string, machineId?: number): NodeSnapshot {
-  const node = findNamed(cluster, name, machineId);
+function findNode(cluster: ClusterSnapshot, name: string, instanceId?: number): NodeSnapshot {
+  const node = findNamed(cluster, name, instanceId);
   if (node === undefined) {
     const names = cluster.nodes.map((each) => each.name).join(', ') || 'none';
     throw new ClusterError(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${names}.`, {
@@ -221,17 +221,17 @@ function findNode(cluster: ClusterSnapshot, name: string, machineId?: number): N
 }
 
 /** Two nodes have one name after another computer has replaced a node. The first is the one in this computer's records. */
-export function findNamed({ nodes }: ClusterSnapshot, name: string, machineId?: number): NodeSnapshot | undefined {
+export function findNamed({ nodes }: ClusterSnapshot, name: string, instanceId?: number): NodeSnapshot | undefined {
   const named = nodes.filter((node) => node.name === name);
-  return named.find((node) => node.dropletId === machineId) ?? named[0];
+  return named.find((node) => node.instanceId === instanceId) ?? named[0];
 }
 
 /** Operations find a node by its name, so they would change the other one. */
 export function ensureRecorded(cluster: ClusterSnapshot, node: NodeSnapshot): void {
   if (findNamed(cluster, node.name) !== node) {
     const {
-      dropletId,
-      problem = `${capitalize(machineWord(cluster))} ${dropletId} is not a node of ${cluster.name}.`,
+      instanceId,
+      problem = `${capitalize(machineWord(cluster))} ${instanceId} is not a node of ${cluster.name}.`,
     } = node;
     throw invalidInput(problem);
   }

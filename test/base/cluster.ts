@@ -61,7 +61,7 @@ export class Cluster {
     journal.bootstrapHostKey = bootstrapHostKey.publicLine;
     journal.nodes = journal.nodes.map((node, index) => ({
       ...node,
-      dropletId: index + 1,
+      instanceId: index + 1,
       publicAddress: addressesOf(index).public,
       privateAddress: addressesOf(index).private,
     }));

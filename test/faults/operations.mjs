@@ -139,9 +139,9 @@ export async function saveStates(folder, publicKey) {
   const lost = created.clusters[0].nodes.find(({ name }) => name === LOST);
   // The lost node takes the reserved IP with it, so that the replace has to move it.
   const ip = `/v2/reserved_ips/${created.clusters[0].reservedIp.address}`;
-  await third.call('POST', `${ip}/actions`, { type: 'assign', droplet_id: lost.dropletId });
+  await third.call('POST', `${ip}/actions`, { type: 'assign', droplet_id: lost.instanceId });
   while ((await third.call('GET', ip)).reserved_ip.locked) await setTimeout(50);
-  await third.call('DELETE', `/v2/droplets/${lost.dropletId}`);
+  await third.call('DELETE', `/v2/droplets/${lost.instanceId}`);
   await save('lost', third);
   await third.dispose();
   return { states, clusters, before, createEffects: created.effects };

@@ -35,7 +35,7 @@ const cluster: ClusterSnapshot = {
   provider: 'digitalocean',
   state: 'healthy',
   summary: '3 of 3 etcd members are up; 1 may fail',
-  nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', vote: 'follower' })),
+  nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, instanceId: n, state: 'ready', vote: 'follower' })),
   units: [],
   missingUnits: [],
   software: DEIS,

@@ -28,7 +28,7 @@ const cluster: ClusterSnapshot = {
   state: 'healthy',
   summary: '',
   domain: 'example.com',
-  nodes: [1, 2].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', vote: 'follower' })),
+  nodes: [1, 2].map((n) => ({ name: `deis-${n}`, instanceId: n, state: 'ready', vote: 'follower' })),
   ...inFleet([
     unitSeen('shop_v3.web.1.service', 'active running'),
     unitSeen('shop_v3.web.2.service', 'active running', 2),

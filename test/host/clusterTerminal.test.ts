@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import { openClusterTerminal, type ClusterList } from '../../src/ui/terminals/clusterTerminal';
 
-const cluster = (id: string, ...machineIds: number[]): ClusterSnapshot => {
-  const nodes = machineIds.map((dropletId, i) => ({ name: `deis-${i + 1}`, dropletId }));
+const cluster = (id: string, ...instanceIds: number[]): ClusterSnapshot => {
+  const nodes = instanceIds.map((instanceId, i) => ({ name: `deis-${i + 1}`, instanceId }));
   return { id, nodes } as unknown as ClusterSnapshot; // Only what a terminal looks at.
 };
 

@@ -6,7 +6,7 @@ import type { Operator } from '../../src/core/operator';
 import type { OperationContext, StepProgress } from '../../src/core/model/requests';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
-import { copyMachineId } from '../../src/ui/commands/copy';
+import { copyInstanceId } from '../../src/ui/commands/copy';
 import { powerCommand } from '../../src/ui/commands/power';
 import { refresh } from '../../src/ui/commands/refresh';
 import { resumeSetup } from '../../src/ui/commands/resumeSetup';
@@ -25,7 +25,7 @@ const createCluster = (id: string, ...states: NodeState[]): ClusterSnapshot => (
   provider: 'practice',
   state: 'creating',
   summary: 'Setup is running',
-  nodes: states.map((state, i) => ({ name: `deis-${i + 1}`, dropletId: i + 1, state, vote: 'follower' })),
+  nodes: states.map((state, i) => ({ name: `deis-${i + 1}`, instanceId: i + 1, state, vote: 'follower' })),
   units: [],
   missingUnits: [],
   software: DEIS,
@@ -267,14 +267,14 @@ describe('The cluster that a command acts on', () => {
     const cluster = createCluster('deis-first', 'gone', 'ready');
     const stray = {
       name: 'deis-1',
-      dropletId: 77,
+      instanceId: 77,
       state: 'unreachable',
       vote: 'unknown',
       problem: 'Import Access.',
     } as const;
     window.clusters = [{ ...cluster, nodes: [...cluster.nodes, stray] }];
     const call = (): Call => ({ by: 'user', target: nodeTarget(cluster, stray) });
-    await copyMachineId(window.services, call());
+    await copyInstanceId(window.services, call());
 
     assert.equal(await vscode.env.clipboard.readText(), '77');
     await assert.rejects(

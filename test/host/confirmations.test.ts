@@ -25,7 +25,7 @@ const cluster: ClusterSnapshot = {
   provider: 'digitalocean',
   state: 'atRisk',
   summary: '3 of 5 etcd members are up; none may fail',
-  nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', vote: 'follower' })),
+  nodes: [1, 2, 3].map((n) => ({ name: `deis-${n}`, instanceId: n, state: 'ready', vote: 'follower' })),
   units: [],
   missingUnits: [],
   software: DEIS,

@@ -107,7 +107,7 @@ describe('The DNS commands', () => {
     servers: [],
     localUrl: 'http://deis.localhost:8080',
   };
-  const node = { name: 'deis-1', dropletId: 1, state: 'ready', vote: 'leader', publicAddress: '203.0.113.1' } as const;
+  const node = { name: 'deis-1', instanceId: 1, state: 'ready', vote: 'leader', publicAddress: '203.0.113.1' } as const;
   const cluster = { id: 'deis-aaaaa', name: 'deis-aaaaa', nodes: [node] } as unknown as ClusterSnapshot;
   const dns: Partial<Dns> = {
     check: () => Promise.resolve(report),

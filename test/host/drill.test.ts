@@ -27,7 +27,7 @@ const cluster: ClusterSnapshot = {
   provider: 'digitalocean',
   state: 'healthy',
   summary: '',
-  nodes: [1, 2, 3, 4, 5].map((n) => ({ name: `deis-${n}`, dropletId: n, state: 'ready', vote: 'follower' })),
+  nodes: [1, 2, 3, 4, 5].map((n) => ({ name: `deis-${n}`, instanceId: n, state: 'ready', vote: 'follower' })),
   units: [],
   missingUnits: [],
   software: DEIS,

@@ -85,7 +85,7 @@ describe('Progress notifications', () => {
 
   for (const [name, command] of Object.entries({ addNode, removeNode, replaceNode })) {
     it(`the check before ${name} shows progress and can be cancelled`, async () => {
-      const nodes = [{ name: 'deis-1', dropletId: 1, state: 'gone', vote: 'down' }];
+      const nodes = [{ name: 'deis-1', instanceId: 1, state: 'gone', vote: 'down' }];
       const operator = {
         snapshots: () => [
           { id: 'deis-a', name: 'deis', provider: 'practice', software: DEIS, state: 'degraded', nodes },

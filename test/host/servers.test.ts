@@ -22,7 +22,7 @@ const cluster: ClusterSnapshot = {
   provider: 'servers',
   state: 'atRisk',
   summary: '',
-  nodes: [{ name: 'deis-2', dropletId: 2, state: 'unreachable', vote: 'follower' }],
+  nodes: [{ name: 'deis-2', instanceId: 2, state: 'unreachable', vote: 'follower' }],
   units: [],
   missingUnits: [],
   software: DEIS,

@@ -10,7 +10,7 @@ import { PRACTICE_SPEC } from '../samples';
 import type { MarkdownString } from 'vscode';
 
 const nodes = [1, 2, 3].map((n): NodeSnapshot => ({
-  ...{ name: `home-${n}`, dropletId: n, state: 'ready', vote: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
+  ...{ name: `home-${n}`, instanceId: n, state: 'ready', vote: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
   ...{ publicAddress: `10.213.0.${n}`, privateAddress: `10.213.0.${n}` },
 }));
 const idle: Report = { isOld: false, hasAgent: true, down: [], isLongDown: false, processes: [], missingImages: 0 };

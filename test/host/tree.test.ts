@@ -10,7 +10,7 @@ import { DEIS } from '../software';
 
 const node = (n: number, changes: Partial<NodeSnapshot> = {}): NodeSnapshot => ({
   name: `deis-${n}`,
-  dropletId: 1000 + n,
+  instanceId: 1000 + n,
   state: 'ready',
   publicAddress: `203.0.113.${n}`,
   privateAddress: `10.132.0.${n}`,
@@ -229,7 +229,7 @@ describe('The tree', () => {
   });
 
   it('a node that is not registered in fleet has no missing units', () => {
-    const stray: NodeSnapshot = { name: 'deis-9', dropletId: 1009, state: 'booting', vote: 'unknown' };
+    const stray: NodeSnapshot = { name: 'deis-9', instanceId: 1009, state: 'booting', vote: 'unknown' };
     const root = clusterRow({ ...healthy, nodes: [...healthy.nodes, stray] });
 
     assert.equal(find(root, 'Platform').facts.description, '6 of 6 running');
@@ -266,7 +266,7 @@ describe('The tree', () => {
   it('a deleted node and the droplet that another computer has put in its place have rows of their own', () => {
     const stray: NodeSnapshot = {
       name: 'deis-3',
-      dropletId: 2003,
+      instanceId: 2003,
       state: 'unreachable',
       vote: 'unknown',
       publicAddress: '203.0.113.33',
@@ -282,7 +282,7 @@ describe('The tree', () => {
       [],
     );
     assert.deepEqual(
-      rows.map(({ target }) => target?.dropletId),
+      rows.map(({ target }) => target?.instanceId),
       [1003, 2003],
     );
     assert.equal(

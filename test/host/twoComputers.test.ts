@@ -5,7 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { PublicSnapshot } from '../../src/core/model/publicSnapshot';
 import type { CreateEngine, Operator } from '../../src/core/operator';
 import type { OperationContext } from '../../src/core/model/requests';
 import { tokenSecret } from '../../src/core/model/secretKeys';
@@ -26,7 +26,7 @@ describe('Using a cluster from two computers', function () {
   let practice: Practice;
   let folder: string;
   let second: Operator;
-  let cluster: ClusterSnapshot;
+  let cluster: PublicSnapshot;
 
   before(async () => {
     api = await activate();
@@ -57,7 +57,7 @@ describe('Using a cluster from two computers', function () {
       swapSizeMb: 4096,
       installPlatform: false,
       confirmed: true,
-    })) as ClusterSnapshot;
+    })) as PublicSnapshot;
   });
   after(async () => {
     for (const { id } of api.snapshot()) await call('deis.cluster.destroy', { cluster: id, confirmed: true });
@@ -83,7 +83,7 @@ describe('Using a cluster from two computers', function () {
     await second.access.import(text, PASSPHRASE);
     await practice.call('DELETE', `/v2/droplets/${before}`);
     const replaced = await second.members.replace(id, 'two-2', context);
-    const after = replaced.cluster.nodes.find(({ name }) => name === 'two-2')?.dropletId;
+    const after = replaced.cluster.nodes.find(({ name }) => name === 'two-2')?.instanceId;
     assert.notEqual(after, before);
 
     const outdated = await rejection(call('deis.cluster.resume', { cluster: id, confirmed: true }));
@@ -96,7 +96,7 @@ describe('Using a cluster from two computers', function () {
     const wrong = await rejection(call('deis.cluster.importAccess', { file, passphrase: 'horse' }));
     assert.ok(ClusterError.is(wrong, 'wrongPassphrase'));
     assert.equal(dropletOf('two-2'), before);
-    const imported = (await call('deis.cluster.importAccess', { file, passphrase: PASSPHRASE })) as ClusterSnapshot;
+    const imported = (await call('deis.cluster.importAccess', { file, passphrase: PASSPHRASE })) as PublicSnapshot;
 
     assert.equal(dropletOf('two-2'), after);
     assert.deepEqual(

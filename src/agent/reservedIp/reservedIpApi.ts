@@ -17,7 +17,7 @@ export interface Access {
 }
 
 export interface Held {
-  readonly machineId: number | undefined;
+  readonly instanceId: number | undefined;
   /** A move is under way. */
   readonly isLocked: boolean;
 }
@@ -60,8 +60,8 @@ export const reservedIpApi = {
     if (held === undefined) throw new Error(`${calls.vendor}'s reply to the nodes is not valid`);
     return held;
   },
-  async assign(access: Access, machineId: number): Promise<void> {
-    const { path, json } = callsOf(access).assign(access.ip, machineId);
+  async assign(access: Access, instanceId: number): Promise<void> {
+    const { path, json } = callsOf(access).assign(access.ip, instanceId);
     await ask(access, path, json);
   },
 };

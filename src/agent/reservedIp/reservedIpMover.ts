@@ -120,9 +120,9 @@ export class ReservedIpMover {
   }
 
   async #check(mover: MoverRecord, health: ReadonlyMap<string, Health>): Promise<'stays' | 'locked' | 'moved'> {
-    const { machineId, isLocked } = await reservedIpApi.read(mover);
+    const { instanceId, isLocked } = await reservedIpApi.read(mover);
     if (isLocked) return 'locked';
-    const target = chooseNode(machineId, mover, health) ?? '';
+    const target = chooseNode(instanceId, mover, health) ?? '';
     if (mover.droplets[target] === undefined) return 'stays';
     // A leader that has lost its majority still answers for a while. It can't write.
     const current = await updateMover((record) => ({ ...record, tries: record.tries + 1 }));

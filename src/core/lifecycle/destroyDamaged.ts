@@ -23,7 +23,7 @@ type Parts = Pick<OperatorParts, 'deps' | 'clusterStore'>;
 interface Lost {
   readonly id: string;
   /** The machines that a damaged journal still names. They are found although their tag was deleted. */
-  readonly machineIds: readonly number[];
+  readonly instanceIds: readonly number[];
   /** The reserved IP that a damaged journal still names. */
   readonly reservedIp: string | undefined;
   /** The damaged journal. Absent if there is none. */
@@ -49,10 +49,10 @@ export async function destroyDamaged(
       { code: 'journalDamaged', cause: damage },
     );
   }
-  const machineIds = [...text.matchAll(/"dropletId"\s*:\s*(\d{1,15})\b/g)].map(([, digits]) => Number(digits));
+  const instanceIds = [...text.matchAll(/"dropletId"\s*:\s*(\d{1,15})\b/g)].map(([, digits]) => Number(digits));
   const lost: Lost = {
     id,
-    machineIds: [...new Set(machineIds)],
+    instanceIds: [...new Set(instanceIds)],
     reservedIp: /"reservedIp"\s*:\s*\{\s*"address"\s*:\s*"([\d.]{7,15})"/.exec(text)?.[1],
     ...(damage.code === 'journalDamaged' ? { file } : {}),
   };
@@ -172,18 +172,18 @@ async function destroyFound(
 }
 
 /** By tag, and by the ids that the journal names. A damaged id may be that of a machine of the user. */
-async function findMachines(cloud: Cloud, { id, machineIds }: Lost, signal: AbortSignal): Promise<Machine[]> {
-  const { tagged, others } = await readByTagAndIds(cloud, id, machineIds, signal);
+async function findMachines(cloud: Cloud, { id, instanceIds }: Lost, signal: AbortSignal): Promise<Machine[]> {
+  const { tagged, others } = await readByTagAndIds(cloud, id, instanceIds, signal);
   return [...tagged, ...others.filter((machine) => mayBelongTo(id, machine))];
 }
 
 /** The names of machines that may belong to the cluster, although neither a tag nor the journal says so. */
-async function findPossibleMachines(cloud: Cloud, { id, machineIds }: Lost, signal: AbortSignal): Promise<string[]> {
+async function findPossibleMachines(cloud: Cloud, { id, instanceIds }: Lost, signal: AbortSignal): Promise<string[]> {
   if (!offers(cloud, 'account')) return [];
   const names = new Set((await cloud.listMachineNames(signal)).filter((name) => isNodeName(id, name)));
   const machines = await Promise.all([...names].map((name) => cloud.listMachinesByName(name, signal)));
   // The account may still list those that were just deleted.
-  const others = machines.flat().filter((machine) => !machineIds.includes(machine.id) && mayBelongTo(id, machine));
+  const others = machines.flat().filter((machine) => !instanceIds.includes(machine.id) && mayBelongTo(id, machine));
   return others.map(({ name }) => name);
 }
 

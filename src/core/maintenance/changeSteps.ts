@@ -109,7 +109,7 @@ async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise
   if (earlier === undefined || (earlier.node === node && verb !== 'add')) {
     return;
   }
-  if (nodeNamed(run, earlier.node).dropletId !== undefined) {
+  if (nodeNamed(run, earlier.node).instanceId !== undefined) {
     throw new ClusterError(describeUnfinished(earlier), { code: 'invalidInput', remedy: 'resumeSetup' });
   }
   await run.journal.change(undoEmptyAdd);
@@ -118,16 +118,16 @@ async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise
 /** Removes an Add Node that has created no machine. */
 export function undoEmptyAdd(journal: Journal): void {
   const { nodeChange, nodes } = journal;
-  if (nodeChange?.verb === 'add' && nodes.find(({ name }) => name === nodeChange.node)?.dropletId === undefined) {
+  if (nodeChange?.verb === 'add' && nodes.find(({ name }) => name === nodeChange.node)?.instanceId === undefined) {
     delete journal.nodeChange;
-    delete journal.dropletsRequestedAt;
+    delete journal.machinesRequestedAt;
     forgetNode(journal, nodeChange.node);
   }
 }
 
 /** An interrupted change may have created a machine whose id was not saved. It must not stay behind. */
 async function adoptNewMachine(run: Run, name: string): Promise<void> {
-  if (run.journal.data.dropletsRequestedAt === undefined) {
+  if (run.journal.data.machinesRequestedAt === undefined) {
     return;
   }
   while ((await findMachines(run)).get(name) === undefined && mayStillAppear(run)) {
@@ -138,45 +138,45 @@ async function adoptNewMachine(run: Run, name: string): Promise<void> {
 
 /** A new machine that was deleted again is replaced like any other. An Add Node that has not requested one begins again. */
 async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boolean> {
-  const { nodeChange, dropletsRequestedAt } = run.journal.data;
+  const { nodeChange, machinesRequestedAt } = run.journal.data;
   if (nodeChange?.verb !== verb || nodeChange.node !== node) {
     return false;
   }
-  const { dropletId } = nodeNamed(run, node);
+  const { instanceId } = nodeNamed(run, node);
   if (verb === 'add') {
-    return dropletId !== undefined || dropletsRequestedAt !== undefined;
+    return instanceId !== undefined || machinesRequestedAt !== undefined;
   }
-  const isNew = dropletId !== undefined && dropletId !== nodeChange.leaving?.dropletId;
-  return !isNew || (await exists(run, dropletId));
+  const isNew = instanceId !== undefined && instanceId !== nodeChange.leaving?.instanceId;
+  return !isNew || (await exists(run, instanceId));
 }
 
 /** Whether an interrupted Add Node has lost its machine. That may have a vote already, which only a replace takes away. */
 export async function hasLostNewMachine(run: Run): Promise<boolean> {
   const { nodeChange } = run.journal.data;
-  const machineId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).dropletId : undefined;
-  if (machineId === undefined || (await exists(run, machineId))) return false;
+  const instanceId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).instanceId : undefined;
+  if (instanceId === undefined || (await exists(run, instanceId))) return false;
   await ensureSameAccount(run); // With another team's token every machine looks deleted.
   return true;
 }
 
-const exists = async (run: Run, machineId: number): Promise<boolean> =>
-  mayStillAppear(run) || (await run.provider.cloud.getMachine(machineId, run.signal)) !== undefined;
+const exists = async (run: Run, instanceId: number): Promise<boolean> =>
+  mayStillAppear(run) || (await run.provider.cloud.getMachine(instanceId, run.signal)) !== undefined;
 
 async function describeLeaving(run: Run, node: JournalNode): Promise<LeavingNode> {
-  const { dropletId, publicAddress, privateAddress } = node;
+  const { instanceId, publicAddress, privateAddress } = node;
   const namesakeIds = await findNamesakes(run, node);
-  return { dropletId, publicAddress, privateAddress, ...(namesakeIds.length === 0 ? {} : { namesakeIds }) };
+  return { instanceId, publicAddress, privateAddress, ...(namesakeIds.length === 0 ? {} : { namesakeIds }) };
 }
 
 /** Checked before the old machine of `node` is deleted: a new one must be possible. */
-async function ensureMachinesAvailable(run: Run, { dropletId }: JournalNode, namesakes: number): Promise<void> {
+async function ensureMachinesAvailable(run: Run, { instanceId }: JournalNode, namesakes: number): Promise<void> {
   const { cloud } = run.provider;
   const { spec } = run.journal.data;
   if (!offers(cloud, 'account') || !offers(cloud, 'catalogue')) return;
   const [account, count, old, sizes, regions, image] = await Promise.all([
     cloud.getAccount(run.signal),
     cloud.countMachines(run.signal),
-    dropletId === undefined ? undefined : cloud.getMachine(dropletId, run.signal),
+    instanceId === undefined ? undefined : cloud.getMachine(instanceId, run.signal),
     cloud.listSizes(run.signal),
     cloud.listRegions(run.signal),
     cloud.getImage(spec.image, run.signal),

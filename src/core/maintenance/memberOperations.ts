@@ -112,7 +112,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       correctRecords: async (run) => (await run.platform.members.correctRecords?.(run)) === true,
       async onFailure({ journal }, error) {
         // The account does not allow the machine, so Resume Setup could not finish the change.
-        const isRefused = ClusterError.is(error, 'cloudRefused') && journal.data.dropletsRequestedAt === undefined;
+        const isRefused = ClusterError.is(error, 'cloudRefused') && journal.data.machinesRequestedAt === undefined;
         if (isRefused) await journal.change(undoEmptyAdd);
       },
     });

@@ -13,7 +13,7 @@ export const leavingOf = (run: Run): LeavingNode | undefined => run.journal.data
 
 /** True if the new machine exists: the old one has been removed then. */
 export const hasLeft = (run: Run, name: string): boolean =>
-  leavingOf(run)?.dropletId !== nodeNamed(run, name).dropletId;
+  leavingOf(run)?.instanceId !== nodeNamed(run, name).instanceId;
 
 export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
   id: `${name}.deleteDroplet`,
@@ -34,8 +34,8 @@ export const deleteMachineStep = (name: string, spec: ClusterSpec): Step => ({
 
 /** The ids of the node's old machines that still exist. */
 async function findLeft(run: Run): Promise<number[]> {
-  const { dropletId, namesakeIds = [] } = leavingOf(run) ?? {};
-  const ids = [dropletId, ...namesakeIds].filter((id) => id !== undefined);
+  const { instanceId, namesakeIds = [] } = leavingOf(run) ?? {};
+  const ids = [instanceId, ...namesakeIds].filter((id) => id !== undefined);
   const machines = await Promise.all(ids.map((id) => run.provider.cloud.getMachine(id, run.signal)));
   const left = ids.filter((_, i) => machines[i] !== undefined);
   // With another team's token every machine looks deleted.

@@ -102,8 +102,8 @@ async function findLeaving(run: Run): Promise<string[]> {
     status === 'in-progress' ? LEAVING.includes(type) : type === 'power_off' && now - completedAt < JUST_NOW_MS;
   const actions = ((await run.provider.cloud.listActions?.(run.signal)) ?? []).sort((a, b) => b.id - a.id);
   return run.journal.data.nodes
-    .filter(({ dropletId }) => {
-      const latest = actions.find((action) => action.machineId !== undefined && action.machineId === dropletId);
+    .filter(({ instanceId }) => {
+      const latest = actions.find((action) => action.instanceId !== undefined && action.instanceId === instanceId);
       return latest !== undefined && isLeaving(latest);
     })
     .map(({ name }) => name);

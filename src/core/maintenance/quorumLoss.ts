@@ -84,7 +84,7 @@ export async function findMachine(run: Run, name: string, error: unknown): Promi
   if (!ClusterError.is(error, 'sshUnreachable', 'sshClosed', 'sshAuthFailed')) {
     throw error;
   }
-  const id = run.journal.data.nodes.find((node) => node.name === name)?.dropletId;
+  const id = run.journal.data.nodes.find((node) => node.name === name)?.instanceId;
   return id !== undefined && (await run.provider.cloud.getMachine(id, run.signal)) !== undefined ? 'mayReturn' : 'gone';
 }
 

@@ -100,7 +100,7 @@ export interface MachineAction {
   /** When it ended, by the provider's clock, in milliseconds since the epoch. */
   readonly completedAt?: number;
   /** Absent for actions on other resources, such as volumes. */
-  readonly machineId?: number;
+  readonly instanceId?: number;
 }
 
 /** An address that can move between the machines of a region. It has neither name nor tag. */
@@ -108,7 +108,7 @@ export interface ReservedIp {
   readonly address: string;
   readonly regionSlug: string;
   /** Absent: unassigned, and so billed, or its first assignment is still pending. */
-  readonly machineId?: number;
+  readonly instanceId?: number;
   /** An action is pending. Other actions and a delete are refused meanwhile. */
   readonly isLocked: boolean;
 }
@@ -121,7 +121,7 @@ export interface FirewallRule {
   readonly ports: string;
   readonly addresses?: readonly string[];
   readonly tags?: readonly string[];
-  readonly machineIds?: readonly number[];
+  readonly instanceIds?: readonly number[];
 }
 
 export interface FirewallSpec {
@@ -135,5 +135,5 @@ export interface Firewall extends FirewallSpec {
   readonly id: string;
   readonly status: 'waiting' | 'succeeded' | 'failed';
   /** Machines that the firewall covers by id instead of by tag. */
-  readonly machineIds: readonly number[];
+  readonly instanceIds: readonly number[];
 }

@@ -54,7 +54,7 @@ export const hasWholeSwap = ({ swapSizeMb }: { readonly swapSizeMb: number }, to
 /** A machine of the cluster and its addresses. */
 export interface ClusterNode {
   readonly name: string;
-  readonly dropletId: number;
+  readonly instanceId: number;
   readonly publicAddress?: string;
   readonly privateAddress?: string;
 }

@@ -36,7 +36,7 @@ export interface Exposure {
 }
 
 export const coversMachine = (firewall: Firewall, { id, tags }: Guarded): boolean =>
-  firewall.machineIds.includes(id) || firewall.tags.some((tag) => tags.includes(tag));
+  firewall.instanceIds.includes(id) || firewall.tags.some((tag) => tags.includes(tag));
 
 /** `"22"`, `"8000-9000"`, `"0"` for all. */
 export function hasPort({ ports }: FirewallRule, port: number): boolean {

@@ -37,7 +37,7 @@ const spec = v.pipe(
 
 const node = v.object({
   name: v.string(),
-  dropletId: v.optional(v.number()),
+  instanceId: v.optional(v.number()),
   publicAddress: v.optional(v.string()),
   privateAddress: v.optional(v.string()),
   /** OpenSSH public key lines. Empty until the node has generated its own key. */
@@ -47,7 +47,7 @@ const node = v.object({
 });
 
 const leaving = v.object({
-  dropletId: v.optional(v.number()),
+  instanceId: v.optional(v.number()),
   publicAddress: v.optional(v.string()),
   privateAddress: v.optional(v.string()),
   /** The id in etcd. A new machine may get the address of the old one, so the address does not identify the member. */
@@ -120,7 +120,7 @@ export const journalSchema = v.object({
   /** Reserved IPs that may be the user's, and that are billed once the cluster is gone. They are named, never deleted. */
   otherReservedIps: v.optional(v.array(v.string())),
   /** A creation request for this machine has no reply yet. `others`: the account's reserved IPs before the call. */
-  reservedIpRequest: v.optional(v.object({ dropletId: v.number(), at: v.number(), others: v.array(v.string()) })),
+  reservedIpRequest: v.optional(v.object({ instanceId: v.number(), at: v.number(), others: v.array(v.string()) })),
   /** What went wrong with the reserved IP without failing the setup. Configure Platform clears it. */
   reservedIpProblem: v.optional(v.string()),
   /** The public host key that the first login accepts. */
@@ -135,7 +135,7 @@ export const journalSchema = v.object({
    */
   admin: v.optional(v.picklist(['registering', 'settled'])),
   /** When machines were requested. Present until the reply arrives and the machines are visible. */
-  dropletsRequestedAt: v.optional(v.number()),
+  machinesRequestedAt: v.optional(v.number()),
   /** The platform's domain if the owner has set it with deisctl: its DNS records are the owner's, too. */
   ownersDomain: v.optional(v.string()),
   nodes: v.array(node),
@@ -207,13 +207,13 @@ export function newJournal(
 
 /** The nodes that have a machine. */
 export function clusterNodes(journal: Journal): ClusterNode[] {
-  return journal.nodes.flatMap(({ name, dropletId, publicAddress, privateAddress }) =>
-    dropletId === undefined
+  return journal.nodes.flatMap(({ name, instanceId, publicAddress, privateAddress }) =>
+    instanceId === undefined
       ? []
       : [
           {
             name,
-            dropletId,
+            instanceId,
             ...(publicAddress === undefined ? {} : { publicAddress }),
             ...(privateAddress === undefined ? {} : { privateAddress }),
           },

@@ -6,7 +6,8 @@ export interface PublicSnapshot extends Omit<ClusterSnapshot, 'nodes' | 'process
   readonly nodes: readonly PublicNode[];
 }
 
-interface PublicNode extends Omit<NodeSnapshot, 'vote' | 'notIn'> {
+interface PublicNode extends Omit<NodeSnapshot, 'instanceId' | 'vote' | 'notIn'> {
+  readonly dropletId: number;
   readonly etcd: Vote;
 }
 
@@ -22,21 +23,28 @@ export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot
   };
 }
 
-/** Converts the result of a command if it is a cluster, or has one in the field `cluster`. */
+/** Converts every cluster and node in the result of a command, at any depth. */
 export function toPublicResult(result: unknown): unknown {
+  if (Array.isArray(result)) return result.map(toPublicResult);
+  if (!isPlainObject(result)) return result;
   if (isCluster(result)) return toPublicSnapshot(result);
-  if (typeof result !== 'object' || result === null || !('cluster' in result)) return result;
-  return { ...result, cluster: toPublicResult(result.cluster) };
+  if (isNode(result)) return toPublicNode(result);
+  return Object.fromEntries(Object.entries(result).map(([key, value]) => [key, toPublicResult(value)]));
 }
 
-const isCluster = (value: unknown): value is ClusterSnapshot =>
-  typeof value === 'object' &&
-  value !== null &&
-  ['software', 'nodes', 'units', 'missingUnits'].every((key) => key in value);
+const isPlainObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
-function toPublicNode({ vote, ...node }: NodeSnapshot): PublicNode {
+// These check the values too, because users choose the keys of some results, such as the config of an app.
+const isNode = (value: Partial<NodeSnapshot>): value is NodeSnapshot =>
+  typeof value.instanceId === 'number' && value.vote !== undefined;
+
+const isCluster = (value: Partial<ClusterSnapshot>): value is ClusterSnapshot =>
+  [value.nodes, value.units, value.missingUnits].every(Array.isArray) && value.nodes?.every(isNode) === true;
+
+function toPublicNode({ name, instanceId, vote, ...node }: NodeSnapshot): PublicNode {
   delete node.notIn;
-  return { ...node, etcd: vote };
+  return { name, dropletId: instanceId, ...node, etcd: vote };
 }
 
 const SYSTEMD_STATES: Partial<Record<ProcessState, readonly [active: string, sub: string]>> = {

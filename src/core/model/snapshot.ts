@@ -56,7 +56,8 @@ export interface NodeUpkeep {
 
 export interface NodeSnapshot {
   readonly name: string;
-  readonly dropletId: number;
+  /** The id of its machine at the provider. */
+  readonly instanceId: number;
   readonly state: NodeState;
   readonly publicAddress?: string;
   readonly privateAddress?: string;
@@ -67,6 +68,7 @@ export interface NodeSnapshot {
   readonly isNoMember?: boolean;
   /** The name of the scheduler that the node has left. The node still votes, but runs nothing. */
   readonly notIn?: string;
+  /** The id by which the platform's scheduler knows the node. */
   readonly machineId?: string;
   readonly vitals?: NodeVitals;
   /** Absent: nothing, or the node does not answer. */

@@ -1,21 +1,29 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
+import { fromStoredNames, toStoredNames } from '../model/storedNames';
 import { writeFileAtomically } from './atomicFile';
+
+interface Options {
+  readonly isDurable?: boolean;
+  /** The file has fields that are listed in `storedNames.ts`. */
+  readonly hasStoredNames?: boolean;
+}
 
 /** A small JSON file for each cluster: `<folder>/<cluster>.json`. */
 export class ClusterFiles<T extends object> {
   constructor(
     private readonly folder: string,
     private readonly schema: v.GenericSchema<unknown, T>,
-    private readonly options: { readonly isDurable?: boolean } = {},
+    private readonly options: Options = {},
     private readonly suffix = '.json',
   ) {}
 
   /** Undefined if there is no file, or if it can't be read. */
   async read(clusterId: string): Promise<T | undefined> {
     try {
-      const result = v.safeParse(this.schema, JSON.parse(await readFile(this.#fileOf(clusterId), 'utf8')));
+      const stored: unknown = JSON.parse(await readFile(this.#fileOf(clusterId), 'utf8'));
+      const result = v.safeParse(this.schema, this.options.hasStoredNames ? fromStoredNames(stored) : stored);
       return result.success ? result.output : undefined;
     } catch {
       return undefined;
@@ -24,7 +32,9 @@ export class ClusterFiles<T extends object> {
 
   async write(clusterId: string, value: T): Promise<void> {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
-    await writeFileAtomically(this.#fileOf(clusterId), `${JSON.stringify({ version: 1, ...value })}\n`, this.options);
+    const content = { version: 1, ...value };
+    const stored = this.options.hasStoredNames ? toStoredNames(content) : content;
+    await writeFileAtomically(this.#fileOf(clusterId), `${JSON.stringify(stored)}\n`, this.options);
   }
 
   async remove(clusterId: string): Promise<void> {

@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { ClusterError, hasCode } from '../model/errors';
 import { onOpenFile, syncFolder, writeFileAtomically } from './atomicFile';
 import { journalSchema, type Journal } from '../model/journal';
+import { fromStoredNames, storedName, toStoredNames } from '../model/storedNames';
 
 /** The journal of one cluster on disk. Changes made during a write are saved together by the next one. */
 export class JournalFile {
@@ -36,7 +37,7 @@ export class JournalFile {
 
   #write(): Promise<void> {
     this.#waiting = undefined;
-    const write = writeFileAtomically(this.file, `${JSON.stringify(this.#data, undefined, 2)}\n`);
+    const write = writeFileAtomically(this.file, `${JSON.stringify(toStoredNames(this.#data), undefined, 2)}\n`);
     // The caller gets the error of a failed write. The next write must still run.
     this.#writing = write.catch(() => undefined);
     return write;
@@ -94,14 +95,15 @@ export class JournalFolder {
 function parseJournal(clusterId: string, file: string, text: string): Journal {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = fromStoredNames(JSON.parse(text));
   } catch (error) {
     throw damaged(clusterId, file, 'it is not JSON', error);
   }
   const result = v.safeParse(journalSchema, value);
   if (!result.success) {
     const issue = result.issues[0];
-    throw damaged(clusterId, file, `${v.getDotPath(issue) ?? 'it'}: ${issue.message}`);
+    const field = v.getDotPath(issue)?.split('.').map(storedName).join('.');
+    throw damaged(clusterId, file, `${field ?? 'it'}: ${issue.message}`);
   }
   if (result.output.id !== clusterId) {
     throw damaged(clusterId, file, `it belongs to ${result.output.id}`);

@@ -72,7 +72,7 @@ interface Tags {
   hasTag(name: string, signal?: AbortSignal): Promise<boolean>;
   createTag(name: string, signal?: AbortSignal): Promise<void>;
   /** The tag must exist. Machines that already have it keep it. */
-  tagMachines(name: string, machineIds: readonly number[], signal?: AbortSignal): Promise<void>;
+  tagMachines(name: string, instanceIds: readonly number[], signal?: AbortSignal): Promise<void>;
   deleteTag(name: string, signal?: AbortSignal): Promise<void>;
 }
 
@@ -114,9 +114,9 @@ export interface ReservedIps {
   /** When the account got this address. Undefined if it does not tell. */
   getReservationTime(address: string, signal?: AbortSignal): Promise<number | undefined>;
   /** Always for a machine, by which it is found if the reply is lost. A machine can have only one. */
-  createReservedIp(machineId: number, signal?: AbortSignal): Promise<ReservedIp>;
+  createReservedIp(instanceId: number, signal?: AbortSignal): Promise<ReservedIp>;
   /** Begins the move. The address is locked until it has ended. */
-  assignReservedIp(address: string, machineId: number, signal?: AbortSignal): Promise<MachineAction>;
+  assignReservedIp(address: string, instanceId: number, signal?: AbortSignal): Promise<MachineAction>;
   deleteReservedIp(address: string, signal?: AbortSignal): Promise<void>;
 }
 
@@ -192,7 +192,7 @@ export interface ReservedIpCalls {
   /** The path of a GET. */
   read(ip: string): string;
   /** Returns undefined if the reply to `read` is not valid. `isLocked` means that a move is in progress. */
-  parse(reply: unknown): { readonly machineId: number | undefined; readonly isLocked: boolean } | undefined;
+  parse(reply: unknown): { readonly instanceId: number | undefined; readonly isLocked: boolean } | undefined;
   /** A POST. */
-  assign(ip: string, machineId: number): { readonly path: string; readonly json: unknown };
+  assign(ip: string, instanceId: number): { readonly path: string; readonly json: unknown };
 }

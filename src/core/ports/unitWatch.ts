@@ -22,7 +22,7 @@ export interface Arrival {
 /** One read through one node. */
 export interface Look<Seen> {
   readonly spec: ClusterSpec;
-  readonly node: Pick<NodeSnapshot, 'dropletId' | 'machineId'>;
+  readonly node: Pick<NodeSnapshot, 'instanceId' | 'machineId'>;
   readonly connection: NodeConnection;
   readonly signal: AbortSignal;
   readonly before: Seen | undefined;

@@ -6,7 +6,7 @@ import { firewallName } from '../model/names';
 import { isBilled, machineWord } from '../model/providers';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
-import { machineIds, readMachines } from './readMachines';
+import { instanceIds, readMachines } from './readMachines';
 
 /**
  * With another team's token, running machines would look deleted, and new ones would be created in the wrong account.
@@ -69,10 +69,10 @@ async function isSeen(run: Run): Promise<boolean> {
 }
 
 const mayHaveMachines = (run: Run): boolean =>
-  machineIds(run.journal.data).length > 0 || run.journal.data.dropletsRequestedAt !== undefined;
+  instanceIds(run.journal.data).length > 0 || run.journal.data.machinesRequestedAt !== undefined;
 
 function unknownOwner(run: Run, account: Account): ClusterError {
-  const ids = machineIds(run.journal.data);
+  const ids = instanceIds(run.journal.data);
   const machines =
     ids.length === 0
       ? `its ${machineWord(run.journal.data.spec)}s`

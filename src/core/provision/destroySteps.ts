@@ -13,7 +13,7 @@ import type { Deletions } from './deletions';
 import { mayStillAppear } from './machines';
 import { findFirewall } from './firewall';
 import { deleteDnsSteps } from './ownRecords';
-import { machineIds, readByTagAndIds } from './readMachines';
+import { instanceIds, readByTagAndIds } from './readMachines';
 
 const TIMEOUT_MS = 5 * 60_000;
 /** The API takes a moment to show that a machine was created or deleted. */
@@ -21,7 +21,7 @@ const RECHECK_MS = 3_000;
 
 /** Existing machines with the cluster's tag or with an id from the journal. */
 async function findRemaining(run: Run): Promise<Machine[]> {
-  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, machineIds(run.journal.data), run.signal);
+  const found = await readByTagAndIds(run.provider.cloud, run.clusterId, instanceIds(run.journal.data), run.signal);
   // Checked last, because the token may have changed: in another account every machine looks deleted.
   await ensureSameAccount(run);
   return [...found.tagged, ...found.others];

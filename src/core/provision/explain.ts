@@ -88,10 +88,10 @@ async function quorumLost(run: Run, status: MemberStatus): Promise<ClusterError>
 
 type Power = 'gone' | 'off' | 'unknown';
 
-async function readPower(run: Run, { dropletId }: { readonly dropletId?: number | undefined }): Promise<Power> {
-  if (dropletId === undefined) return 'gone';
+async function readPower(run: Run, { instanceId }: { readonly instanceId?: number | undefined }): Promise<Power> {
+  if (instanceId === undefined) return 'gone';
   try {
-    const machine = await run.provider.cloud.getMachine(dropletId, run.signal);
+    const machine = await run.provider.cloud.getMachine(instanceId, run.signal);
     return machine === undefined ? 'gone' : machine.status === 'off' ? 'off' : 'unknown';
   } catch {
     return 'unknown';

@@ -106,8 +106,8 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
 function missingInside(run: Run, { inbound }: Firewall): FirewallRule[] {
   const tag = clusterTag(run.clusterId);
   const { nodes, nodeChange } = run.journal.data;
-  const senders = nodes.map(({ dropletId, privateAddress }) =>
-    dropletId === nodeChange?.leaving?.dropletId ? { tags: [tag] } : { tags: [tag], id: dropletId, privateAddress },
+  const senders = nodes.map(({ instanceId, privateAddress }) =>
+    instanceId === nodeChange?.leaving?.instanceId ? { tags: [tag] } : { tags: [tag], id: instanceId, privateAddress },
   );
   return insideRules(tag).filter(
     ({ protocol }) => !letNodesIn(rulesFor(protocol, inbound, run.platform.ports.peer), senders),
@@ -181,8 +181,8 @@ export const missingInternetRules = (firewall: Firewall, ports: readonly number[
   ports.filter((port) => !opensPorts(firewall, [port])).map(fromWorld);
 
 /** Whether the rule allows traffic from outside the cluster. A rule without a known source is for a load balancer. */
-function allowsOutside({ ports, addresses = [], tags = [], machineIds = [] }: FirewallRule): boolean {
-  const isForLoadBalancer = ports !== '0' && addresses.length + tags.length + machineIds.length === 0;
+function allowsOutside({ ports, addresses = [], tags = [], instanceIds = [] }: FirewallRule): boolean {
+  const isForLoadBalancer = ports !== '0' && addresses.length + tags.length + instanceIds.length === 0;
   return isForLoadBalancer || addresses.some((address) => !PRIVATE_RANGE.test(address));
 }
 

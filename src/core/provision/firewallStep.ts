@@ -41,7 +41,7 @@ export const firewallStep: Step = {
 };
 
 const willCreateMachine = ({ nodes, nodeChange }: Readonly<Journal>): boolean =>
-  nodes.some(({ dropletId }) => dropletId === undefined || dropletId === nodeChange?.leaving?.dropletId);
+  nodes.some(({ instanceId }) => instanceId === undefined || instanceId === nodeChange?.leaving?.instanceId);
 
 type FindMissing = (firewall: Firewall, ports: readonly number[]) => FirewallRule[];
 

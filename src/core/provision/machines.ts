@@ -18,7 +18,7 @@ const INVISIBLE_ON_COMPUTER_MS = 15_000;
  * by id. A machine that is being removed from the cluster is left out.
  */
 export async function findMachines(run: Run): Promise<Map<string, Machine>> {
-  const leavingId = run.journal.data.nodeChange?.leaving?.dropletId;
+  const leavingId = run.journal.data.nodeChange?.leaving?.instanceId;
   const all = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
   const listed = all.filter((machine) => machine.id !== leavingId && !isNamesake(run, machine));
   const byName = new Map<string, Machine>();
@@ -28,11 +28,11 @@ export async function findMachines(run: Run): Promise<Map<string, Machine>> {
     }
   }
   await Promise.all(
-    run.journal.data.nodes.map(async ({ name, dropletId }) => {
+    run.journal.data.nodes.map(async ({ name, instanceId }) => {
       const seen = byName.get(name);
-      if (dropletId !== undefined && dropletId !== leavingId && seen?.id !== dropletId) {
+      if (instanceId !== undefined && instanceId !== leavingId && seen?.id !== instanceId) {
         const machine =
-          listed.find(({ id }) => id === dropletId) ?? (await run.provider.cloud.getMachine(dropletId, run.signal));
+          listed.find(({ id }) => id === instanceId) ?? (await run.provider.cloud.getMachine(instanceId, run.signal));
         if (machine !== undefined) {
           byName.set(name, machine);
         }
@@ -49,26 +49,26 @@ export async function findMachines(run: Run): Promise<Map<string, Machine>> {
  * Replace Node needs the old address to remove the member.
  */
 function isNamesake({ journal }: Run, { id, name }: Machine): boolean {
-  const { isFormed, nodes, nodeChange, dropletsRequestedAt } = journal.data;
+  const { isFormed, nodes, nodeChange, machinesRequestedAt } = journal.data;
   if (nodeChange?.leaving?.namesakeIds?.includes(id) === true) return true;
-  const isRequested = nodeChange?.node === name && dropletsRequestedAt !== undefined;
-  const machineId = nodes.find((node) => node.name === name)?.dropletId ?? id;
-  return isFormed === true && machineId !== id && !isRequested;
+  const isRequested = nodeChange?.node === name && machinesRequestedAt !== undefined;
+  const instanceId = nodes.find((node) => node.name === name)?.instanceId ?? id;
+  return isFormed === true && instanceId !== id && !isRequested;
 }
 
 /** The ids of the other machines with the node's name and the cluster's tag. */
-export async function findNamesakes(run: Run, node: Pick<JournalNode, 'name' | 'dropletId'>): Promise<number[]> {
+export async function findNamesakes(run: Run, node: Pick<JournalNode, 'name' | 'instanceId'>): Promise<number[]> {
   const all = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
-  return all.filter(({ id, name }) => name === node.name && id !== node.dropletId).map(({ id }) => id);
+  return all.filter(({ id, name }) => name === node.name && id !== node.instanceId).map(({ id }) => id);
 }
 
 /** Stores the ids and addresses of the machines in the journal, if they have changed. */
 export async function adoptMachines(run: Run, byName: ReadonlyMap<string, Machine>): Promise<void> {
-  const isNew = run.journal.data.nodes.some(({ name, dropletId, publicAddress, privateAddress }) => {
+  const isNew = run.journal.data.nodes.some(({ name, instanceId, publicAddress, privateAddress }) => {
     const machine = byName.get(name);
     return (
       machine !== undefined &&
-      (machine.id !== dropletId ||
+      (machine.id !== instanceId ||
         (machine.publicAddress !== undefined && machine.publicAddress !== publicAddress) ||
         (machine.privateAddress !== undefined && machine.privateAddress !== privateAddress))
     );
@@ -83,12 +83,12 @@ export async function adoptMachines(run: Run, byName: ReadonlyMap<string, Machin
         return node;
       }
       // A new machine has other host keys and addresses.
-      const isSame = node.dropletId === undefined || node.dropletId === machine.id;
+      const isSame = node.instanceId === undefined || node.instanceId === machine.id;
       const known: JournalNode = isSame ? node : { name: node.name, hostKeys: [] };
       const { publicAddress = known.publicAddress, privateAddress = known.privateAddress } = machine;
       return {
         ...known,
-        dropletId: machine.id,
+        instanceId: machine.id,
         ...(publicAddress === undefined ? {} : { publicAddress }),
         ...(privateAddress === undefined ? {} : { privateAddress }),
       };
@@ -102,7 +102,7 @@ export async function adoptMachines(run: Run, byName: ReadonlyMap<string, Machin
  */
 export async function deleteDuplicates(run: Run): Promise<void> {
   const listed = await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal);
-  const kept = new Set(run.journal.data.nodes.map(({ dropletId }) => dropletId));
+  const kept = new Set(run.journal.data.nodes.map(({ instanceId }) => instanceId));
   const names = new Set(nodesInScope(run).map(({ name }) => name));
   for (const { id, name } of listed) {
     if (!kept.has(id) && names.has(name)) {
@@ -116,10 +116,10 @@ export async function deleteDuplicates(run: Run): Promise<void> {
 
 /** Whether machines of a creation request without a reply may still appear. */
 export function mayStillAppear(run: Run): boolean {
-  const { dropletsRequestedAt } = run.journal.data;
-  if (dropletsRequestedAt === undefined) {
+  const { machinesRequestedAt } = run.journal.data;
+  if (machinesRequestedAt === undefined) {
     return false;
   }
-  const ageMs = run.provider.clock.now() - dropletsRequestedAt;
+  const ageMs = run.provider.clock.now() - machinesRequestedAt;
   return ageMs >= 0 && ageMs < (run.provider.computer === undefined ? INVISIBLE_MS : INVISIBLE_ON_COMPUTER_MS);
 }

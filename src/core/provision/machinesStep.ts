@@ -92,7 +92,7 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
 
 /** The private network of the other machines. The region's default may have changed since they were created. */
 async function findNetwork(run: Run): Promise<string | undefined> {
-  const ids = run.journal.data.nodes.map(({ dropletId }) => dropletId);
+  const ids = run.journal.data.nodes.map(({ instanceId }) => instanceId);
   // The owner may have given the tag to another machine.
   const machines = (await run.provider.cloud.listMachinesByTag(clusterTag(run.clusterId), run.signal)).filter(
     ({ id }) => ids.includes(id),
@@ -100,11 +100,11 @@ async function findNetwork(run: Run): Promise<string | undefined> {
   return machines.find(({ vpcUuid }) => vpcUuid !== undefined)?.vpcUuid;
 }
 
-const noteRequest = (run: Run): Promise<void> => record(run, { dropletsRequestedAt: run.provider.clock.now() });
+const noteRequest = (run: Run): Promise<void> => record(run, { machinesRequestedAt: run.provider.clock.now() });
 
 const forgetRequest = (run: Run): Promise<void> =>
   run.journal.change((journal) => {
-    delete journal.dropletsRequestedAt;
+    delete journal.machinesRequestedAt;
   });
 
 /** In a formed cluster, the dead member must leave before a new machine can join. Replace Node does both. */

@@ -47,7 +47,7 @@ export const letNodesIn = (rules: readonly FirewallRule[], nodes: readonly Sende
 
 const letsIn = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
   rule.tags?.some((tag) => tags.includes(tag)) === true ||
-  (id !== undefined && rule.machineIds?.includes(id) === true) ||
+  (id !== undefined && rule.instanceIds?.includes(id) === true) ||
   rule.addresses?.some(
     (range) =>
       PRIVATE_RANGE.test(range) &&

@@ -6,7 +6,7 @@ import type { Run } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
 import { findFirewall } from './firewall';
-import { machineIds, readMachines } from './readMachines';
+import { instanceIds, readMachines } from './readMachines';
 
 /** The API may list a deleted machine for a moment. */
 const RECHECK_MS = 3_000;
@@ -25,7 +25,7 @@ export async function beginDestroy(run: Run, deletions: Deletions): Promise<read
   const wasMarked = journal.data.isDestroying;
   // An earlier destroy may have deleted something, whatever this one does.
   if (wasMarked) deletions.result = 'unknown';
-  const ids = wasMarked ? machineIds(journal.data) : await findMachines(run).catch(() => machineIds(journal.data));
+  const ids = wasMarked ? instanceIds(journal.data) : await findMachines(run).catch(() => instanceIds(journal.data));
   run.signal.throwIfAborted();
   await journal.change((data) => {
     if (!data.isDestroying) {

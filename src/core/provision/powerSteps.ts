@@ -40,19 +40,19 @@ export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { aft
   }
 }
 
-function machineIdOf(run: Run, nodeName: string): number {
-  const { dropletId } = nodeNamed(run, nodeName);
-  if (dropletId === undefined) {
+function instanceIdOf(run: Run, nodeName: string): number {
+  const { instanceId } = nodeNamed(run, nodeName);
+  if (instanceId === undefined) {
     throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, {
       code: 'notFound',
       remedy: 'tryAgain',
     });
   }
-  return dropletId;
+  return instanceId;
 }
 
 export async function machineOf(run: Run, nodeName: string): Promise<Machine> {
-  const machine = await run.provider.cloud.getMachine(machineIdOf(run, nodeName), run.signal);
+  const machine = await run.provider.cloud.getMachine(instanceIdOf(run, nodeName), run.signal);
   if (machine === undefined) {
     await ensureSameEngine(run.provider, run.journal.data, run.signal);
     throw deleted(run, nodeName);
@@ -75,8 +75,8 @@ const verbOf = (type: MachineActionType): string => type.replaceAll('_', ' ');
 /** Requests the action, waits until the API reports it as completed, and drops the connection to the node. */
 async function performAction(run: Run, nodeName: string, type: MachineActionType): Promise<void> {
   const { cloud, nodes } = run.provider;
-  const machineId = machineIdOf(run, nodeName);
-  const begun = await effect(run, (signal) => cloud.actOnMachine(machineId, type, signal)).catch((error: unknown) => {
+  const instanceId = instanceIdOf(run, nodeName);
+  const begun = await effect(run, (signal) => cloud.actOnMachine(instanceId, type, signal)).catch((error: unknown) => {
     throw ClusterError.is(error, 'notFound') ? deleted(run, nodeName, error) : error;
   });
   const isCompleted = async (): Promise<boolean> => {
@@ -102,7 +102,7 @@ async function performAction(run: Run, nodeName: string, type: MachineActionType
 
 /** Does nothing if the machine is off or deleted. */
 export async function ensurePoweredOff(run: Run, nodeName: string): Promise<void> {
-  const machine = await run.provider.cloud.getMachine(machineIdOf(run, nodeName), run.signal);
+  const machine = await run.provider.cloud.getMachine(instanceIdOf(run, nodeName), run.signal);
   if (machine !== undefined && machine.status !== 'off') await setPower(run, nodeName, 'power_off');
 }
 

@@ -4,8 +4,8 @@ import type { Journal } from '../model/journal';
 import type { Machines } from '../ports/cloud';
 import type { Run } from '../ports/step';
 
-export const machineIds = (journal: Pick<Journal, 'nodes'> | undefined): number[] =>
-  journal?.nodes.flatMap(({ dropletId }) => dropletId ?? []) ?? [];
+export const instanceIds = (journal: Pick<Journal, 'nodes'> | undefined): number[] =>
+  journal?.nodes.flatMap(({ instanceId }) => instanceId ?? []) ?? [];
 
 /** Those of the machines that exist. */
 const readByIds = async (cloud: Machines, ids: readonly number[], signal?: AbortSignal): Promise<Machine[]> =>
@@ -13,7 +13,7 @@ const readByIds = async (cloud: Machines, ids: readonly number[], signal?: Abort
 
 /** The machines of the journal that exist. */
 export const readMachines = ({ provider, journal, signal }: Run): Promise<Machine[]> =>
-  readByIds(provider.cloud, machineIds(journal.data), signal);
+  readByIds(provider.cloud, instanceIds(journal.data), signal);
 
 /** The machines with the cluster's tag, and the `others` among `ids`: a deleted tag is removed from every machine. */
 export async function readByTagAndIds(

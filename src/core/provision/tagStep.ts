@@ -6,14 +6,14 @@ import { tryAgain } from '../plan/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';
-import { machineIds, readByTagAndIds } from './readMachines';
+import { instanceIds, readByTagAndIds } from './readMachines';
 
 /**
  * Existing machines of the journal that lack the cluster's tag. Deleting a tag removes it from every machine. Lists by
  * tag and the cloud firewall then miss them.
  */
 export async function findUntagged(run: Run): Promise<Machine[]> {
-  const known = machineIds(run.journal.data);
+  const known = instanceIds(run.journal.data);
   if (known.length === 0) return [];
   const { others } = await readByTagAndIds(run.provider.cloud, run.clusterId, known, run.signal);
   // The list may be outdated.

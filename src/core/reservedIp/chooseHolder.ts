@@ -16,7 +16,7 @@ export const FITNESS = { silent: 0, answers: 1, routes: 2, routesInQuorum: 3 } a
 
 export interface Candidate {
   readonly name: string;
-  readonly machineId: number;
+  readonly instanceId: number;
   readonly fitness: number;
 }
 
@@ -78,12 +78,12 @@ export async function chooseHolder(run: Run, avoid: readonly string[] = []): Pro
     readMachines(run),
     partOf(run.provider, 'reservedIps').listReservedIps(run.signal),
   ]);
-  const free = machines.filter(({ id, status }) => status === 'active' && !ips.some((ip) => ip.machineId === id));
+  const free = machines.filter(({ id, status }) => status === 'active' && !ips.some((ip) => ip.instanceId === id));
   // A locked machine may be going off.
   const usable = free.some(({ isLocked }) => !isLocked) ? free.filter(({ isLocked }) => !isLocked) : free;
   const candidates = nodes
     .filter(({ name }) => name !== nodeChange?.node && !avoid.includes(name))
-    .flatMap((node) => usable.flatMap(({ id }) => (id === node.dropletId ? { ...node, machineId: id } : [])));
+    .flatMap((node) => usable.flatMap(({ id }) => (id === node.instanceId ? { ...node, instanceId: id } : [])));
   if (isFormed !== true) return candidates[0] && { ...candidates[0], fitness: FITNESS.answers };
 
   // The first node that lacks nothing ends the wait for those that are silent.

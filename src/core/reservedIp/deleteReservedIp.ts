@@ -1,7 +1,7 @@
 import { ensureSameAccount } from '../provision/account';
 import type { Deletions } from '../provision/deletions';
 import { withOwnAddress } from '../provision/ownAddress';
-import { machineIds, readByTagAndIds, readMachines } from '../provision/readMachines';
+import { instanceIds, readByTagAndIds, readMachines } from '../provision/readMachines';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import { type ProviderName, type AtProvider, isBilled, machineWord } from '../model/providers';
 import { withRetry } from '../plan/retry';
@@ -23,8 +23,8 @@ import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
 const GONE_MS = 60_000;
 const ATTEMPTS = 3;
 
-async function findMachineIds({ provider, clusterId, journal, signal }: Run): Promise<number[]> {
-  const { tagged, others } = await readByTagAndIds(provider.cloud, clusterId, machineIds(journal.data), signal);
+async function findInstanceIds({ provider, clusterId, journal, signal }: Run): Promise<number[]> {
+  const { tagged, others } = await readByTagAndIds(provider.cloud, clusterId, instanceIds(journal.data), signal);
   return [...tagged, ...others].map(({ id }) => id);
 }
 
@@ -80,7 +80,7 @@ async function deleteOwn(run: Run, deletions: Deletions): Promise<string | undef
   for (let attempt = 1; ; attempt++) {
     const ip = await readSettled(run);
     if (ip === undefined) break;
-    if (ip.machineId !== undefined && !(await findMachineIds(run)).includes(ip.machineId)) return ip.address;
+    if (ip.instanceId !== undefined && !(await findInstanceIds(run)).includes(ip.instanceId)) return ip.address;
     try {
       await deletions.effect(run, (signal) => partOf(run.provider, 'reservedIps').deleteReservedIp(ip.address, signal));
     } catch (error) {
@@ -108,7 +108,7 @@ async function findSecondAddresses(run: Run): Promise<string[]> {
 /** Stores which reserved IPs of the user will lose their machines: afterwards nothing ties them to the cluster. */
 export async function rememberOtherIps(run: Run): Promise<void> {
   const found =
-    (await findAtMachines(run.provider.cloud, () => findMachineIds(run), run)) ?? (await findSecondAddresses(run));
+    (await findAtMachines(run.provider.cloud, () => findInstanceIds(run), run)) ?? (await findSecondAddresses(run));
   if (found.length === 0) return;
   await run.journal.change((journal) => {
     const others = found.filter((address) => address !== journal.reservedIp?.address);
@@ -132,7 +132,7 @@ export async function deleteWithoutJournal(
     const isSettled = async (): Promise<true | undefined> => {
       const ip = await cloud.getReservedIp(address, signal);
       if (ip === undefined) return true;
-      if (ip.machineId !== undefined && !ids.includes(ip.machineId)) {
+      if (ip.instanceId !== undefined && !ids.includes(ip.instanceId)) {
         tellGivenIp(teller, address);
         return true;
       }

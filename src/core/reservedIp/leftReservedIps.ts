@@ -43,7 +43,9 @@ export async function findAtMachines(
   try {
     const ips = await cloud.listReservedIps(signal);
     const ids = ips.length === 0 ? [] : await readIds();
-    return ips.flatMap(({ address, machineId }) => (machineId !== undefined && ids.includes(machineId) ? address : []));
+    return ips.flatMap(({ address, instanceId }) =>
+      instanceId !== undefined && ids.includes(instanceId) ? address : [],
+    );
   } catch (error) {
     signal.throwIfAborted();
     log.info(`${clusterId}: can't look for reserved IPs at its machines: ${String(error)}`);
@@ -56,10 +58,10 @@ export async function findUnassigned(cloud: Cloud, addresses: readonly string[],
   if (addresses.length === 0) return [];
   try {
     const unassigned: string[] = [];
-    for (const { address, machineId } of (await cloud.listReservedIps?.(signal)) ?? []) {
+    for (const { address, instanceId } of (await cloud.listReservedIps?.(signal)) ?? []) {
       if (!addresses.includes(address)) continue;
       // The list may still name a machine that was just deleted.
-      if (machineId === undefined || (await cloud.getMachine(machineId, signal)) === undefined)
+      if (instanceId === undefined || (await cloud.getMachine(instanceId, signal)) === undefined)
         unassigned.push(address);
     }
     return unassigned;

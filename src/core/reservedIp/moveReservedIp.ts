@@ -28,10 +28,10 @@ export const moveIfLost = async (run: Run, known?: ReservedIp): Promise<boolean>
 
 /** Undefined: the address is well where it is, no node is better, or the user has given it to another machine. */
 export async function findBetterHolder(run: Run, ip: ReservedIp): Promise<Candidate | undefined> {
-  if (ip.machineId === undefined) return await chooseHolder(run);
+  if (ip.instanceId === undefined) return await chooseHolder(run);
   const holder = holderOf(run, ip);
   if (holder === undefined) return undefined;
-  const machine = await run.provider.cloud.getMachine(ip.machineId, run.signal);
+  const machine = await run.provider.cloud.getMachine(ip.instanceId, run.signal);
   if (machine?.status !== 'active') return await chooseHolder(run);
   if (!run.journal.data.spec.installPlatform) return undefined;
   if ((await askForFitness(run, holder)) === FITNESS.routesInQuorum) return undefined;
@@ -62,7 +62,7 @@ async function move(
   }
 }
 
-async function assign(run: Run, { address, machineId: before }: ReservedIp, target: Candidate): Promise<void> {
+async function assign(run: Run, { address, instanceId: before }: ReservedIp, target: Candidate): Promise<void> {
   const failure = (why: string): ClusterError =>
     new ClusterError(`The reserved IP ${address} did not move to ${target.name}: ${why}. ${tryAgain(run)}`, {
       code: 'cloudRefused',
@@ -71,11 +71,11 @@ async function assign(run: Run, { address, machineId: before }: ReservedIp, targ
   run.report(`Moving the reserved IP to ${target.name}`);
   await effect(run, async (signal) => {
     const now = await readReservedIp(run);
-    if (now?.isLocked !== false || now.machineId !== before) throw failure('another move came first');
-    await partOf(run.provider, 'reservedIps').assignReservedIp(address, target.machineId, signal);
+    if (now?.isLocked !== false || now.instanceId !== before) throw failure('another move came first');
+    await partOf(run.provider, 'reservedIps').assignReservedIp(address, target.instanceId, signal);
   });
   const stopwatch = new Stopwatch(run.provider.clock);
-  while ((await readSettled(run))?.machineId !== target.machineId) {
+  while ((await readSettled(run))?.instanceId !== target.instanceId) {
     if (stopwatch.elapsedMs >= SHOWN_MS) throw failure('the action had no effect');
     await run.provider.clock.sleep(1_000, run.signal);
   }

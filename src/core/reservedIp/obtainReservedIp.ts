@@ -29,9 +29,9 @@ export async function obtainReservedIp(run: Run): Promise<void> {
   if ((await readReservedIp(run)) !== undefined) return;
   const stopwatch = new Stopwatch(run.provider.clock);
   for (;;) {
-    const machineId = await chooseMachine(run);
+    const instanceId = await chooseMachine(run);
     try {
-      await create(run, machineId);
+      await create(run, instanceId);
       return;
     } catch (error) {
       if (!ClusterError.is(error, 'cloudRefused') || stopwatch.elapsedMs >= BUSY_MS) throw error;
@@ -56,19 +56,19 @@ async function chooseMachine(run: Run): Promise<number> {
     const message = `No node can get a reserved IP: each is off or has one already. ${tryAgain(run)}`;
     throw new ClusterError(message, { code: 'cloudRefused', remedy: 'powerOnNode' });
   }
-  return target.machineId;
+  return target.instanceId;
 }
 
-async function create(run: Run, machineId: number): Promise<void> {
+async function create(run: Run, instanceId: number): Promise<void> {
   const cloud = partOf(run.provider, 'reservedIps');
   await effect(run, async (signal) => {
     const others = (await cloud.listReservedIps(signal)).map(({ address }) => address);
     // An address that is new may have been missing a moment ago.
     if (others.includes(run.journal.data.reservedIp?.address ?? '')) return;
     await record(run, {
-      reservedIpRequest: { dropletId: machineId, others, at: await readExactTime(run.provider.clock, signal) },
+      reservedIpRequest: { instanceId, others, at: await readExactTime(run.provider.clock, signal) },
     });
-    const { address } = await cloud.createReservedIp(machineId, signal).catch(async (error: unknown) => {
+    const { address } = await cloud.createReservedIp(instanceId, signal).catch(async (error: unknown) => {
       if (ClusterError.is(error, ...REFUSED)) await run.journal.change((data) => delete data.reservedIpRequest);
       throw error;
     });
@@ -108,12 +108,12 @@ export async function findRequested(run: Run): Promise<void> {
     const fresh = (await partOf(run.provider, 'reservedIps').listReservedIps(run.signal)).filter(
       ({ address, regionSlug }) => regionSlug === spec.regionSlug && !request.others.includes(address),
     );
-    const found = fresh.find(({ machineId }) => machineId === request.dropletId);
+    const found = fresh.find(({ instanceId }) => instanceId === request.instanceId);
     if (found !== undefined && (await datesFrom(run, found.address, request.at))) {
       await run.journal.change((journal) => adopt(journal, found.address));
       return;
     }
-    const unassigned = fresh.filter(({ machineId }) => machineId === undefined);
+    const unassigned = fresh.filter(({ instanceId }) => instanceId === undefined);
     const mayAppear = Math.abs(clock.now() - request.at) < INVISIBLE_MS || unassigned.some(({ isLocked }) => isLocked);
     if (!mayAppear || stopwatch.elapsedMs >= PENDING_MS) {
       await ensureSameAccount(run); // Another team's token shows none of ours.

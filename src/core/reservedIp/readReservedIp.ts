@@ -33,4 +33,4 @@ export async function readSettled(run: Run): Promise<ReservedIp | undefined> {
 }
 
 export const holderOf = ({ journal }: Run, ip: ReservedIp | undefined): JournalNode | undefined =>
-  journal.data.nodes.find(({ dropletId }) => dropletId !== undefined && dropletId === ip?.machineId);
+  journal.data.nodes.find(({ instanceId }) => instanceId !== undefined && instanceId === ip?.instanceId);

@@ -1,6 +1,6 @@
 import { moveIfLost } from './moveReservedIp';
 import { readReservedIp } from './readReservedIp';
-import { machineIds, readMachines } from '../provision/readMachines';
+import { instanceIds, readMachines } from '../provision/readMachines';
 import { ClusterError, isCancelled } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -74,7 +74,8 @@ export class ReservedIpKeeper implements Disposable {
     const ip = await readReservedIp(run);
     if (ip === undefined || ip.isLocked) return;
     // While all machines exist, the user has unassigned it. Repair Cluster undoes that.
-    if (ip.machineId === undefined && (await readMachines(run)).length === machineIds(run.journal.data).length) return;
+    if (ip.instanceId === undefined && (await readMachines(run)).length === instanceIds(run.journal.data).length)
+      return;
     if (await moveIfLost(run, ip)) void this.parts.deps.observer.refresh(run.clusterId).catch(() => undefined);
   }
 

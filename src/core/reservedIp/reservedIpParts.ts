@@ -25,7 +25,7 @@ async function findLoss(run: Run): Promise<Findings> {
     return missing(`a reserved IP in place of ${address}, which was deleted${names}`);
   }
   const holder = holderOf(run, ip);
-  if (ip.machineId !== undefined && holder === undefined) {
+  if (ip.instanceId !== undefined && holder === undefined) {
     return left(
       `The reserved IP ${address} is assigned to another ${machineWord(run.journal.data.spec)}. To get it back, unassign it in the control panel and run Repair Cluster again.`,
     );

@@ -60,7 +60,7 @@ export const leaveReservedIpStep = (name: string): Step => ({
     await moveIfLost(run);
   }),
   observe: ({ journal: { data } }) =>
-    Promise.resolve(data.nodeChange?.leaving?.dropletId !== data.nodes.find((node) => node.name === name)?.dropletId),
+    Promise.resolve(data.nodeChange?.leaving?.instanceId !== data.nodes.find((node) => node.name === name)?.instanceId),
 });
 
 /** Whether the domain is the sslip.io name of a reserved IP that the cluster has lost. Another customer may get that address. */

@@ -32,7 +32,7 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
   if (token === (await run.secrets.get(tokenSecret(spec.provider))))
     throw refuse('This is your main token. It is not safe to store it on the nodes.');
   const ip = await readSettled(run);
-  if (ip?.machineId === undefined) {
+  if (ip?.instanceId === undefined) {
     const message = 'The reserved IP is deleted or unassigned. Run Repair Cluster first.';
     throw new ClusterError(message, { code: 'invalidInput', remedy: 'repairCluster' });
   }
@@ -48,7 +48,7 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
     if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
       throw refuse(`The token is for another team: it has no access to ${ip.address}.`);
     // To the machine that has it, which changes nothing. The scope is checked before the request is.
-    await cloud.assignReservedIp(ip.address, ip.machineId, signal).catch(ignoring('cloudRefused'));
+    await cloud.assignReservedIp(ip.address, ip.instanceId, signal).catch(ignoring('cloudRefused'));
   } catch (error) {
     if (ClusterError.is(error, 'tokenRejected')) throw refuse(`${vendorWord(spec)} rejects the token.`);
     throw ClusterError.is(error, 'tokenForbidden') ? refuse("The token can't move reserved IPs.") : error;

@@ -19,7 +19,7 @@ export class Cache {
     folder: string,
     private readonly log: Log,
   ) {
-    this.#files = new ClusterFiles(folder, file, { isDurable: false }, '.seen.json');
+    this.#files = new ClusterFiles(folder, file, { isDurable: false, hasStoredNames: true }, '.seen.json');
   }
 
   async load(clusterId: string, { schema }: Pick<UnitWatch, 'schema'>): Promise<Observation | undefined> {

@@ -46,8 +46,8 @@ async function readAddress(check: Check): Promise<Partial<Observation>> {
   if (address === undefined || !offers(cloud, 'reservedIps')) return {};
   const ip = await withDeadline(check, CLOUD_MS, (until) => cloud.getReservedIp(address, until));
   if (ip === undefined) return { reservedIp: { address, isDeleted: true } };
-  const { isLocked, machineId } = ip;
-  return { reservedIp: { address, isLocked, ...(machineId !== undefined && { dropletId: machineId }) } };
+  const { isLocked, instanceId } = ip;
+  return { reservedIp: { address, isLocked, ...(instanceId !== undefined && { instanceId }) } };
 }
 
 async function readFirewalls(

@@ -74,7 +74,7 @@ async function checkNodes(check: NodesCheck): Promise<void> {
     ),
   );
   // A slow node may still answer an earlier check. That check then reads the units.
-  const isEarlierPending = [...pending].some(({ dropletId }) => check.seen().nodes[dropletId]?.isAnswering === true);
+  const isEarlierPending = [...pending].some(({ instanceId }) => check.seen().nodes[instanceId]?.isAnswering === true);
   await waitBriefly(check, answers);
   if (!(await firstAnswer.settled()) && !isEarlierPending && !isHung(check)) {
     check.update((seen) => ({ ...seen, missedLooks: (seen.missedLooks ?? 0) + 1 }));
@@ -109,7 +109,7 @@ async function waitBriefly({ provider, time, signal }: Check, work: Promise<unkn
 
 /** Machines without power or address are skipped. If the provider does not answer, every node is checked. */
 function canAnswer(seen: Observation, node: ClusterNode): boolean {
-  const status = currentStatus(seen, node.dropletId);
+  const status = currentStatus(seen, node.instanceId);
   return status === undefined ? node.publicAddress !== undefined : status === 'active';
 }
 
@@ -138,7 +138,7 @@ async function checkNode(check: NodesCheck, node: ClusterNode, onVote: OnVote): 
 }
 
 async function checkVitals(check: Check, { node, connection }: Answering): Promise<void> {
-  const { vitals: before, cpu: cpuBefore, vitalsAt = -Infinity } = check.seen().nodes[node.dropletId] ?? {};
+  const { vitals: before, cpu: cpuBefore, vitalsAt = -Infinity } = check.seen().nodes[node.instanceId] ?? {};
   // Missing swap is checked every time: it comes back soon after a boot or a repair.
   const hasSwap = before === undefined || hasWholeSwap(check.cluster.spec, before.swapTotalMb);
   if (hasSwap && check.time.now() - vitalsAt < VITALS_INTERVAL_MS) return;
@@ -169,7 +169,7 @@ function lookAt(check: Check, { node, connection }: Answering): Look<UnitsSeen> 
       const units = change(seen.units, { at: check.time.now(), on: check.provider.clock.now(), away });
       return withMachineIds(cluster, { ...seen, units });
     });
-  return { spec: cluster.spec, node: { ...nodes[node.dropletId], ...node }, connection, signal, before, update };
+  return { spec: cluster.spec, node: { ...nodes[node.instanceId], ...node }, connection, signal, before, update };
 }
 
 async function checkUnits(check: NodesCheck, answering: Answering): Promise<void> {
@@ -187,7 +187,7 @@ function withMachineIds(cluster: TrackedCluster, seen: Observation): Observation
   const nodes = Object.entries(seen.nodes).map(([id, node]): [string, NodeSeen] => {
     const privateAddress =
       seen.machines.find((machine) => String(machine.id) === id)?.privateAddress ??
-      cluster.nodes.find((known) => String(known.dropletId) === id)?.privateAddress;
+      cluster.nodes.find((known) => String(known.instanceId) === id)?.privateAddress;
     const machineId =
       seen.units?.machines.find(({ primaryIp }) => primaryIp === privateAddress)?.id ??
       memberOf(seen.members, { privateAddress })?.machineId;

@@ -77,8 +77,8 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(database && { database }),
     ...(units.alerts && { alerts: units.alerts }),
     nodes: nodes.map((node) => {
-      const upkeep = units.upkeep?.get(node.dropletId);
-      const notIn = units.outsiders?.get(node.dropletId);
+      const upkeep = units.upkeep?.get(node.instanceId);
+      const notIn = units.outsiders?.get(node.instanceId);
       const cause = overload?.failing.includes(node.name) === true && {
         problem: `${node.problem ?? ''} ${overload.problem}`.trim(),
       };
@@ -171,7 +171,7 @@ export function describeCost(
 
 /** Whether the account has shown none of the cluster's machines, and has not shown that they are deleted. */
 function isPriceUnknown(cluster: TrackedCluster, { machines, cloudSeenAt }: Observation): boolean {
-  const isSeen = ({ dropletId }: { dropletId: number }): boolean => machines.some(({ id }) => id === dropletId);
+  const isSeen = ({ instanceId }: { instanceId: number }): boolean => machines.some(({ id }) => id === instanceId);
   const isPriced = machines.some(({ status }) => status !== 'gone');
   return !isPriced && (cloudSeenAt === undefined || !cluster.nodes.every(isSeen));
 }
@@ -185,8 +185,8 @@ function describeProblems(
   const noMembers = nodes.filter(({ isNoMember }) => isNoMember === true);
   const others = nodes.filter(({ name }) => !noMembers.some((node) => node.name === name));
   const problems = [...new Set(noMembers.map(({ problem }) => problem)), ...losses, cluster.problem, seen.cloudProblem];
-  const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
-  const unexpectedMachines = others.filter((node) => !knownIds.has(node.dropletId));
+  const knownIds = new Set(cluster.nodes.map((node) => node.instanceId));
+  const unexpectedMachines = others.filter((node) => !knownIds.has(node.instanceId));
   if (unexpectedMachines.length > 0 && cluster.activity === undefined) {
     const names = joinNames(unexpectedMachines.map((node) => node.name));
     const billed = isBilled(cluster.spec) ? ' They are billed.' : '';
@@ -228,7 +228,7 @@ export function describeReservedIp(
   if (journal?.reservedIp === undefined) return { losses: interrupted };
   const { address, movesByItself = false, tokenProblem } = journal.reservedIp;
   const ip = seen.reservedIp?.address === address ? seen.reservedIp : undefined;
-  const holder = nodes.find(({ dropletId }) => dropletId === ip?.dropletId);
+  const holder = nodes.find(({ instanceId }) => instanceId === ip?.instanceId);
   const state = stateOf(ip, holder);
   const losses: Partial<Record<typeof state, string>> = {
     deleted: `the reserved IP ${address} was deleted`,
@@ -251,6 +251,6 @@ function stateOf(ip: Observation['reservedIp'], holder: NodeSnapshot | undefined
   if (ip === undefined) return 'unknown';
   if (ip.isDeleted === true) return 'deleted';
   if (ip.isLocked === true) return 'moving';
-  if (ip.dropletId === undefined) return 'unassigned';
+  if (ip.instanceId === undefined) return 'unassigned';
   return holder === undefined ? 'elsewhere' : 'assigned';
 }

@@ -14,7 +14,7 @@ const MIN_FREE_MEMORY_MB = 64;
 
 /** The nodes of the journal in their order, then unexpected machines with the cluster's tag. */
 export function describeNodes(cluster: TrackedCluster, seen: Observation, providerNow: number): NodeSnapshot[] {
-  const knownIds = new Set(cluster.nodes.map((node) => node.dropletId));
+  const knownIds = new Set(cluster.nodes.map((node) => node.instanceId));
   const unexpectedMachines = seen.machines.filter(({ id, status }) => status !== 'gone' && !knownIds.has(id));
   const leaderId = findLeader(Object.values(seen.nodes));
   return [
@@ -31,8 +31,8 @@ interface View {
 }
 
 function describeNode(view: View, node: ClusterNode): NodeSnapshot {
-  const machine = view.seen.machines.find(({ id }) => id === node.dropletId);
-  const seen = view.seen.nodes[node.dropletId];
+  const machine = view.seen.machines.find(({ id }) => id === node.instanceId);
+  const seen = view.seen.nodes[node.instanceId];
   const state = stateOf(view, machine, seen);
   const publicAddress = machine?.publicAddress ?? node.publicAddress;
   const privateAddress = machine?.privateAddress ?? node.privateAddress;
@@ -41,7 +41,7 @@ function describeNode(view: View, node: ClusterNode): NodeSnapshot {
   const problem = problemOf({ cluster: view.cluster, state, machine, seen, lacksQuorum });
   return {
     name: node.name,
-    dropletId: node.dropletId,
+    instanceId: node.instanceId,
     state,
     vote: findVote(view, { state, seen, member: memberOf(view.seen.members, { privateAddress, machineId }) }),
     ...(lacksQuorum ? { lacksQuorum } : {}),
@@ -172,7 +172,7 @@ function describeUnexpected(cluster: TrackedCluster, machine: MachineSeen, membe
   const problem = `Unexpected ${machineWord(cluster.spec)} with the cluster's tag.${isBilled(cluster.spec) ? ' It is billed.' : ''} ${unexpectedMachineRemedy(cluster, [machine], members)}`;
   return {
     name: machine.name,
-    dropletId: machine.id,
+    instanceId: machine.id,
     state: isExpected && state === 'unreachable' ? 'booting' : state,
     vote: 'unknown',
     ...(machine.publicAddress === undefined ? {} : { publicAddress: machine.publicAddress }),

@@ -19,15 +19,15 @@ export function checkHeartbeats(check: Check, reads: SharedReads): void {
     if (isDue(check, node)) void reads.run(node.name, () => checkNode(check, node));
 }
 
-function isDue(check: Check, { dropletId }: ClusterNode): boolean {
-  const hasPower = currentStatus(check.seen(), dropletId) !== 'off';
-  const node = check.seen().nodes[dropletId];
+function isDue(check: Check, { instanceId }: ClusterNode): boolean {
+  const hasPower = currentStatus(check.seen(), instanceId) !== 'off';
+  const node = check.seen().nodes[instanceId];
   return hasPower && node?.isAnswering === true && check.time.now() - (node.seenAt ?? 0) >= MIN_AGE_MS;
 }
 
 async function checkNode(check: Check, node: ClusterNode): Promise<void> {
   const role = await withTimeout(check, ANSWER_MS, (until) => askForRole(check, node, until));
-  const address = check.seen().machines.find(({ id }) => id === node.dropletId)?.publicAddress ?? node.publicAddress;
+  const address = check.seen().machines.find(({ id }) => id === node.instanceId)?.publicAddress ?? node.publicAddress;
   if (role !== undefined || address === undefined) {
     noteRole(check, node, role);
     return;
@@ -56,7 +56,7 @@ async function askForRole(check: Check, node: ClusterNode, until: AbortSignal): 
 }
 
 function noteRole(check: Check, node: ClusterNode, role: Partial<Role> = {}): void {
-  const before = check.seen().nodes[node.dropletId]?.vote;
+  const before = check.seen().nodes[node.instanceId]?.vote;
   const { leaderId = before?.leaderId, isCutOff = before?.isCutOff } = role;
   if (before !== undefined && (leaderId !== before.leaderId || isCutOff !== before.isCutOff)) {
     // Whether it is cut off is left to the full check, which follows every update.

@@ -12,8 +12,8 @@ export async function readUntaggedNamesakes(
   machines: readonly MachineSeen[],
   signal: AbortSignal,
 ): Promise<string[]> {
-  const gone = cluster.nodes.filter(({ dropletId }) =>
-    machines.some(({ id, status }) => id === dropletId && status === 'gone'),
+  const gone = cluster.nodes.filter(({ instanceId }) =>
+    machines.some(({ id, status }) => id === instanceId && status === 'gone'),
   );
   const found = await Promise.all(gone.map(async ({ name }) => (await cloud.listMachinesByName?.(name, signal)) ?? []));
   return found

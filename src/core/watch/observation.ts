@@ -94,7 +94,7 @@ export const cachedObservation = v.object({
   reservedIp: v.exactOptional(
     v.object({
       address: text,
-      dropletId: someNumber,
+      instanceId: someNumber,
       isLocked: v.exactOptional(v.boolean()),
       isDeleted: v.exactOptional(v.boolean()),
     }),
@@ -139,9 +139,9 @@ export const NOTHING_SEEN: Observation = { machines: [], nodes: {}, members: [],
 /** Undefined while the provider does not answer: the machine may have been powered on or off. Only a deletion is final. */
 export function currentStatus(
   { machines, cloudProblem }: Observation,
-  dropletId: number,
+  instanceId: number,
 ): MachineSeen['status'] | undefined {
-  const status = machines.find(({ id }) => id === dropletId)?.status;
+  const status = machines.find(({ id }) => id === instanceId)?.status;
   return cloudProblem === undefined || status === 'gone' ? status : undefined;
 }
 
@@ -152,8 +152,8 @@ export function without<T extends object, K extends keyof T>(value: T, key: K): 
 }
 
 /** Merges new data about a node into the state. An earlier failure is removed. */
-export function withNode(seen: Observation, node: { readonly dropletId: number }, news: NodeSeen): Observation {
-  const known: NodeSeen = seen.nodes[node.dropletId] ?? { isAnswering: false };
+export function withNode(seen: Observation, node: { readonly instanceId: number }, news: NodeSeen): Observation {
+  const known: NodeSeen = seen.nodes[node.instanceId] ?? { isAnswering: false };
   const before = without(without(known, 'failure'), 'hasOtherHostKey');
-  return { ...seen, nodes: { ...seen.nodes, [node.dropletId]: { ...before, ...news } } };
+  return { ...seen, nodes: { ...seen.nodes, [node.instanceId]: { ...before, ...news } } };
 }

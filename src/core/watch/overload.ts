@@ -24,7 +24,7 @@ export function isThrottled(before: CpuCounters | undefined, { quota }: CpuCount
 }
 
 function causeOf({ nodes, computerLoad, cloudSeenAt = 0 }: Observation, node: NodeSnapshot): Cause | undefined {
-  const seen = nodes[node.dropletId];
+  const seen = nodes[node.instanceId];
   // A node that has never answered counts as booting for some minutes.
   if (seen === undefined || !['ready', 'unreachable', 'booting'].includes(node.state)) return undefined;
   const { cpu, vitals, vitalsAt = 0 } = seen;

@@ -22,7 +22,7 @@ interface Probe {
 
 /** Checks one node within its own deadline. Rejects if the node does not answer, but not if only its member is down. */
 export function probeNode(check: Check, node: ClusterNode): Promise<Probe> {
-  const seen = check.seen().nodes[node.dropletId];
+  const seen = check.seen().nodes[node.instanceId];
   const before = seen?.isAnswering === true ? seen.vote : undefined; // After a boot it needs time to find the others.
   return probeOnce(check, node, before).catch((error: unknown) => {
     if (!ClusterError.is(error, 'sshClosed')) throw error;

@@ -52,7 +52,7 @@ export async function readCloud(
 
 /** The ids that should be listed. A 404 is final, except while the cluster is being created, where it can mean "not yet". */
 function absentIds(cluster: TrackedCluster, before: readonly MachineSeen[]): number[] {
-  const ids = new Set([...cluster.nodes.map((node) => node.dropletId), ...before.map((machine) => machine.id)]);
+  const ids = new Set([...cluster.nodes.map((node) => node.instanceId), ...before.map((machine) => machine.id)]);
   if (cluster.activity !== 'creating') {
     before.filter(({ status }) => status === 'gone').forEach(({ id }) => ids.delete(id));
   }
@@ -115,7 +115,7 @@ function toMachineSeen(machine: Machine, hasTag: boolean, last: MachineSeen | un
 
 /** A machine in the journal that was deleted before it was ever observed. Its price is unknown. */
 function neverSeen(cluster: TrackedCluster, id: number, now: number): MachineSeen {
-  const name = cluster.nodes.find((node) => node.dropletId === id)?.name ?? String(id);
+  const name = cluster.nodes.find((node) => node.instanceId === id)?.name ?? String(id);
   return { id, name, status: 'gone', hasTag: false, createdOn: now, listedOn: now, priceHourly: 0, priceMonthly: 0 };
 }
 

@@ -94,6 +94,6 @@ const toInbound = (rule: FirewallRule): InboundRule => ({
   sources: toPeers(rule),
 });
 
-function toPeers({ addresses = [], tags = [], machineIds = [] }: FirewallRule): InboundRule['sources'] {
-  return { addresses: [...addresses], tags: [...tags], droplet_ids: [...machineIds], load_balancer_uids: [] };
+function toPeers({ addresses = [], tags = [], instanceIds = [] }: FirewallRule): InboundRule['sources'] {
+  return { addresses: [...addresses], tags: [...tags], droplet_ids: [...instanceIds], load_balancer_uids: [] };
 }

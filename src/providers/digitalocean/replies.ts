@@ -166,7 +166,7 @@ const action = v.pipe(
       type,
       status,
       ...(Number.isNaN(completedAt) ? {} : { completedAt }),
-      ...(resource_type === 'droplet' && resource_id != null ? { machineId: resource_id } : {}),
+      ...(resource_type === 'droplet' && resource_id != null ? { instanceId: resource_id } : {}),
     };
   }),
 );
@@ -188,7 +188,7 @@ const toRule = (rule: { protocol: string; ports: string }, from: v.InferOutput<t
   ports: rule.ports === 'all' || rule.ports === '' ? '0' : rule.ports,
   ...(from?.addresses != null && { addresses: from.addresses }),
   ...(from?.tags != null && { tags: from.tags }),
-  ...(from?.droplet_ids != null && { machineIds: from.droplet_ids }),
+  ...(from?.droplet_ids != null && { instanceIds: from.droplet_ids }),
 });
 const inboundRule = v.pipe(
   v.object({ ...ruleBase, sources: peers }),
@@ -210,7 +210,7 @@ const firewall = v.pipe(
   }),
   v.transform(({ inbound_rules, outbound_rules, droplet_ids, ...rest }): Firewall => ({
     ...rest,
-    machineIds: droplet_ids,
+    instanceIds: droplet_ids,
     inbound: inbound_rules,
     outbound: outbound_rules,
   })),

@@ -12,10 +12,10 @@ export const digitalOceanCalls: ReservedIpCalls = {
   read: (ip) => `/v2/reserved_ips/${ip}`,
   parse: (reply) =>
     v.is(Reply, reply)
-      ? { machineId: reply.reserved_ip.droplet?.id, isLocked: reply.reserved_ip.locked === true }
+      ? { instanceId: reply.reserved_ip.droplet?.id, isLocked: reply.reserved_ip.locked === true }
       : undefined,
-  assign: (ip, machineId) => ({
+  assign: (ip, instanceId) => ({
     path: `/v2/reserved_ips/${ip}/actions`,
-    json: { type: 'assign', droplet_id: machineId },
+    json: { type: 'assign', droplet_id: instanceId },
   }),
 };

@@ -21,7 +21,7 @@ const reservedIp = v.pipe(
     address: ip,
     regionSlug: region.slug,
     isLocked: locked,
-    ...(droplet != null && { machineId: droplet.id }),
+    ...(droplet != null && { instanceId: droplet.id }),
   })),
 );
 const OneReply = v.object({ reserved_ip: reservedIp });
@@ -67,14 +67,14 @@ export function reservedIps(access: Access): ReservedIps {
       // An address may have been released and reserved again.
       return (actions.findLast(({ type }) => type === 'reserve_ip') ?? actions[0])?.at;
     },
-    async createReservedIp(machineId, signal) {
-      const body = { droplet_id: checkId(machineId) };
+    async createReservedIp(instanceId, signal) {
+      const body = { droplet_id: checkId(instanceId) };
       const what = 'creating the reserved IP';
       const reply = await call(access, { what, isPost: true, request: ({ http }) => http.post(PATH, body), signal });
       return reply.parse(OneReply).reserved_ip;
     },
-    async assignReservedIp(address, machineId, signal) {
-      const [path, body] = [`${pathOf(address)}/actions`, { type: 'assign', droplet_id: checkId(machineId) }];
+    async assignReservedIp(address, instanceId, signal) {
+      const [path, body] = [`${pathOf(address)}/actions`, { type: 'assign', droplet_id: checkId(instanceId) }];
       const what = `moving the reserved IP ${address}`;
       const reply = await call(access, { what, isPost: true, request: ({ http }) => http.post(path, body), signal });
       return reply.parse(ActionReply).action;

@@ -34,9 +34,9 @@ export function tags(
       });
       reply.parse(TagReply);
     },
-    async tagMachines(name, machineIds, signal) {
+    async tagMachines(name, instanceIds, signal) {
       const checked = segment(checkedTag(name));
-      const ids = machineIds.map((id) => String(checkId(id)));
+      const ids = instanceIds.map((id) => String(checkId(id)));
       // Unlike other POSTs, this one can be repeated safely.
       await call(access, {
         what: `adding the tag ${name} to ${ids.length} droplets`,

@@ -23,7 +23,7 @@ export function createMachines(containers: Containers): Machines & MachineCreati
     async actOnMachine(id, type, signal) {
       await containers.power(id, type, signal);
       const now = Date.now();
-      return { id: now, type, status: 'completed', completedAt: now, machineId: id };
+      return { id: now, type, status: 'completed', completedAt: now, instanceId: id };
     },
   };
 }

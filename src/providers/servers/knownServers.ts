@@ -18,7 +18,7 @@ export function knownServers(storagePath: string): KnownServers {
   const serversOf = async (clusterId: string): Promise<KnownServer[]> => {
     const { nodes = [], createdAt = 0 } =
       (await folder.read(clusterId).catch(ignoring('notFound', 'journalDamaged'))) ?? {};
-    return nodes.flatMap(({ name, dropletId: id, login, publicAddress = '', privateAddress = '' }) =>
+    return nodes.flatMap(({ name, instanceId: id, login, publicAddress = '', privateAddress = '' }) =>
       id === undefined || login === undefined
         ? []
         : { id, name, clusterId, createdAt, login, publicAddress, privateAddress },

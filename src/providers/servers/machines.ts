@@ -82,7 +82,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
       if (type === 'shutdown') throw invalidInput('A server of your own is never shut down.');
       await act(server, type, signal);
       const now = Date.now();
-      return { id: now, type, status: 'completed', completedAt: now, machineId: id };
+      return { id: now, type, status: 'completed', completedAt: now, instanceId: id };
     },
   };
 }

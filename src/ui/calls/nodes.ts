@@ -15,8 +15,8 @@ export const isPoweredOn = ({ state }: NodeSnapshot): boolean =>
 /** An error offers Power On with the node of the failed command. If that node is not off, the user chooses one that is. */
 export function dropRunningNode(operator: LazyOperator, call: Call): void {
   if (call.by === 'program' || call.target === undefined) return;
-  const { clusterId, nodeName = '', dropletId } = call.target;
+  const { clusterId, nodeName = '', instanceId } = call.target;
   const cluster = operator.find(clusterId);
-  const node = cluster && findNamed(cluster, nodeName, dropletId);
+  const node = cluster && findNamed(cluster, nodeName, instanceId);
   if (node !== undefined && node.state !== 'off') call.target = new Target(clusterId);
 }

@@ -53,8 +53,8 @@ export async function confirmChange({ cluster, forecast, title, button, sentence
 }
 
 /** `machine 1234`, as the control panel shows it. The id of a container is not Docker's. */
-export const nameMachine = (cluster: ClusterSnapshot, { name, dropletId }: NodeSnapshot): string =>
-  isOnComputer(cluster) ? `container ${name}` : `${machineWord(cluster)} ${dropletId}`;
+export const nameMachine = (cluster: ClusterSnapshot, { name, instanceId }: NodeSnapshot): string =>
+  isOnComputer(cluster) ? `container ${name}` : `${machineWord(cluster)} ${instanceId}`;
 
 /** The price of one node: `$0.007 an hour ($5 a month)`. */
 export function describePrice(cluster: ClusterSnapshot, { price }: NodeChangeForecast): string {

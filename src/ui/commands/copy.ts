@@ -37,7 +37,9 @@ async function copyOrReturn(text: string, isProgram: boolean): Promise<string | 
 }
 
 export const copyAddress = copyProperty('address', ({ publicAddress }) => publicAddress);
-export const copyMachineId = copyProperty('ID', ({ dropletId }) => (dropletId === 0 ? undefined : String(dropletId)));
+export const copyInstanceId = copyProperty('ID', ({ instanceId }) =>
+  instanceId === 0 ? undefined : String(instanceId),
+);
 
 export const copySshCommand: Command = async ({ operator }, call) => {
   const isProgram = call.by === 'program';
@@ -91,12 +93,12 @@ export const openInControlPanel: Command = async ({ operator }, call) => {
   const found = await resolveTarget(operator, call, {
     question: 'Which node do you want to open?',
     cluster: hasControlPanel,
-    node: ({ dropletId }) => dropletId !== 0,
+    node: ({ instanceId }) => instanceId !== 0,
     anyMachine: true,
     none: NO_PAGE,
   });
   if (found?.node === undefined) return;
   const { controlPanel } = descriptorOf(found.cluster);
   if (controlPanel === undefined) throw notFound(NO_PAGE);
-  await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(found.node.dropletId)));
+  await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(found.node.instanceId)));
 };

@@ -59,7 +59,7 @@ const NODE_LABELS: Partial<Record<Fault['kind'], (node: string) => string>> = {
   'ssh-changes-host-key': (node) => `${node} has a different host key`,
 };
 
-export function describeFault({ fault, left }: ActiveFault, nameOf: (machineId: number) => string): FaultWords {
+export function describeFault({ fault, left }: ActiveFault, nameOf: (instanceId: number) => string): FaultWords {
   const explanation = fault.kind === 'api-lies' ? API_LIE_TEXTS[fault.lie].explanation : EXPLANATIONS[fault.kind];
   const texts = (label: string, ...details: (string | undefined)[]): FaultWords => ({
     label,

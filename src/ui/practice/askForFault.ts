@@ -82,19 +82,19 @@ export async function askForKind(isNodeClicked: boolean): Promise<Fault['kind'] 
 }
 
 /** The faults that affect one node, with their default parameters. */
-const NODE_FAULTS: Partial<Record<Fault['kind'], (machineId: number) => Fault>> = {
-  'node-hangs': (machineId) => ({ kind: 'node-hangs', dropletId: machineId }),
-  'node-loses-power': (machineId) => ({ kind: 'node-loses-power', dropletId: machineId }),
-  'disk-fills': (machineId) => ({ kind: 'disk-fills', dropletId: machineId }),
-  'clock-drifts': (machineId) => ({ kind: 'clock-drifts', dropletId: machineId, seconds: DRIFT_SECONDS }),
-  'ssh-refuses': (machineId) => ({ kind: 'ssh-refuses', dropletId: machineId }),
-  'ssh-hangs': (machineId) => ({ kind: 'ssh-hangs', dropletId: machineId, afterBytes: 0 }),
-  'ssh-breaks': (machineId) => ({ kind: 'ssh-breaks', dropletId: machineId, afterBytes: BREAK_AFTER_BYTES }),
-  'ssh-changes-host-key': (machineId) => ({ kind: 'ssh-changes-host-key', dropletId: machineId }),
+const NODE_FAULTS: Partial<Record<Fault['kind'], (instanceId: number) => Fault>> = {
+  'node-hangs': (instanceId) => ({ kind: 'node-hangs', dropletId: instanceId }),
+  'node-loses-power': (instanceId) => ({ kind: 'node-loses-power', dropletId: instanceId }),
+  'disk-fills': (instanceId) => ({ kind: 'disk-fills', dropletId: instanceId }),
+  'clock-drifts': (instanceId) => ({ kind: 'clock-drifts', dropletId: instanceId, seconds: DRIFT_SECONDS }),
+  'ssh-refuses': (instanceId) => ({ kind: 'ssh-refuses', dropletId: instanceId }),
+  'ssh-hangs': (instanceId) => ({ kind: 'ssh-hangs', dropletId: instanceId, afterBytes: 0 }),
+  'ssh-breaks': (instanceId) => ({ kind: 'ssh-breaks', dropletId: instanceId, afterBytes: BREAK_AFTER_BYTES }),
+  'ssh-changes-host-key': (instanceId) => ({ kind: 'ssh-changes-host-key', dropletId: instanceId }),
 };
 
-export const createNodeFault = (kind: Fault['kind'], { dropletId }: NodeSnapshot): Fault | undefined =>
-  NODE_FAULTS[kind]?.(dropletId);
+export const createNodeFault = (kind: Fault['kind'], { instanceId }: NodeSnapshot): Fault | undefined =>
+  NODE_FAULTS[kind]?.(instanceId);
 
 /** True if the fault stops the node's etcd member, so that it affects quorum like a power-off. */
 export const stopsMember = (kind: Fault['kind']): boolean =>
@@ -107,7 +107,7 @@ type NetworkSplit = Extract<Fault, { readonly kind: 'network-split' }>;
  * Undefined: one side would be empty.
  */
 export function createSplit({ nodes }: ClusterSnapshot, disconnected: readonly number[]): NetworkSplit | undefined {
-  const machines = nodes.filter(hasMachine).map(({ dropletId }) => dropletId);
+  const machines = nodes.filter(hasMachine).map(({ instanceId }) => instanceId);
   const rest = machines.filter((id) => !disconnected.includes(id));
   const others = machines.filter((id) => disconnected.includes(id));
   return rest.length === 0 || others.length === 0 ? undefined : { kind: 'network-split', groups: [rest, others] };
@@ -126,7 +126,7 @@ export async function askForSplit(cluster: ClusterSnapshot): Promise<NetworkSpli
     label: node.name,
     description: node.publicAddress ?? '',
     picked: minority.includes(node),
-    dropletId: node.dropletId,
+    instanceId: node.instanceId,
   }));
   const chosen = await vscode.window.showQuickPick(items, {
     ignoreFocusOut: true,
@@ -137,7 +137,7 @@ export async function askForSplit(cluster: ClusterSnapshot): Promise<NetworkSpli
   if (chosen === undefined) return undefined;
   const split = createSplit(
     cluster,
-    chosen.map(({ dropletId }) => dropletId),
+    chosen.map(({ instanceId }) => instanceId),
   );
   if (split === undefined) {
     void showWarning(`The network was not split. Choose some nodes of ${name}, but not all.`);
@@ -211,7 +211,7 @@ export function forecastSplit(
   fault: NetworkSplit,
   { nodes }: ClusterSnapshot,
 ): { readonly sentence: string; readonly isLost: boolean } {
-  const isUp = (id: number): boolean => nodes.some((node) => node.dropletId === id && node.state === 'ready');
+  const isUp = (id: number): boolean => nodes.some((node) => node.instanceId === id && node.state === 'ready');
   const up = fault.groups.map((group) => group.filter(isUp).length);
   const needed = quorumSize(nodes.length);
   const largest = Math.max(...up);

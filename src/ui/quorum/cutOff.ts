@@ -36,5 +36,5 @@ export function chooseMinority({ nodes }: ClusterSnapshot): number[] {
     .filter(hasMachine)
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, size)
-    .map(({ dropletId }) => dropletId);
+    .map(({ instanceId }) => instanceId);
 }

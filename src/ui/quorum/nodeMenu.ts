@@ -42,9 +42,9 @@ function itemsFor({ operator }: Services, cluster: ClusterSnapshot, node: NodeSn
     return [command('$(sync) Replace Node', 'deis.node.replace'), ...power];
   if (!canSplitNetwork(cluster) || node.state === 'missing') return power;
   const cut = findCutOff(cluster);
-  const isCut = cut.includes(node.dropletId);
+  const isCut = cut.includes(node.instanceId);
   if (!isCut && isAlone(cluster, node)) return power;
-  const changed = isCut ? cut.filter((id) => id !== node.dropletId) : [...cut, node.dropletId];
+  const changed = isCut ? cut.filter((id) => id !== node.instanceId) : [...cut, node.instanceId];
   const label = isCut ? '$(plug) Reconnect' : '$(debug-disconnect) Cut Off From the Others';
   return [...power, { label, run: async () => await cutOff(await operator.get(), cluster, changed) }];
 }

@@ -15,15 +15,15 @@ export function openClusterTerminal(
   { clusterId, nodeName }: Place,
   options: vscode.ExtensionTerminalOptions,
 ): void {
-  const nodes = (): readonly { name: string; dropletId: number }[] | undefined =>
+  const nodes = (): readonly { name: string; instanceId: number }[] | undefined =>
     clusters.snapshots().find(({ id }) => id === clusterId)?.nodes;
   // Replace Node gives the name to a new machine.
-  const machineId = nodes()?.find(({ name }) => name === nodeName)?.dropletId;
+  const instanceId = nodes()?.find(({ name }) => name === nodeName)?.instanceId;
   const isGone = (): boolean => {
     const left = nodes();
     if (left === undefined) return true;
     // The nodes of a cluster with a damaged journal are unknown.
-    return machineId !== undefined && left.length > 0 && left.every((node) => node.dropletId !== machineId);
+    return instanceId !== undefined && left.length > 0 && left.every((node) => node.instanceId !== instanceId);
   };
   const terminal = vscode.window.createTerminal(options);
   const changes = clusters.onDidChange(() => {

@@ -47,7 +47,7 @@ function faultRow(active: SimulatedFailure, clusters: readonly ClusterSnapshot[]
 /** Names nodes by machine id. Machines that belong to no known cluster are named by their id. */
 export const nodeNamer =
   (clusters: readonly ClusterSnapshot[], { provider }: Pick<SimulatedFailure, 'provider'>) =>
-  (machineId: number): string => {
+  (instanceId: number): string => {
     const nodes = clusters.filter((cluster) => cluster.provider === provider).flatMap((cluster) => cluster.nodes);
-    return nodes.find((node) => node.dropletId === machineId)?.name ?? `${machineWord({ provider })} ${machineId}`;
+    return nodes.find((node) => node.instanceId === instanceId)?.name ?? `${machineWord({ provider })} ${instanceId}`;
   };

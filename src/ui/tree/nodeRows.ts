@@ -48,8 +48,8 @@ export function nodesRow(cluster: ClusterSnapshot): Row | undefined {
 }
 
 /** Two nodes have one name after another computer has replaced a node. */
-const rowId = ({ id }: ClusterSnapshot, { name, dropletId }: NodeSnapshot): string =>
-  `${id}/node/${dropletId === 0 ? name : dropletId}`;
+const rowId = ({ id }: ClusterSnapshot, { name, instanceId }: NodeSnapshot): string =>
+  `${id}/node/${instanceId === 0 ? name : instanceId}`;
 
 function nodeRow(cluster: ClusterSnapshot, node: NodeSnapshot): Row {
   const units = cluster.units.filter((unit) => unit.machineId === node.machineId);
@@ -151,7 +151,7 @@ function nodeTooltip(
       ['Units', countWithFailed(units.map(healthOf))],
       [
         capitalize(machineWord(cluster)),
-        node.dropletId === 0 || !hasAccount(cluster) ? undefined : String(node.dropletId),
+        node.instanceId === 0 || !hasAccount(cluster) ? undefined : String(node.instanceId),
       ],
       ['Last seen', stale],
     ],

@@ -72,7 +72,7 @@ function instanceRows(cluster: ClusterSnapshot, group: UnitGroup): Row[] {
 
 function absentRow(cluster: ClusterSnapshot, unitName: string, node: NodeSnapshot): Row {
   return new Row({
-    id: `${cluster.id}/absent/${unitName}/${node.dropletId}`,
+    id: `${cluster.id}/absent/${unitName}/${node.instanceId}`,
     label: node.name,
     description: node.state === 'ready' ? 'missing' : `missing · node ${NODE_STATES[node.state]}`,
     icon: UNIT_ICONS.missing,

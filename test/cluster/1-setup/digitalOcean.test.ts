@@ -91,8 +91,8 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   const lost = (await cluster.look()).nodes.find((node) => node.vote === 'leader') ?? assert.fail('No leader.');
 
   await story.test("moves the reserved IP within 45 s of the leader's death, with no editor running", async (test) => {
-    if (holderId(rig) !== lost.dropletId) await api.assignReservedIp(addressOf(rig), lost.dropletId);
-    await eventually(() => Promise.resolve(assert.equal(holderId(rig), lost.dropletId)));
+    if (holderId(rig) !== lost.instanceId) await api.assignReservedIp(addressOf(rig), lost.instanceId);
+    await eventually(() => Promise.resolve(assert.equal(holderId(rig), lost.instanceId)));
     await withoutEditor(async () => test.diagnostic(`It moved after ${(await movesAfterDeath(rig)).toFixed(1)} s.`));
   });
 
@@ -106,7 +106,7 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
       // For the next test. The extension must take over.
       setTokens(rig, { isRevoked: true });
       await updatesNodes(cluster, [lost.name]);
-      for (const [dropletId, { boots }] of rig.machines) assert.equal(boots, dropletId === lost.dropletId ? 1 : 2);
+      for (const [instanceId, { boots }] of rig.machines) assert.equal(boots, instanceId === lost.instanceId ? 1 : 2);
     },
   );
 
@@ -121,8 +121,8 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
   await routeToLost('del');
 
   await story.test('replaces a droplet that was deleted', async () => {
-    await api.deleteMachine(lost.dropletId);
-    await eventuallyInCloud(async () => assert.equal(await api.getMachine(lost.dropletId), undefined));
+    await api.deleteMachine(lost.instanceId);
+    await eventuallyInCloud(async () => assert.equal(await api.getMachine(lost.instanceId), undefined));
     await operator.members.replace(id, lost.name, context);
     await eventuallyInCloud(() => assertFormed(cluster, NAMES), 30_000);
     assert.equal(rig.machines.size, 5);

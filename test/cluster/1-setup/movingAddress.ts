@@ -54,11 +54,11 @@ function watchMoves(rig: DigitalOcean): number[] {
 const FILL = `fallocate -l $(($(df --output=avail /var/lib/docker | tail -n 1) - 400000))K /var/lib/docker/filler`;
 
 export async function leavesFullNode(rig: DigitalOcean, cluster: OpenCluster): Promise<void> {
-  const { name, dropletId } =
-    (await cluster.look()).nodes.find((node) => node.dropletId === holderId(rig)) ?? assert.fail();
+  const { name, instanceId } =
+    (await cluster.look()).nodes.find((node) => node.instanceId === holderId(rig)) ?? assert.fail();
   await cluster.onNode(name, 'sudo', 'sh', '-c', FILL);
   try {
-    await eventually(() => Promise.resolve(assert.notEqual(holderId(rig), dropletId)), 60_000);
+    await eventually(() => Promise.resolve(assert.notEqual(holderId(rig), instanceId)), 60_000);
   } finally {
     await cluster.onNode(name, 'sudo', 'rm', '/var/lib/docker/filler');
   }
@@ -81,7 +81,7 @@ export async function movesOnceInSplit(
 ): Promise<void> {
   const { nodes } = await cluster.look();
   const rank = (node: (typeof nodes)[number]): number =>
-    node.dropletId === holderId(rig) ? 0 : node.vote === 'leader' ? 1 : 2;
+    node.instanceId === holderId(rig) ? 0 : node.vote === 'leader' ? 1 : 2;
   const sorted = nodes.toSorted((a, b) => rank(a) - rank(b));
   const [two, three] = [sorted.slice(0, 2), sorted.slice(2)];
   const others = three.map(({ privateAddress }) => privateAddress).join();
@@ -114,5 +114,5 @@ export async function movesOnceInSplit(
   await eventuallyInCloud(async () => assert.equal((await reopened.look()).quorum?.up, 5));
 
   assert.equal(moves.length, 1);
-  assert.ok(three.some(({ dropletId }) => dropletId === holderId(rig)));
+  assert.ok(three.some(({ instanceId }) => instanceId === holderId(rig)));
 }

@@ -37,7 +37,7 @@ const Dockerfile = 'FROM busybox\nCOPY server /\nCMD ["nc", "-ll", "-p", "80", "
 
 interface Router {
   readonly name: string;
-  readonly dropletId: number;
+  readonly instanceId: number;
   readonly address: string;
 }
 
@@ -99,9 +99,9 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
     nodes = await eventually(async () => {
       const seen = (await cluster.look()).nodes;
       const leader = seen.find(({ vote }) => vote === 'leader') ?? assert.fail('No leader.');
-      return [leader, ...seen.filter((each) => each !== leader)].map(({ name, dropletId, publicAddress }) => ({
+      return [leader, ...seen.filter((each) => each !== leader)].map(({ name, instanceId, publicAddress }) => ({
         name,
-        dropletId,
+        instanceId,
         address: publicAddress ?? assert.fail(),
       }));
     });
@@ -200,7 +200,7 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
   });
 
   it('it is renewed while its issuer and one more node are off, and no connection breaks', async () => {
-    for (const { dropletId } of doomed) rig.cloud.lifecycle.crash(dropletId);
+    for (const { instanceId } of doomed) rig.cloud.lifecycle.crash(instanceId);
     await eventually(() =>
       Promise.all(doomed.map((router) => assert.rejects(ask(router, { signal: AbortSignal.timeout(1_000) })))),
     );

@@ -33,8 +33,8 @@ it('With no window open, the death of the leader gives one alert, and its return
   cluster.operator.dispose();
 
   t.diagnostic(`${new Date().toISOString()} Powering off ${leader.name}.`);
-  await containers.power(leader.dropletId, 'power_off');
-  await waitForMessages(2).finally(() => containers.power(leader.dropletId, 'power_on'));
+  await containers.power(leader.instanceId, 'power_off');
+  await waitForMessages(2).finally(() => containers.power(leader.instanceId, 'power_on'));
   await waitForMessages(3);
 
   cluster = openCluster(await openOperator('shared'), cluster.id);

@@ -28,7 +28,7 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
   const until = (check: (snapshot: ClusterSnapshot) => void | Promise<void>): Promise<void> =>
     eventually(async () => await check(now()));
   const power = async (nodes: readonly NodeSnapshot[], action: 'power_off' | 'power_on'): Promise<void> =>
-    void (await Promise.all(nodes.map(({ dropletId }) => containers.power(dropletId, action))));
+    void (await Promise.all(nodes.map(({ instanceId }) => containers.power(instanceId, action))));
   const inState = (state: NodeSnapshot['state']): NodeSnapshot[] => now().nodes.filter((node) => node.state === state);
 
   /** Compares the processes with the containers that Docker runs on each node. */
@@ -154,7 +154,7 @@ describe('What the tree shows of a Swarm cluster around faults', () => {
     const [leader = assert.fail()] = leadersOf(now());
     const [other = assert.fail(), ...three] = now().nodes.filter(({ name }) => name !== leader.name);
     const two = [leader, other];
-    const groups = [three, two].map((side) => side.map(({ dropletId }) => dropletId));
+    const groups = [three, two].map((side) => side.map(({ instanceId }) => instanceId));
     await cluster.operator.faults.start('local', { kind: 'network-split', groups });
 
     await until(async (snapshot) => {

@@ -41,7 +41,7 @@ describe('The nodes of a Swarm cluster', () => {
   /** Behind the editor's back. */
   async function setPower(names: readonly string[], verb: 'power_off' | 'power_on'): Promise<void> {
     const nodes = (await cluster.look()).nodes.filter(({ name }) => names.includes(name));
-    await Promise.all(nodes.map(({ dropletId }) => containers.power(dropletId, verb)));
+    await Promise.all(nodes.map(({ instanceId }) => containers.power(instanceId, verb)));
   }
 
   it('have certificates for ten years', () => assertCertificatesLast(cluster));
@@ -132,7 +132,7 @@ describe('The nodes of a Swarm cluster', () => {
     }, 30_000);
     const { cluster: replaced, advice } = await operator.members.replace(id, dead, context);
 
-    assert.notEqual(replaced.nodes.find(({ name }) => name === dead)?.dropletId, old?.dropletId);
+    assert.notEqual(replaced.nodes.find(({ name }) => name === dead)?.instanceId, old?.instanceId);
     assert.equal(advice, undefined);
     await assertWhole();
   });
@@ -147,7 +147,7 @@ describe('The nodes of a Swarm cluster', () => {
 
     await interrupt(/Copy the images|Update the records/, (cancelled) => operator.members.add(id, cancelled));
     const added = (await cluster.look()).nodes.find(({ name }) => name === leader) ?? assert.fail();
-    await containers.delete(added.dropletId);
+    await containers.delete(added.instanceId);
 
     assert.equal((await operator.members.add(id, context)).node, leader);
     await assertWhole();

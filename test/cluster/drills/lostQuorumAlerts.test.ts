@@ -28,7 +28,7 @@ it('Nodes that boot without a quorum report it, and retry the message about its 
   for (const { name } of nodes)
     await eventually(() => cluster.onNode(name, 'sudo', 'grep', '-qF', origin, '/var/lib/deis/known.json'));
   const power = (some: typeof nodes, action: 'power_on' | 'power_off') =>
-    Promise.all(some.map(({ dropletId }) => containers.power(dropletId, action)));
+    Promise.all(some.map(({ instanceId }) => containers.power(instanceId, action)));
 
   t.diagnostic(`${new Date().toISOString()} Powering off all nodes, and two on again.`);
   await power(nodes, 'power_off');

@@ -61,10 +61,10 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
 
   it('it leaves a node that hangs, while no view is open', async () => {
     await until(({ state }) => state === 'healthy');
-    const dropletId = await world.dropletId(holder());
-    await world.fault({ kind: 'node-hangs', dropletId });
+    const instanceId = await world.dropletId(holder());
+    await world.fault({ kind: 'node-hangs', dropletId: instanceId });
 
-    while (at(await world.call('GET', `/v2/reserved_ips/${address()}`), 'reserved_ip.droplet.id') === dropletId) {
+    while (at(await world.call('GET', `/v2/reserved_ips/${address()}`), 'reserved_ip.droplet.id') === instanceId) {
       await new Promise((resolve) => setTimeout(resolve, 250));
     }
 
@@ -106,7 +106,7 @@ describe('A reserved IP on the practice cloud', SUITE_LIMIT, () => {
     assert.deepEqual([snapshot().reservedIp?.state, holder() === from], ['assigned', false]);
 
     const other = snapshot().nodes.find(({ name }) => name !== holder()) ?? assert.fail('no other node');
-    const own = at(await world.call('POST', '/v2/reserved_ips', { droplet_id: other.dropletId }), 'reserved_ip.ip');
+    const own = at(await world.call('POST', '/v2/reserved_ips', { droplet_id: other.instanceId }), 'reserved_ip.ip');
     await until(({ state }) => state === 'healthy');
     const cancel = new AbortController();
     const report = onMessage((message) => {

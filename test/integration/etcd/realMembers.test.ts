@@ -91,8 +91,12 @@ class Members {
     const member = (await this.list()).find(({ peerUrls }) => peerUrls.includes(`http://${old}:2380`));
     if (member !== undefined) {
       await run.journal.change((journal) => {
-        const { dropletId } = journal.nodes.find((each) => each.name === name) ?? {};
-        const leaving = { privateAddress: old, memberId: member.id, ...(dropletId === undefined ? {} : { dropletId }) };
+        const { instanceId } = journal.nodes.find((each) => each.name === name) ?? {};
+        const leaving = {
+          privateAddress: old,
+          memberId: member.id,
+          ...(instanceId === undefined ? {} : { instanceId }),
+        };
         journal.nodeChange = { verb: 'replace', node: name, leaving };
       });
       await this.do(leaveSteps(name).filter(({ id }) => id.endsWith('.leaveEtcd')));

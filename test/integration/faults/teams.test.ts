@@ -51,7 +51,7 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
 
   it('a cluster is kept while its old journal names no team and the token shows none of its droplets', async () => {
     await reopenWithOldJournal();
-    const ids = operator.snapshots()[0]?.nodes.map(({ dropletId }) => dropletId) ?? [];
+    const ids = operator.snapshots()[0]?.nodes.map(({ instanceId }) => instanceId) ?? [];
 
     const { message } = await fails(
       operator.clusters.destroy(id, context()),
@@ -60,7 +60,7 @@ describe('a cluster of a team, on a cloud that names teams', SUITE_LIMIT, () => 
     );
 
     assert.equal(ids.length, 3);
-    for (const dropletId of ids) assert.ok(message.includes(String(dropletId)), message);
+    for (const instanceId of ids) assert.ok(message.includes(String(instanceId)), message);
     assert.deepEqual(await world.holdings(), NOTHING);
     assert.equal(operator.snapshots()[0]?.id, id);
   });

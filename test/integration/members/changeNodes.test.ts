@@ -8,7 +8,6 @@ import { isRouter, routerNumber } from '../../../src/platforms/deis/model/platfo
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { isRunning } from '../../../src/core/model/units';
 import type { Operator } from '../../../src/core/operator';
-import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
@@ -106,7 +105,7 @@ describe('a node of a cluster that serves', SUITE_LIMIT, () => {
     const { operator, id } = await world.openReady(SMALL);
     const dropletId = await makeAgain(id, 'small-2');
     const file = path.join(world.computer.folder, 'clusters', `${id}.json`);
-    const journal = JSON.parse(await readFile(file, 'utf8')) as Journal;
+    const journal = JSON.parse(await readFile(file, 'utf8')) as { nodes: object[] };
     journal.nodes[1] = { name: 'small-2', dropletId, privateAddress: '10.132.0.200', hostKeys: [] };
     await writeFile(file, JSON.stringify(journal));
     assert.equal((await operator.members.forecast(id, 'replace', 'small-2')).refusal, undefined);

@@ -167,7 +167,7 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     await until(() => namesOf(({ vote }) => vote === 'follower').length === 4);
     const cut = namesOf(({ vote }) => vote === 'follower').slice(0, 2);
     const idsOf = (isCut: boolean): number[] =>
-      snapshot().nodes.flatMap(({ name, dropletId }) => (cut.includes(name) === isCut ? [dropletId] : []));
+      snapshot().nodes.flatMap(({ name, instanceId }) => (cut.includes(name) === isCut ? [instanceId] : []));
     const groups = [idsOf(false), idsOf(true)];
     const { id } = await ready.operator.faults.start('practice', { kind: 'network-split', groups });
 
@@ -183,9 +183,9 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
   });
 
   it('A droplet that was made again by hand is not a member, and the timeline tells that the node is back after Replace Node', async () => {
-    const { name, dropletId } = snapshot().nodes.findLast(({ vote }) => vote === 'follower') ?? assert.fail();
-    const droplet = at(await askCloud(`/v2/droplets/${dropletId}`), 'droplet');
-    await askCloud(`/v2/droplets/${dropletId}`, 'DELETE');
+    const { name, instanceId } = snapshot().nodes.findLast(({ vote }) => vote === 'follower') ?? assert.fail();
+    const droplet = at(await askCloud(`/v2/droplets/${instanceId}`), 'droplet');
+    await askCloud(`/v2/droplets/${instanceId}`, 'DELETE');
     await until(() => namesOf(({ state }) => state === 'gone').includes(name));
     await askCloud('/v2/droplets', 'POST', {
       name,

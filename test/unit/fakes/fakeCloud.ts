@@ -124,7 +124,7 @@ export class FakeCloud {
 
   /** DigitalOcean promises no order, so the reserved IP comes first here. */
   #withReservedIp({ id, publicAddress }: FakeDroplet) {
-    const ip = this.reservedIps.list().find(({ machineId }) => machineId === id);
+    const ip = this.reservedIps.list().find(({ instanceId }) => instanceId === id);
     return ip && { publicAddress: ip.address, publicAddresses: [ip.address, publicAddress] };
   }
 
@@ -223,7 +223,7 @@ export class FakeCloud {
         if (!spec.tags.every((tag) => this.tags.has(tag))) {
           throw new ClusterError('The tag does not exist', { code: 'cloudRefused' });
         }
-        const facts = { id: `firewall-${this.#nextId++}`, status: 'succeeded' as const, machineIds: [] };
+        const facts = { id: `firewall-${this.#nextId++}`, status: 'succeeded' as const, instanceIds: [] };
         const firewall = { ...spec, ...facts };
         this.firewalls.push(firewall);
         return firewall;
@@ -293,7 +293,7 @@ export class FakeCloud {
         if (this.#busy.has(id)) {
           throw new ClusterError('Droplet already has a pending event.', { code: 'cloudRefused' });
         }
-        const action: MachineAction = { id: this.#nextId++, type, status: 'completed', machineId: id };
+        const action: MachineAction = { id: this.#nextId++, type, status: 'completed', instanceId: id };
         const finish = (): void => {
           droplet.isOn = type !== 'power_off' && type !== 'shutdown';
           droplet.bootedAt = droplet.isOn ? this.clock.now() : droplet.bootedAt;
@@ -312,7 +312,7 @@ export class FakeCloud {
     getAction: (id) => this.#call('getAction', () => this.actions.get(id)),
     listActions: () => this.#call('listActions', () => [...this.actions.values()].reverse()),
     listMachineActions: (id) =>
-      this.#call('listMachineActions', () => [...this.actions.values()].filter(({ machineId }) => machineId === id)),
+      this.#call('listMachineActions', () => [...this.actions.values()].filter(({ instanceId }) => instanceId === id)),
     listDomains: () => this.#call('listDomains', () => [...this.domains.keys()]),
     createDomain: (name) => this.#call('createDomain', () => void this.domains.set(name, [])),
     listDomainRecords: (domain) => this.#call('listDomainRecords', () => this.domains.get(domain)),

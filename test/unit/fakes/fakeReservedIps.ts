@@ -5,8 +5,8 @@ import type { ReservedIps } from '../../../src/core/ports/cloud';
 type Call = <T>(method: keyof ReservedIps, effect: () => T) => Promise<T>;
 
 interface Entry {
-  machineId?: number | undefined;
-  pending?: { readonly machineId: number; readonly until: number } | undefined;
+  instanceId?: number | undefined;
+  pending?: { readonly instanceId: number; readonly until: number } | undefined;
 }
 
 const refuse = (message: string): never => {
@@ -32,18 +32,18 @@ export class FakeReservedIps {
   list(): ReservedIp[] {
     return [...this.entries].map(([address, entry]) => {
       if (entry.pending !== undefined && entry.pending.until <= this.now()) {
-        [entry.machineId, entry.pending] = [entry.pending.machineId, undefined];
+        [entry.instanceId, entry.pending] = [entry.pending.instanceId, undefined];
       }
-      const { machineId, pending } = entry;
-      const holder = machineId !== undefined && this.hasMachine(machineId) ? { machineId } : {};
+      const { instanceId, pending } = entry;
+      const holder = instanceId !== undefined && this.hasMachine(instanceId) ? { instanceId } : {};
       return { address, regionSlug: 'nyc3', isLocked: pending !== undefined, ...holder };
     });
   }
 
   /** As a user does in the control panel. */
-  add(machineId?: number): string {
+  add(instanceId?: number): string {
     const address = `192.0.2.${this.#next++}`;
-    this.entries.set(address, { machineId });
+    this.entries.set(address, { instanceId });
     this.#reservedAt.set(address, this.now());
     return address;
   }
@@ -52,11 +52,11 @@ export class FakeReservedIps {
     return this.list().find((ip) => ip.address === address);
   }
 
-  #begin(machineId: number): Entry['pending'] {
-    if (!this.hasMachine(machineId)) throw new ClusterError('No such droplet', { code: 'notFound' });
-    if (this.list().some((ip) => ip.machineId === machineId)) refuse('Droplet is already assigned to a reserved IP.');
+  #begin(instanceId: number): Entry['pending'] {
+    if (!this.hasMachine(instanceId)) throw new ClusterError('No such droplet', { code: 'notFound' });
+    if (this.list().some((ip) => ip.instanceId === instanceId)) refuse('Droplet is already assigned to a reserved IP.');
     if (this.now() < this.busyUntil) refuse('Droplet already has a pending event.');
-    return { machineId, until: this.now() + this.moveMs };
+    return { instanceId, until: this.now() + this.moveMs };
   }
 
   readonly api: ReservedIps = {
@@ -64,20 +64,20 @@ export class FakeReservedIps {
     listReservedIps: () => this.call('listReservedIps', () => this.list()),
     getReservedIp: (address) => this.call('getReservedIp', () => this.#find(address)),
     getReservationTime: (address) => this.call('getReservationTime', () => this.#reservedAt.get(address)),
-    createReservedIp: (machineId) =>
+    createReservedIp: (instanceId) =>
       this.call('createReservedIp', () => {
         if (this.entries.size >= this.limit) refuse('You have reached the maximum number of reserved IPs.');
-        const pending = this.#begin(machineId);
+        const pending = this.#begin(instanceId);
         const address = this.add();
         this.entries.set(address, { pending });
         return { address, regionSlug: 'nyc3', isLocked: true };
       }),
-    assignReservedIp: (address, machineId) =>
+    assignReservedIp: (address, instanceId) =>
       this.call('assignReservedIp', () => {
         const ip = this.#find(address);
         if (ip === undefined) throw new ClusterError('No such reserved IP', { code: 'notFound' });
         if (ip.isLocked) refuse('The reserved IP already has a pending event.');
-        this.entries.set(address, { machineId: ip.machineId, pending: this.#begin(machineId) });
+        this.entries.set(address, { instanceId: ip.instanceId, pending: this.#begin(instanceId) });
         return { id: this.#next++, type: 'assign_ip', status: 'in-progress' as const };
       }),
     deleteReservedIp: (address) =>

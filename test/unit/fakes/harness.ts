@@ -12,6 +12,7 @@ import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { Journal } from '../../../src/core/model/journal';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
+import { fromStoredNames } from '../../../src/core/model/storedNames';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { partOf } from '../../../src/core/ports/cloud';
@@ -120,7 +121,7 @@ export class Harness {
 
   /** The only cluster's journal as it is on disk. */
   async journal(id: string): Promise<Journal> {
-    return JSON.parse(await readFile(this.fileOf(id), 'utf8')) as Journal;
+    return fromStoredNames(JSON.parse(await readFile(this.fileOf(id), 'utf8'))) as Journal;
   }
 
   fileOf(id: string): string {

@@ -73,10 +73,24 @@ describe('the seam to the providers', () => {
   });
 
   it('Elsewhere, only names that are stored or sent to an agent say "droplet"', () => {
-    const stored =
-      /: ('?(dropletId|dropletsRequestedAt)'?|'(droplets|deleteDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
-    const borders = ['core/watch/cache.ts', 'platforms/swarm/members/reservedIpMover.ts', 'agent/'];
-    const found = findTokens('src', /droplet/i, [...OF_DIGITALOCEAN, ...LISTS_OF_VENDORS, ...borders]);
+    const stored = /: ('(droplets|deleteDroplets)'|\}\.deleteDroplet`|\/"dropletId".*)$/;
+    const borders = [
+      'core/model/storedNames.ts',
+      'core/model/publicSnapshot.ts',
+      'core/watch/cache.ts',
+      'platforms/swarm/members/reservedIpMover.ts',
+      'agent/',
+    ];
+    const readersOfFaults = [
+      'core/faultTolerance/practice/faultOperations.ts',
+      'core/faultTolerance/quorum/moments.ts',
+    ];
+    const found = findTokens('src', /droplet/i, [
+      ...OF_DIGITALOCEAN,
+      ...LISTS_OF_VENDORS,
+      ...borders,
+      ...readersOfFaults,
+    ]);
 
     assert.deepEqual(
       found.filter((line) => !stored.test(line)),

@@ -21,7 +21,7 @@ const MANAGE = 'deis.cluster.manage';
 const platform = (state: (typeof PLATFORM_STATES)[number]): Changes => ({
   platform: { state, missing: [], stopped: [] },
 });
-const node = (state: NodeState): NodeSnapshot => ({ name: 'deis-1', dropletId: 1, state, vote: 'leader' });
+const node = (state: NodeState): NodeSnapshot => ({ name: 'deis-1', instanceId: 1, state, vote: 'leader' });
 const cluster = (changes: Changes = {}): ClusterSnapshot => ({
   ...{ id: 'deis-aaaaa', name: 'deis', provider: 'practice', software: DEIS, state: 'healthy', summary: '' },
   ...{

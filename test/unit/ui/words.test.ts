@@ -19,7 +19,7 @@ describe('The state of a cluster in a few words', () => {
 
   it('the state names the trouble when every member is up', () => {
     const trouble = 'deis-builder.service failed on deis-2';
-    const nodes = [{ name: 'deis-6', dropletId: 6, state: 'off', vote: 'unknown' }];
+    const nodes = [{ name: 'deis-6', instanceId: 6, state: 'off', vote: 'unknown' }];
 
     assert.equal(says('degraded', {}, { trouble }), '2 may fail · deis-builder.service failed on deis-2');
     assert.equal(says('degraded', {}, { nodes }), '2 may fail · deis-6 powered off');

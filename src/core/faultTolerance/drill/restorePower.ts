@@ -65,10 +65,10 @@ async function powerOn(run: Run, name: string): Promise<void> {
 /** Retries may have requested the power-off until right before the drill was stopped, so the time counts from now. */
 async function waitForPendingPowerOff(run: Run, name: string): Promise<void> {
   const { clock, cloud } = run.provider;
-  const { dropletId } = nodeNamed(run, name);
+  const { instanceId } = nodeNamed(run, name);
   const stopwatch = new Stopwatch(clock);
-  while (dropletId !== undefined && stopwatch.elapsedMs < PENDING_MS) {
-    const machine = await cloud.getMachine(dropletId, run.signal);
+  while (instanceId !== undefined && stopwatch.elapsedMs < PENDING_MS) {
+    const machine = await cloud.getMachine(instanceId, run.signal);
     if (machine?.status !== 'active') return;
     await clock.sleep(POLL_MS, run.signal);
   }

@@ -26,7 +26,7 @@ export const createFaultOperations = (watch: FaultWatch): FaultOperations => ({
 export function withFaults(cluster: ClusterSnapshot, watch: FaultWatch): ClusterSnapshot {
   const faults = watch.activeIn(cluster.provider).filter(({ fault }) => {
     const ids = 'dropletId' in fault ? [fault.dropletId] : 'groups' in fault ? fault.groups.flat() : undefined;
-    return ids === undefined || cluster.nodes.some(({ dropletId }) => ids.includes(dropletId));
+    return ids === undefined || cluster.nodes.some(({ instanceId }) => ids.includes(instanceId));
   });
   return faults.length === 0 ? cluster : { ...cluster, faults };
 }

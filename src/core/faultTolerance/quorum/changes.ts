@@ -24,8 +24,8 @@ export type Change =
 
 /** What has changed between two scenes, in the order of the lines if it happened at the same time. */
 export function compareScenes(before: Scene, after: Scene): Change[] {
-  const nodes = Object.entries(after.nodes).flatMap(([node, { condition: to, dropletId }]): Change[] => {
-    const isNew = findNewcomer(before, { name: node, dropletId });
+  const nodes = Object.entries(after.nodes).flatMap(([node, { condition: to, instanceId }]): Change[] => {
+    const isNew = findNewcomer(before, { name: node, instanceId });
     if (isNew !== undefined) return to === 'up' ? [{ kind: 'node', node, from: isNew, to }] : [];
     const known = before.nodes[node];
     if (known === undefined || known.condition === to) return [];

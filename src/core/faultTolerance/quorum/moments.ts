@@ -66,7 +66,7 @@ async function readSource(run: PlatformRun, change: Change, scene: Scene): Promi
         async (node) => await run.platform.watch.readStart?.(node, change.unit, run.signal),
       );
     case 'node':
-      return await readNodeChange(run, change, scene.nodes[change.node]?.dropletId);
+      return await readNodeChange(run, change, scene.nodes[change.node]?.instanceId);
     case 'quorum':
       if (!change.isHeld) return await readFault(run, ({ kind }) => kind === 'network-split');
       return scene.leader === undefined ? undefined : await readLeaderSince(run, scene.leader);
@@ -76,14 +76,14 @@ async function readSource(run: PlatformRun, change: Change, scene: Scene): Promi
 async function readNodeChange(
   run: PlatformRun,
   { node, to }: Change & { kind: 'node' },
-  machineId: number | undefined,
+  instanceId: number | undefined,
 ): Promise<number | undefined> {
-  if (machineId === undefined) return undefined;
+  if (instanceId === undefined) return undefined;
   if (to === 'up') return await readLeaderSince(run, node);
-  if (to === 'booting') return await readAction(run, machineId, POWER_ON);
+  if (to === 'booting') return await readAction(run, instanceId, POWER_ON);
   return (
-    (to === 'off' ? await readAction(run, machineId, POWER_OFF) : undefined) ??
-    (await readFault(run, (fault) => canCause(fault, to, machineId)))
+    (to === 'off' ? await readAction(run, instanceId, POWER_OFF) : undefined) ??
+    (await readFault(run, (fault) => canCause(fault, to, instanceId)))
   );
 }
 
@@ -94,7 +94,7 @@ export async function findTrueCondition(
   scene: Scene,
 ): Promise<NodeCondition | undefined> {
   if (change.kind !== 'node' || change.to !== 'silent') return undefined;
-  const id = scene.nodes[change.node]?.dropletId;
+  const id = scene.nodes[change.node]?.instanceId;
   const machine = id === undefined ? undefined : await run.provider.cloud.getMachine(id, run.signal);
   return machine?.status === 'off' ? 'off' : undefined;
 }
@@ -102,12 +102,12 @@ export async function findTrueCondition(
 /** When the machine's latest power action ended, if it is one of these. An older one belongs to an earlier change. */
 async function readAction(
   { provider, signal }: PlatformRun,
-  machineId: number,
+  instanceId: number,
   types: readonly string[],
 ): Promise<number | undefined> {
   const isPower = (type: string): boolean => [...POWER_OFF, ...POWER_ON].some((each) => each === type);
   const latest = ((await provider.cloud.listActions?.(signal)) ?? [])
-    .filter((action) => action.machineId === machineId && isPower(action.type) && action.status === 'completed')
+    .filter((action) => action.instanceId === instanceId && isPower(action.type) && action.status === 'completed')
     .sort((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))
     .at(-1);
   return latest !== undefined && types.includes(latest.type) ? latest.completedAt : undefined;
@@ -124,12 +124,12 @@ async function readFault(
 }
 
 /** Whether the simulated failure can be why the node got into this condition. */
-function canCause(fault: Fault, condition: NodeCondition, machineId: number): boolean {
+function canCause(fault: Fault, condition: NodeCondition, instanceId: number): boolean {
   if (condition === 'cutOff') {
-    return fault.kind === 'network-split' && fault.groups.some((group) => group.includes(machineId));
+    return fault.kind === 'network-split' && fault.groups.some((group) => group.includes(instanceId));
   }
   if (condition === 'off' && fault.kind !== 'node-loses-power') return false;
-  return 'dropletId' in fault && fault.dropletId === machineId;
+  return 'dropletId' in fault && fault.dropletId === instanceId;
 }
 
 /** A member that has been away follows its leader only since it is back. */

@@ -11,7 +11,7 @@ export interface QuorumRecord extends TimelineState {
 }
 
 const node = v.object({
-  dropletId: v.number(),
+  instanceId: v.number(),
   condition: v.picklist(['up', 'booting', 'off', 'silent', 'cutOff', MEMBER_DOWN]),
   lostAt: v.exactOptional(v.number()),
   isLossExact: v.exactOptional(v.boolean()),
@@ -38,7 +38,7 @@ const schema = v.object({
 /** `quorum/<cluster>.json`. The files can be deleted safely. */
 export class QuorumFiles extends ClusterFiles<QuorumRecord> {
   constructor(storageFolder: string) {
-    super(path.join(storageFolder, 'quorum'), schema, { isDurable: false });
+    super(path.join(storageFolder, 'quorum'), schema, { isDurable: false, hasStoredNames: true });
   }
 
   /** Removes the records of clusters that no longer exist. */

@@ -12,7 +12,7 @@ export type NodeCondition = 'up' | 'booting' | 'off' | 'silent' | 'cutOff' | typ
 export type Newcomer = 'replaced' | 'added';
 
 export interface NodeInScene {
-  readonly dropletId: number;
+  readonly instanceId: number;
   readonly condition: NodeCondition;
   /** When it last stopped voting, in the provider's time. */
   readonly lostAt?: number;
@@ -92,22 +92,22 @@ function toNode(
 ): NodeInScene {
   const known = before?.nodes[node.name];
   // A new node of the same name replaces the old one.
-  const old = known?.dropletId === node.dropletId ? known : undefined;
+  const old = known?.instanceId === node.instanceId ? known : undefined;
   const isNew = before === undefined ? undefined : findNewcomer(before, node);
   const condition = conditionOf(node, quorum) ?? old?.condition ?? (isNew === undefined ? 'up' : 'booting');
-  if (isNew !== undefined) return { dropletId: node.dropletId, condition, ...(condition === 'up' ? {} : { isNew }) };
+  if (isNew !== undefined) return { instanceId: node.instanceId, condition, ...(condition === 'up' ? {} : { isNew }) };
   // After its power-off a machine counts as unreachable until the provider lists it as off.
   if (condition === 'silent' && old?.condition === 'off') return old;
-  return { ...old, dropletId: node.dropletId, condition };
+  return { ...old, instanceId: node.instanceId, condition };
 }
 
 /** Undefined if the scene knows the machine as a member. */
 export function findNewcomer(
   { nodes, former = [] }: Scene,
-  { name, dropletId }: Pick<NodeSnapshot, 'name' | 'dropletId'>,
+  { name, instanceId }: Pick<NodeSnapshot, 'name' | 'instanceId'>,
 ): Newcomer | undefined {
   const known = nodes[name];
-  if (known?.dropletId === dropletId) return known.isNew;
+  if (known?.instanceId === instanceId) return known.isNew;
   return known?.isNew ?? (known !== undefined || former.includes(name) ? 'replaced' : 'added');
 }
 

@@ -22,13 +22,13 @@ export const hasQuorum = (cluster: Pick<ClusterSnapshot, 'quorum' | 'state'>): b
 /** Whether a simulated network split separates the nodes. */
 export const areSplit = (
   { faults = [] }: Pick<ClusterSnapshot, 'faults'>,
-  a: Pick<NodeSnapshot, 'dropletId'>,
-  b: Pick<NodeSnapshot, 'dropletId'>,
+  a: Pick<NodeSnapshot, 'instanceId'>,
+  b: Pick<NodeSnapshot, 'instanceId'>,
 ): boolean =>
   faults.some(({ fault }) => {
     if (fault.kind !== 'network-split') return false;
-    const [one = -1, other = -1] = [a, b].map(({ dropletId }) =>
-      fault.groups.findIndex((group) => group.includes(dropletId)),
+    const [one = -1, other = -1] = [a, b].map(({ instanceId }) =>
+      fault.groups.findIndex((group) => group.includes(instanceId)),
     );
     return one !== -1 && other !== -1 && one !== other;
   });
@@ -52,7 +52,7 @@ export const isSplit = (cluster: Pick<ClusterSnapshot, 'nodes' | 'faults'>): boo
 export const isAlone = (cluster: Pick<ClusterSnapshot, 'nodes' | 'faults'>, node: NodeSnapshot): boolean =>
   cluster.nodes
     .filter(({ state }) => state !== 'gone' && state !== 'missing')
-    .every((other) => other.dropletId === node.dropletId || areSplit(cluster, node, other));
+    .every((other) => other.instanceId === node.instanceId || areSplit(cluster, node, other));
 
 /** Enough members answer, but they don't reach each other, and no simulated split says which ones do. */
 const areAllApart = (cluster: Cluster): boolean =>

@@ -4,6 +4,7 @@ import { readMemberStatus } from '../../provision/memberStatus';
 import { compareOwner, wrongOwner } from '../../provision/owner';
 import { ClusterError, ignoring, invalidInput } from '../../model/errors';
 import { journalSchema, type Journal } from '../../model/journal';
+import { fromStoredNames, toStoredNames } from '../../model/storedNames';
 import {
   adminSecret,
   backupPassphraseSecret,
@@ -38,7 +39,7 @@ export interface AccessOperations {
 }
 
 const contentSchema = v.object({
-  journal: journalSchema,
+  journal: v.pipe(v.unknown(), v.transform(fromStoredNames), journalSchema),
   secrets: v.record(v.string(), v.string()),
   /** It is not in `secrets`, because version 0.2.0 refuses a file with an unknown one. */
   backupPassphrase: v.optional(v.string()),
@@ -57,7 +58,7 @@ export function createAccess(
   const locked = <T>(clusterId: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> =>
     operations.run(clusterId, { activity: 'working', signal: signal ?? new AbortController().signal }, work);
 
-  const collect = async (clusterId: string): Promise<v.InferOutput<typeof contentSchema>> => {
+  const collect = async (clusterId: string): Promise<v.InferInput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
     if (!isPublic(journal.spec)) {
       throw invalidInput(`${clusterId} exists only on this computer, so other computers can't use it.`);
@@ -75,7 +76,7 @@ export function createAccess(
       );
     }
     const { [backupPassphraseSecret(clusterId)]: backupPassphrase, ...others } = secrets;
-    return { journal, secrets: others, backupPassphrase };
+    return { journal: toStoredNames(journal), secrets: others, backupPassphrase };
   };
 
   return {
@@ -152,7 +153,7 @@ export function createAccess(
     id: number,
     signal = new AbortController().signal,
   ): Promise<boolean> {
-    const login = [...here.nodes, ...file.nodes].find(({ dropletId }) => dropletId === id)?.login;
+    const login = [...here.nodes, ...file.nodes].find(({ instanceId }) => instanceId === id)?.login;
     return await isClaimed(await parts.jobs.open(here.id, signal), login);
   }
 

@@ -2,7 +2,7 @@ import { clusterIdOfTag } from '../../model/names';
 import type { Billed } from '../../model/requests';
 import type { Journal } from '../../model/journal';
 import type { Cloud } from '../../ports/cloud';
-import { machineIds, readByTagAndIds } from '../../provision/readMachines';
+import { instanceIds, readByTagAndIds } from '../../provision/readMachines';
 
 /** The ids of all clusters with a tag in the account, including unknown ones. */
 export async function taggedClusters(cloud: Cloud, signal?: AbortSignal): Promise<string[]> {
@@ -15,7 +15,7 @@ export async function billedFor(
   cluster: { readonly id: string; readonly journal?: Journal | undefined },
   signal?: AbortSignal,
 ): Promise<Billed> {
-  const { tagged, others } = await readByTagAndIds(cloud, cluster.id, machineIds(cluster.journal), signal);
+  const { tagged, others } = await readByTagAndIds(cloud, cluster.id, instanceIds(cluster.journal), signal);
   const machines = [...tagged, ...others];
   return {
     clusterId: cluster.id,

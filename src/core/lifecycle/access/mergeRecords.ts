@@ -6,7 +6,7 @@ import { machineWord } from '../../model/providers';
 
 /** What the account and the nodes show. */
 export interface Evidence {
-  readonly exists: (machineId: number) => Promise<boolean>;
+  readonly exists: (instanceId: number) => Promise<boolean>;
   /** Whether the cluster has a quorum, and no member that is missing in the records here. */
   readonly isHereComplete: () => Promise<boolean>;
 }
@@ -81,7 +81,7 @@ async function refuseRemoved(here: Journal, file: Journal, evidence: Evidence): 
 }
 
 const namesOf = (machines: readonly KnownMachine[], { spec }: Journal): string =>
-  machines.map(({ name, dropletId }) => `${name} (${machineWord(spec)} ${dropletId})`).join(', ');
+  machines.map(({ name, instanceId }) => `${name} (${machineWord(spec)} ${instanceId})`).join(', ');
 
 const byName = (node: JournalNode): [string, JournalNode] => [node.name, node];
 
@@ -108,31 +108,31 @@ const progressOf = (journal: Journal): number =>
 
 interface KnownMachine {
   readonly name: string;
-  readonly dropletId: number;
+  readonly instanceId: number;
 }
 
 /** Includes the old machine of a node that is being replaced. */
 const machinesOf = ({ nodes, nodeChange }: Journal): KnownMachine[] =>
   [...nodes, ...(nodeChange === undefined ? [] : [{ name: nodeChange.node, ...nodeChange.leaving }])].flatMap(
-    ({ name, dropletId }) => (dropletId === undefined ? [] : [{ name, dropletId }]),
+    ({ name, instanceId }) => (instanceId === undefined ? [] : [{ name, instanceId }]),
   );
 
 /** Machines that are in the first journal but not in the second. */
 function unknownMachines(journal: Journal, other: Journal): KnownMachine[] {
-  const known = new Set(machinesOf(other).map(({ dropletId }) => dropletId));
-  return machinesOf(journal).filter(({ dropletId }) => !known.has(dropletId));
+  const known = new Set(machinesOf(other).map(({ instanceId }) => instanceId));
+  return machinesOf(journal).filter(({ instanceId }) => !known.has(instanceId));
 }
 
 /** Those of them that exist. */
 async function findMissingMachines(journal: Journal, other: Journal, { exists }: Evidence): Promise<KnownMachine[]> {
   const candidates = unknownMachines(journal, other);
-  const isThere = await Promise.all(candidates.map(({ dropletId }) => exists(dropletId)));
+  const isThere = await Promise.all(candidates.map(({ instanceId }) => exists(instanceId)));
   return candidates.filter((_, i) => isThere[i]);
 }
 
 /** Keeps the host keys that were learned at the first login. A file may have been saved before that. */
 function withKnownKeys(node: JournalNode, here: Journal): JournalNode {
-  const known = here.nodes.find(({ dropletId }) => dropletId !== undefined && dropletId === node.dropletId);
+  const known = here.nodes.find(({ instanceId }) => instanceId !== undefined && instanceId === node.instanceId);
   const isLearned = known !== undefined && known.hostKeys.length > 0;
   const isOwn = isLearned && !known.hostKeys.includes(here.bootstrapHostKey ?? '');
   return isOwn ? { ...node, hostKeys: known.hostKeys } : node;

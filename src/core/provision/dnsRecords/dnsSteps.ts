@@ -64,7 +64,7 @@ export const followNodesStep: Step = {
 /** The old machine is deleted, and the journal has the new one. */
 function hasLeft({ journal }: Run, name: string): boolean {
   const node = journal.data.nodes.find((one) => one.name === name);
-  return journal.data.nodeChange?.leaving?.dropletId !== node?.dropletId;
+  return journal.data.nodeChange?.leaving?.instanceId !== node?.instanceId;
 }
 
 /** A change of the nodes goes on without DNS: its records are corrected later. */

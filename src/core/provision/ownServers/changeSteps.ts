@@ -55,7 +55,7 @@ const adoptStep = (name: string): Step => ({
   id: `${name}.adoptServer`,
   title: `Record the new server of ${name}`,
   observe: (run) =>
-    Promise.resolve(nodeNamed(run, name).dropletId === run.journal.data.nodeChange?.arriving?.dropletId),
+    Promise.resolve(nodeNamed(run, name).instanceId === run.journal.data.nodeChange?.arriving?.instanceId),
   apply: (run) =>
     run.journal.change((journal) => {
       journal.nodes = journal.nodes.map((node) => (node.name === name ? (journal.nodeChange?.arriving ?? node) : node));

@@ -53,7 +53,7 @@ export async function admitServer(run: Run, name: string, login: ServerLogin | u
 /** The id is random, because a server may leave and join again, also from another computer. */
 const toNode = (name: string, server: FitServer): JournalNode => ({
   name,
-  dropletId: randomInt(1, 2 ** 40),
+  instanceId: randomInt(1, 2 ** 40),
   ...server,
   hostKeys: [...server.login.hostKeys],
 });

@@ -36,8 +36,8 @@ export const forgetStoresStep: Step = {
 /** Powers off the old machine of an unfinished change, which is deleted next: Ceph does not remove an OSD that still runs. */
 async function stopLeavingNode(run: Run): Promise<void> {
   const { nodeChange, recovery } = run.journal.data;
-  if (nodeChange?.leaving?.dropletId === undefined || recovery?.lost?.includes(nodeChange.node) !== true) return;
-  const isOld = nodeNamed(run, nodeChange.node).dropletId === nodeChange.leaving.dropletId;
+  if (nodeChange?.leaving?.instanceId === undefined || recovery?.lost?.includes(nodeChange.node) !== true) return;
+  const isOld = nodeNamed(run, nodeChange.node).instanceId === nodeChange.leaving.instanceId;
   if (isOld) await ensurePoweredOff(run, nodeChange.node);
 }
 

@@ -32,7 +32,7 @@ export const membership: Membership = {
     const isNodeMember = memberAt(members, address) !== undefined;
     const up = nodes.filter((each) => ['leader', 'follower', 'member'].includes(each.vote));
     const routers = highestRouter([...units.map(({ name }) => name), ...missingUnits]);
-    const staying = run.journal.data.nodes.filter(({ name, dropletId }) => name !== node && dropletId !== undefined);
+    const staying = run.journal.data.nodes.filter(({ name, instanceId }) => name !== node && instanceId !== undefined);
     return {
       votes: {
         members: members.length,

@@ -20,7 +20,7 @@ export async function findOldAddresses(run: Run, members: readonly EtcdMember[])
   // A member with a machine was added on another computer.
   const lost = unknown.filter((member) => !isAt(member, machines)).map(hostOf);
   const outside = nodes
-    .filter(({ name, dropletId }) => name !== nodeChange?.node && machines.some(({ id }) => id === dropletId))
+    .filter(({ name, instanceId }) => name !== nodeChange?.node && machines.some(({ id }) => id === instanceId))
     .filter(({ privateAddress }) => memberAt(members, privateAddress) === undefined)
     .map(({ name }) => name);
   const found = new Map<string, string>();

@@ -280,10 +280,10 @@ async function absentNodes(run: Run, state: PlatformState): Promise<ClusterError
   });
 }
 
-async function hasNoMachine({ provider, signal }: Run, { dropletId }: JournalNode): Promise<boolean> {
-  if (dropletId === undefined) return true;
+async function hasNoMachine({ provider, signal }: Run, { instanceId }: JournalNode): Promise<boolean> {
+  if (instanceId === undefined) return true;
   // While the account does not answer, the machine counts as powered off.
-  return await provider.cloud.getMachine(dropletId, signal).then(
+  return await provider.cloud.getMachine(instanceId, signal).then(
     (machine) => machine === undefined,
     () => false,
   );

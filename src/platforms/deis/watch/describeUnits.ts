@@ -58,7 +58,7 @@ export function describeUnits(seen: FleetSeen | undefined, view: UnitView): Unit
     ...found,
     processes: findProcesses(rows, found.missingUnits),
     isInstalled: seen?.units.some(({ name }) => isDeisUnit(name)) ?? view.spec.installPlatform,
-    outsiders: new Map(absent.map(({ dropletId }) => [dropletId, 'fleet'])),
+    outsiders: new Map(absent.map(({ instanceId }) => [instanceId, 'fleet'])),
     trouble: describeAbsent(absent) ?? describeTrouble(nodes, found, wanted),
     ...describeLosses(view, fleet, found.platform, wanted),
   };

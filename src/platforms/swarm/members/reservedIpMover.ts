@@ -11,8 +11,8 @@ import { readClusterStatus } from './rejoin';
 const machinesOf = ({ journal: { data } }: Run) => ({
   ip: data.reservedIp?.address ?? '',
   droplets: Object.fromEntries(
-    data.nodes.flatMap(({ privateAddress, dropletId }) =>
-      privateAddress === undefined || dropletId === undefined ? [] : [[privateAddress, dropletId] as const],
+    data.nodes.flatMap(({ privateAddress, instanceId }) =>
+      privateAddress === undefined || instanceId === undefined ? [] : [[privateAddress, instanceId] as const],
     ),
   ),
 });

@@ -18,7 +18,7 @@ interface Reported {
 export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, isRemembered }: UnitView): Units {
   const { reports, wanted } = seen ?? NOTHING_SEEN;
   const reported = nodes.flatMap((node): Reported[] => {
-    const report = reports[node.dropletId];
+    const report = reports[node.instanceId];
     return report === undefined
       ? []
       : [{ node, report, isCurrent: node.state === 'ready' && !report.isOld && !isRemembered }];
@@ -29,7 +29,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
     processes: describeProcesses(reported, wanted),
     missingUnits: [],
     missingRows: nodes
-      .filter(({ dropletId }) => reports[dropletId] === undefined)
+      .filter(({ instanceId }) => reports[instanceId] === undefined)
       .flatMap(({ name: node, machineId = '' }) => PARTS.map((name) => ({ name, machineId, node }))),
     lostUnits: [],
     platform:
@@ -41,7 +41,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
       describeDatabase(databasesIn(reported), nodes, false),
     trouble: describeTrouble(nodes, current),
-    upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.dropletId, upkeep]] : []))),
+    upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.instanceId, upkeep]] : []))),
     losses: listDown(current.filter(({ report }) => report.isLongDown)),
   };
 }

@@ -41,14 +41,14 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
 }
 
 async function readNode(look: Look<SwarmSeen>): Promise<void> {
-  const { dropletId } = look.node;
+  const { instanceId } = look.node;
   const status = await readStatus(look.connection, look.signal).catch((error: unknown) => {
     if (failedWith(error, 'agentDown')) return undefined;
     look.update((seen = NOTHING_SEEN) => {
-      const last = seen.reports[dropletId];
+      const last = seen.reports[instanceId];
       return last === undefined
         ? seen
-        : { ...seen, reports: { ...seen.reports, [dropletId]: { ...last, isOld: true } } };
+        : { ...seen, reports: { ...seen.reports, [instanceId]: { ...last, isOld: true } } };
     });
     throw error;
   });
@@ -58,8 +58,8 @@ async function readNode(look: Look<SwarmSeen>): Promise<void> {
       id,
       away.includes(report.machineId ?? '') ? { ...report, isOld: true } : report,
     ]);
-    const own = { ...toReport(status, seen.reports[dropletId], on), upkeep };
-    return { ...seen, reports: { ...Object.fromEntries(reports), [dropletId]: own } };
+    const own = { ...toReport(status, seen.reports[instanceId], on), upkeep };
+    return { ...seen, reports: { ...Object.fromEntries(reports), [instanceId]: own } };
   });
 }
 

@@ -197,8 +197,8 @@ describe('DNS records at DigitalOcean', () => {
     const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     const journal = await harness.journal(id);
     const [record = assert.fail('no record')] = journal.dnsRecords ?? [];
-    const nodes = journal.nodes.slice(0, 2).map(({ name, dropletId = 0, publicAddress = '' }) => {
-      return { name, dropletId, publicAddress, state: 'ready' as const, vote: 'member' as const };
+    const nodes = journal.nodes.slice(0, 2).map(({ name, instanceId = 0, publicAddress = '' }) => {
+      return { name, instanceId, publicAddress, state: 'ready' as const, vote: 'member' as const };
     });
     const dnsRecords = nodes.map(({ publicAddress }) => ({ ...record, data: publicAddress }));
     const isOutdated = (second: { active: string; sub: string; restartingSince?: number }): boolean =>

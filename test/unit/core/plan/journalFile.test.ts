@@ -37,12 +37,12 @@ describe('Journal of a cluster', () => {
     await Promise.all(
       Array.from({ length: 20 }, (_, i) =>
         file.change((data) => {
-          data.nodes = data.nodes.map((node) => ({ ...node, dropletId: i }));
+          data.nodes = data.nodes.map((node) => ({ ...node, instanceId: i }));
         }),
       ),
     );
 
-    assert.equal((await folder.read(journal.id)).nodes[0]?.dropletId, 19);
+    assert.equal((await folder.read(journal.id)).nodes[0]?.instanceId, 19);
     assert.deepEqual(await readdir(folder.folder), ['deis-abcde.json']);
   });
 

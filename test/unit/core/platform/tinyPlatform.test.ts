@@ -129,11 +129,11 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
           { ...size, slug: 'large', diskGb: 99 },
           { ...size, slug: 'small', diskGb: 49 },
         ]);
-      cloud.resizeMachine = (machineId, sizeSlug) => {
+      cloud.resizeMachine = (instanceId, sizeSlug) => {
         const [machine, ...others] = [...world.machines.values()].filter(({ status }) => status === 'off');
-        assert.ok(machine?.id === machineId && others.length === 0);
+        assert.ok(machine?.id === instanceId && others.length === 0);
         if (machine.name === broken) return Promise.reject(new ClusterError('Sold out.', { code: 'cloudRefused' }));
-        world.machines.set(machineId, { ...machine, sizeSlug, diskGb: 50 });
+        world.machines.set(instanceId, { ...machine, sizeSlug, diskGb: 50 });
         installed.push(machine.name);
         cancel.abort();
         return Promise.reject(new ClusterError('The reply was lost.', { code: 'outcomeUnknown' }));

@@ -82,8 +82,8 @@ describe('Cloud firewall', () => {
     const { operator } = await harness.open();
     const { cloud } = harness.world;
     const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
-    const machineIds = cloud.droplets.map((droplet) => droplet.id);
-    change((firewall) => ({ ...firewall, id: 'own', name: 'office', tags: [], machineIds }));
+    const instanceIds = cloud.droplets.map((droplet) => droplet.id);
+    change((firewall) => ({ ...firewall, id: 'own', name: 'office', tags: [], instanceIds }));
 
     await assert.rejects(
       operator.members.add(id, context()),
@@ -123,7 +123,7 @@ describe('Cloud firewall', () => {
     const [first, ...others] = harness.world.cloud.droplets;
     narrowTcp(
       { protocol: 'tcp', ports: '2379-2380', addresses: [first?.privateAddress ?? ''] },
-      { protocol: 'tcp', ports: '0', machineIds: others.map((droplet) => droplet.id) },
+      { protocol: 'tcp', ports: '0', instanceIds: others.map((droplet) => droplet.id) },
     );
 
     assert.deepEqual((await operator.repairs.restore(id, context())).missing, []);
@@ -133,7 +133,7 @@ describe('Cloud firewall', () => {
     const { operator } = await harness.open();
     const { cloud } = harness.world;
     const { id } = await operator.clusters.create(SPEC, context(), OWN_KEY);
-    narrowTcp({ protocol: 'tcp', ports: '0', machineIds: cloud.droplets.map((droplet) => droplet.id) });
+    narrowTcp({ protocol: 'tcp', ports: '0', instanceIds: cloud.droplets.map((droplet) => droplet.id) });
     const controller = new AbortController();
     cloud.onCall = (method) => {
       if (method === 'createMachines') controller.abort();

@@ -41,7 +41,7 @@ describe('The reserved IP of a cluster', () => {
   const account = (): string[] =>
     cloud.reservedIps
       .list()
-      .map((ip) => `${ip.address} ${cloud.droplets.find((one) => one.id === ip.machineId)?.name ?? 'unassigned'}`);
+      .map((ip) => `${ip.address} ${cloud.droplets.find((one) => one.id === ip.instanceId)?.name ?? 'unassigned'}`);
   const destroy = (): Promise<void> =>
     operator.clusters.destroy(id, { ...context(), onLeft: (note) => notes.push(note) });
 
@@ -287,7 +287,7 @@ describe('The reserved IP of a cluster', () => {
   it("is kept at a droplet of the user, and the user's own is named", async () => {
     await create();
     cloud.droplets.push({ ...dropletOf('deis-1'), id: 7, name: 'web', tags: [] });
-    cloud.reservedIps.entries.set('192.0.2.1', { machineId: 7 });
+    cloud.reservedIps.entries.set('192.0.2.1', { instanceId: 7 });
     cloud.reservedIps.add(dropletOf('deis-1').id);
 
     await destroy();

@@ -56,7 +56,7 @@ export class FakeWorld {
   sizes: Size[] = [];
   account: Account = { uuid: 'a', email: 'me@example.com', status: 'active', statusMessage: '', isEmailVerified: true };
   firewalls: Firewall[] = [
-    { ...firewallSpec('deis-ab12c', [80, 443, 2222]), id: 'fw-1', status: 'succeeded', machineIds: [] },
+    { ...firewallSpec('deis-ab12c', [80, 443, 2222]), id: 'fw-1', status: 'succeeded', instanceIds: [] },
   ];
   cloudFailure: ClusterError | undefined;
   isCloudMute = false;
@@ -134,7 +134,7 @@ export class FakeWorld {
       platform: createDeisPlatform({ ...createClients(), ...this.#clients() }),
       nodes: this.droplets.map((droplet) => ({
         name: droplet.name,
-        dropletId: droplet.id,
+        instanceId: droplet.id,
         publicAddress: `203.0.113.${droplet.id}`,
         privateAddress: `10.0.0.${droplet.id}`,
       })),
@@ -157,7 +157,7 @@ export class FakeWorld {
       getAccount: () => asked('getAccount', () => this.account),
       listMachinesByTag: (tag) => asked(`listMachinesByTag ${tag}`, () => this.droplets),
       listMachineActions: (id) =>
-        asked(`listMachineActions ${id}`, () => this.actions.filter(({ machineId }) => machineId === id)),
+        asked(`listMachineActions ${id}`, () => this.actions.filter(({ instanceId }) => instanceId === id)),
       listSizes: () => asked('listSizes', () => this.sizes),
       listMachinesByName: (name) =>
         asked(`listMachinesByName ${name}`, () =>

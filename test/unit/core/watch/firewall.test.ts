@@ -75,7 +75,7 @@ describe('The cloud firewall of a cluster', () => {
 
   const replacements: readonly (readonly [name: string, rules: readonly FirewallRule[]])[] = [
     ['the private network', [{ protocol: 'tcp', ports: '2379-7100', addresses: ['10.0.0.0/16'] }]],
-    ['each droplet', [{ protocol: 'tcp', ports: '0', machineIds: [1, 2, 3, 4, 5] }]],
+    ['each droplet', [{ protocol: 'tcp', ports: '0', instanceIds: [1, 2, 3, 4, 5] }]],
     ["the user's own tag", [{ protocol: 'tcp', ports: '0', tags: ['shop'] }]],
   ];
   for (const [name, rules] of replacements) {
@@ -102,7 +102,7 @@ describe('The cloud firewall of a cluster', () => {
   it('a node that has lost its tag is reported for that, not as blocked by the firewall', async () => {
     const [ours] = bench.world.firewalls;
     assert.ok(ours);
-    bench.world.firewalls.push({ ...ours, id: 'fw-2', name: 'office', tags: [], machineIds: [3] });
+    bench.world.firewalls.push({ ...ours, id: 'fw-2', name: 'office', tags: [], instanceIds: [3] });
     bench.world.droplets = bench.world.droplets.map((one) => (one.id === 3 ? { ...one, tags: [] } : one));
     await bench.watch();
 
@@ -113,7 +113,7 @@ describe('The cloud firewall of a cluster', () => {
     const [ours] = bench.world.firewalls;
     assert.ok(ours);
     const inbound = [{ protocol: 'tcp', ports: '22', addresses: ['203.0.113.0/24'] }];
-    bench.world.firewalls = [{ ...ours, name: 'office', tags: [], machineIds: [1, 2, 3, 4, 5], inbound }];
+    bench.world.firewalls = [{ ...ours, name: 'office', tags: [], instanceIds: [1, 2, 3, 4, 5], inbound }];
     await bench.watch();
 
     assert.deepEqual([bench.cluster.state, bench.cluster.problem], ['healthy', undefined]);

@@ -21,7 +21,7 @@ function resize(size: typeof SMALL): void {
   const { world } = bench;
   world.droplets = world.droplets.map((droplet) => ({ ...droplet, ...size }));
   for (const { id } of world.droplets) {
-    world.actions.unshift({ id, type: 'resize', status: 'completed', machineId: id, completedAt: world.time.now() });
+    world.actions.unshift({ id, type: 'resize', status: 'completed', instanceId: id, completedAt: world.time.now() });
   }
 }
 

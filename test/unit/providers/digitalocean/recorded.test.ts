@@ -91,7 +91,7 @@ describe('Recorded replies of DigitalOcean', () => {
         name: 'deis-demo',
         status: 'succeeded',
         tags: ['deis-cluster:demo'],
-        machineIds: [],
+        instanceIds: [],
         inbound: [{ protocol: 'tcp', ports: '22', addresses: ['0.0.0.0/0'] }],
         outbound: [{ protocol: 'tcp', ports: '0', addresses: ['0.0.0.0/0'] }],
       });

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { describeCancelled } from '../../../../src/ui/create/describeCancelled';
 
 describe('Message after a cancelled setup', () => {
-  const node = { name: 'deis-1', dropletId: 1, state: 'ready', vote: 'unknown' } as const;
+  const node = { name: 'deis-1', instanceId: 1, state: 'ready', vote: 'unknown' } as const;
 
   it('A cancelled setup says that its droplets are billed only if it has some', () => {
     const cluster = { name: 'deis-ab12c', provider: 'digitalocean', nodes: [], steps: [] } as const;

@@ -7,7 +7,7 @@ import type { Run } from '../../../../../src/core/ports/step';
 
 const nodes = (['off', 'ready', 'gone'] as const).map((state, index): NodeSnapshot => ({
   name: '',
-  dropletId: index,
+  instanceId: index,
   state,
   vote: 'unknown',
   publicAddress: `192.0.2.${index}`,

@@ -20,7 +20,7 @@ const node = (
   state: NodeSnapshot['state'] = 'ready',
 ): NodeSnapshot => ({
   name: `deis-${number}`,
-  dropletId: number,
+  instanceId: number,
   state,
   vote,
   machineId: String(number).repeat(32),

@@ -11,7 +11,7 @@ import { answer } from './webServer';
 
 const nodes = [1, 2, 3, 4, 5].map((n): NodeSnapshot => ({
   name: `deis-${n}`,
-  dropletId: n,
+  instanceId: n,
   state: 'ready',
   vote: 'follower',
   publicAddress: `203.0.113.${n}`,

@@ -37,7 +37,7 @@ class World {
   }
 
   setState(state: ClusterSnapshot['state']): void {
-    const place = { name: 'deis-1', dropletId: 1, vote: 'leader', state: 'ready' } as const;
+    const place = { name: 'deis-1', instanceId: 1, vote: 'leader', state: 'ready' } as const;
     this.clusters = [
       {
         id: 'deis-a',

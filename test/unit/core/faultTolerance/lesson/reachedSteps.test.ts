@@ -41,7 +41,7 @@ function cluster({ state, nodes: all, isFinished = true }: Seen): ClusterSnapsho
     },
     nodes: all.map((node, i) => ({
       name: `deis-${i + 1}`,
-      dropletId: i + 1,
+      instanceId: i + 1,
       state: node === 'cut' ? 'ready' : node,
       vote: node === 'ready' ? 'follower' : node === 'cut' ? 'member' : 'down',
       ...(node === 'cut' ? { lacksQuorum: true } : {}),

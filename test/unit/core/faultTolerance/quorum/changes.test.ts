@@ -154,15 +154,15 @@ describe('The timeline of Show Quorum', () => {
     const [, old] = gone.nodes;
     assert.ok(old);
     const between = [
-      { ...gone, nodes: [...gone.nodes, { ...old, dropletId: 9, ...SILENT }] },
+      { ...gone, nodes: [...gone.nodes, { ...old, instanceId: 9, ...SILENT }] },
       { ...gone, nodes: gone.nodes.filter((node) => node !== old) },
-      clusterOf({ 2: { dropletId: 9, state: 'booting', vote: 'unknown' } }),
-      clusterOf({ 2: { dropletId: 9, vote: 'proxy' } }),
-      clusterOf({ 2: { dropletId: 9, vote: 'member' } }),
+      clusterOf({ 2: { instanceId: 9, state: 'booting', vote: 'unknown' } }),
+      clusterOf({ 2: { instanceId: 9, vote: 'proxy' } }),
+      clusterOf({ 2: { instanceId: 9, vote: 'member' } }),
     ];
     for (let seen = 0; seen < 2 ** between.length; seen += 1) {
       const states = between.filter((_, i) => (seen >> i) % 2 === 1);
-      const back = clusterOf({ 2: { dropletId: 9 } });
+      const back = clusterOf({ 2: { instanceId: 9 } });
       assert.deepEqual(tell(clusterOf(), gone, ...states, back, back), [
         'deis-2 off',
         'deis-2 is back as a new droplet',
@@ -172,7 +172,7 @@ describe('The timeline of Show Quorum', () => {
 
   it('The timeline tells that an added node joins when it votes', () => {
     const withSixth = (sixth: Pick<NodeSnapshot, 'state' | 'vote'>): ClusterSnapshot =>
-      clusterOf({}, { nodes: [...clusterOf().nodes, { name: 'deis-6', dropletId: 6, ...sixth }] });
+      clusterOf({}, { nodes: [...clusterOf().nodes, { name: 'deis-6', instanceId: 6, ...sixth }] });
     const steps = [clusterOf(), withSixth(SILENT), withSixth({ state: 'ready', vote: 'proxy' })];
 
     assert.deepEqual(tell(...steps), []);
@@ -190,7 +190,7 @@ describe('The timeline of Show Quorum', () => {
   it('The timeline does not claim to know how long a move took if the loss of the node was only noticed', () => {
     const scene = toScene(clusterOf({ 1: OFF }));
     assert.ok(scene !== undefined);
-    const lost = { dropletId: 1, condition: 'off', lostAt: 0, isLossExact: false } as const;
+    const lost = { instanceId: 1, condition: 'off', lostAt: 0, isLossExact: false } as const;
     const change = { kind: 'unit', name: 'database', unit: 'a.service', from: 'deis-1', to: 'deis-3' } as const;
 
     assert.equal(

@@ -7,7 +7,7 @@ type Changes = Readonly<Record<number, Partial<NodeSnapshot>>>;
 export function clusterOf(changes: Changes = {}, rest: Partial<ClusterSnapshot> = {}): ClusterSnapshot {
   const nodes = [1, 2, 3, 4, 5].map((i): NodeSnapshot => ({
     name: `deis-${i}`,
-    dropletId: i,
+    instanceId: i,
     state: 'ready',
     vote: i === 1 ? 'leader' : 'follower',
     ...changes[i],

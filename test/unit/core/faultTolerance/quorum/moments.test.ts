@@ -14,8 +14,8 @@ const NOW = clock.now();
 
 /** Deis-2 was powered off 8 minutes ago and on again 6 minutes ago. The timeline has told both. */
 const actions: readonly MachineAction[] = [
-  { id: 2, type: 'power_on', status: 'completed', machineId: 2, completedAt: NOW - 6 * MINUTE },
-  { id: 1, type: 'power_off', status: 'completed', machineId: 2, completedAt: NOW - 8 * MINUTE },
+  { id: 2, type: 'power_on', status: 'completed', instanceId: 2, completedAt: NOW - 6 * MINUTE },
+  { id: 1, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 8 * MINUTE },
 ];
 
 /** When deis-2 went off now, as far as the provider knows it. */
@@ -38,7 +38,7 @@ async function readOff(news: { actions?: readonly MachineAction[]; fault?: Fault
 
 describe('The time of a line in the timeline', () => {
   it('A power-off has the time at which the provider ended it', async () => {
-    const off = { id: 3, type: 'power_off', status: 'completed', machineId: 2, completedAt: NOW - 2_000 } as const;
+    const off = { id: 3, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 2_000 } as const;
 
     assert.deepEqual(await readOff({ actions: [off] }), { at: NOW - 2_000, isExact: true });
   });

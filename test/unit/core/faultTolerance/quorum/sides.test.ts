@@ -6,7 +6,8 @@ import { ALONE, clusterOf, OFF } from './cluster';
 
 const sidesOf = (cluster: ClusterSnapshot): string[] =>
   findSides(cluster).map(
-    ({ nodes, hasMajority }) => `${nodes.map(({ dropletId }) => dropletId).join(' ')}${hasMajority ? ' majority' : ''}`,
+    ({ nodes, hasMajority }) =>
+      `${nodes.map(({ instanceId }) => instanceId).join(' ')}${hasMajority ? ' majority' : ''}`,
   );
 const split = (...groups: number[][]): Pick<ClusterSnapshot, 'faults'> => ({
   faults: [{ id: 'a', fault: { kind: 'network-split', groups } }],
@@ -27,7 +28,7 @@ describe('The sides of a cluster', () => {
 
   it('the last node that is not cut off is alone, so that it is not offered to cut it off too', () => {
     const aloneIn = (cluster: ClusterSnapshot): number[] =>
-      cluster.nodes.filter((node) => isAlone(cluster, node)).map(({ dropletId }) => dropletId);
+      cluster.nodes.filter((node) => isAlone(cluster, node)).map(({ instanceId }) => instanceId);
 
     assert.deepEqual(aloneIn(clusterOf({}, split([4, 5], [1, 2, 3]))), []);
     assert.deepEqual(aloneIn(clusterOf({}, split([5], [1, 2, 3, 4]))), [5]);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { decryptAccess, readAccessFile } from '../../../../../src/core/lifecycle/access/accessFile';
 import type { Operator } from '../../../../../src/core/operator';
 import { acquireLock } from '../../../../../src/core/plan/lock';
 import {
@@ -54,6 +55,16 @@ describe('Access to a cluster', () => {
     assert.equal(first.world.cloud.count('createMachines'), 1);
     await there.clusters.destroy(id, context());
     assert.deepEqual([first.world.cloud.droplets, there.snapshots()], [[], []]);
+  });
+
+  it('an access file has the ids of the machines where released versions look for them', async () => {
+    const content = await decryptAccess(readAccessFile(file), PASSPHRASE);
+
+    assert.deepEqual(
+      content.match(/"dropletId":\d+/g)?.sort(),
+      first.world.cloud.droplets.map((droplet) => `"dropletId":${droplet.id}`),
+    );
+    assert.doesNotMatch(content, /instanceId/);
   });
 
   it('an access file shows only the cluster id in plain text and never contains the token', async () => {

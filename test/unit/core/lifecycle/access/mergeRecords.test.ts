@@ -8,10 +8,10 @@ import { SPEC } from '../../../../samples';
 function records(...droplets: number[]): Journal {
   const spec = { ...SPEC, instances: droplets.length };
   const journal = newJournal('deis-ab12c', spec, { accountUuid: 'a', createdAt: 1 });
-  const nodes = droplets.map((dropletId, i) => ({
+  const nodes = droplets.map((instanceId, i) => ({
     name: `deis-${i + 1}`,
-    dropletId,
-    hostKeys: [`key of ${dropletId}`],
+    instanceId,
+    hostKeys: [`key of ${instanceId}`],
   }));
   return { ...journal, nodes, wasSetUp: true };
 }
@@ -21,7 +21,7 @@ const merge = (here: Journal, file: Journal, ...living: number[]): Promise<Journ
     exists: (id) => Promise.resolve(living.includes(id)),
     isHereComplete: () => Promise.resolve(true),
   });
-const droplets = ({ nodes }: Journal): (number | undefined)[] => nodes.map(({ dropletId }) => dropletId);
+const droplets = ({ nodes }: Journal): (number | undefined)[] => nodes.map(({ instanceId }) => instanceId);
 
 describe('Merging the records of a cluster', () => {
   it('merged records include replaced and added nodes with their host keys', async () => {
@@ -70,7 +70,7 @@ describe('Merging the records of a cluster', () => {
   });
 
   it('merged records keep the old droplet of an unfinished replacement', async () => {
-    const nodeChange = { verb: 'replace' as const, node: 'deis-2', leaving: { dropletId: 2 } };
+    const nodeChange = { verb: 'replace' as const, node: 'deis-2', leaving: { instanceId: 2 } };
 
     await assert.rejects(merge({ ...records(1, 12, 3), nodeChange }, records(1, 13, 3), 1, 2, 3, 13), /droplet 2/);
   });

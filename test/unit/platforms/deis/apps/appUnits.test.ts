@@ -5,7 +5,7 @@ import { describeUnits } from '../../../../../src/platforms/deis/watch/describeU
 import { PRACTICE_SPEC } from '../../../../samples';
 import { isDeisUnit } from '../../../../../src/core/model/units';
 
-const nodes: NodeSnapshot[] = [{ name: 'deis-1', dropletId: 1, state: 'ready', vote: 'leader', machineId: 'm1' }];
+const nodes: NodeSnapshot[] = [{ name: 'deis-1', instanceId: 1, state: 'ready', vote: 'leader', machineId: 'm1' }];
 const plan = { spec: { ...PRACTICE_SPEC, installPlatform: false } };
 
 /** `states`: of the instance of each unit. Undefined: fleet has not placed it. */

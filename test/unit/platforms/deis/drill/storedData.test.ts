@@ -71,7 +71,7 @@ describe("The platform's data in a fault drill", () => {
       provider: 'digitalocean',
       state: 'healthy',
       summary: '',
-      nodes: store.hosts.map(({ name }, i) => ({ name, dropletId: i, state: 'ready', vote: 'follower' })),
+      nodes: store.hosts.map(({ name }, i) => ({ name, instanceId: i, state: 'ready', vote: 'follower' })),
       units: [unitSeen('deis-router@1.service', 'active running', 1)],
       missingUnits: [],
       software: DEIS,

@@ -372,7 +372,7 @@ describe('Create Cluster', () => {
 
     const journal = await harness.journal(id);
     assert.ok(journal.nodes.every(({ hostKeys }) => hostKeys.length === 1 && hostKeys[0] !== journal.bootstrapHostKey));
-    const node = harness.world.cluster.node(journal.nodes[0]?.dropletId ?? 0);
+    const node = harness.world.cluster.node(journal.nodes[0]?.instanceId ?? 0);
     node.files.set('/etc/ssh/ssh_host_ed25519_key.pub', `${journal.bootstrapHostKey ?? ''}\n`);
     await assert.rejects(operator.nodes.connect(id, 'deis-1'), code('hostKeyChanged'));
   });

@@ -19,16 +19,18 @@ const UPTIME = '/proc/uptime';
 const KEPT_RUNS = 3;
 const KEPT_SECONDS = 35 * 86_400;
 const STOP_SECONDS = 10;
+/** The exit code of a run that was stopped from outside. Its command may well exit with 0 before its work is done. */
+const STOPPED = 213;
 
 /** The container watches its own lease, so it also ends in time if the agent or Docker hangs. The end of this shell ends the container. */
-const WRAPPER = `leased() { read -r up _ < /.deis/uptime && read -r end < /.deis/lease && [ "\${up%.*}" -lt "$end" ]; }
-leased || exit 137
+const WRAPPER = `leased() ( read -r up _ < /.deis/uptime && read -r end < /.deis/lease && [ "\${up%.*}" -lt "$end" ] )
+leased || exit ${STOPPED}
 (
   trap '' TERM; trap 'kill -9 $$' EXIT
   while leased; do ${BUSYBOX} sleep 2; done
   ${BUSYBOX} timeout -s KILL 2 ${BUSYBOX} echo '[deis] The job is stopped, because its node has lost contact with the cluster.'
 ) &
-trap : TERM
+trap 'echo "[deis] The job was stopped."; exit ${STOPPED}' INT QUIT TERM
 echo '[deis] The job has started.'
 "$@"
 code=$?
@@ -105,7 +107,7 @@ export async function checkRun({ id, stopAtUptime }: Run): Promise<{ outcome: st
     await removeRun(id);
     return { outcome: 'interrupted' };
   }
-  if (exitCode > 128 && (await readLeaseLeftMs(id)) <= 0) return { outcome: 'interrupted' };
+  if (exitCode === STOPPED || (exitCode > 128 && (await readLeaseLeftMs(id)) <= 0)) return { outcome: 'interrupted' };
   return { outcome: exitCode === 0 ? 'succeeded' : 'failed', exitCode };
 }
 
@@ -119,7 +121,8 @@ export async function removeOldRuns(view: ClusterView, starting: ReadonlySet<str
     const { [LABEL.job]: jobId, [LABEL.run]: runId = '' } = run.Labels;
     const record = state.cron?.find(({ id }) => id === jobId);
     if (starting.has(runId) || record?.run?.id === runId) continue;
-    const newer = runs.filter(({ Labels }) => Labels[LABEL.job] === jobId).indexOf(run);
+    // Containers that never started are counted separately, so that they don't push out the logs of real runs.
+    const newer = runs.filter(({ Labels, State }) => Labels[LABEL.job] === jobId && State === run.State).indexOf(run);
     const isOld = newer >= KEPT_RUNS || Date.now() / SECOND - run.Created > KEPT_SECONDS;
     if (record === undefined || (isOld && run.State !== 'running')) await removeContainer(run.Id);
   }

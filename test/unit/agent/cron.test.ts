@@ -5,6 +5,12 @@ import type { CronRecord } from '../../../src/agent/cronProtocol';
 import { stateOfJob } from '../../../src/core/model/scheduledJobs';
 import { findViolations } from '../../faults/cluster/jobRuns';
 import { createRandom } from '../../faults/random.mjs';
+import type { Agent } from '../../../src/agent/apps/agent';
+import { forAllAgents } from '../../../src/agent/apps/healthOfRelease';
+import { withRelease } from '../../../src/agent/apps/releases';
+import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { Job } from '../../../src/agent/job';
+import { jobsOf, warnOfLostJobs } from '../../../src/agent/schedules/describeJobs';
 
 const timeOf = (minute: number): number => Date.parse('2027-01-01T00:00Z') + minute * 60_000;
 const at = (minute: number, schedule = '* * * * *') => ({
@@ -98,5 +104,26 @@ describe('A scheduled job', () => {
     assert.equal(check('b', 11), '');
     assert.match(check('a', 11), /ran twice/);
     assert.match(check('b', 9), /overlapped/);
+  });
+});
+
+describe('The jobs of a release', () => {
+  const empty: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
+  const build = { tag: 'a', port: 80, stopSignal: '', commands: { web: null } };
+  const data = { config: {}, build: { ...build, cron: [{ name: 'cron.1', command: 'mail', schedules: ['@daily'] }] } };
+
+  it('end with a warning if the next release has none, and return with a rollback', () => {
+    const first = withRelease(empty, '1', '', data);
+    const second = withRelease(first, '2', '', { config: {}, build });
+    assert.match(warnOfLostJobs(first, second).join(), /no longer run/);
+    assert.deepEqual(jobsOf(withRelease(second, '3', '', data)), jobsOf(first));
+  });
+
+  it('are left out with a warning while a node has an old agent', () => {
+    const agent = { view: { known: { members: [{ hostname: 'deis-2' }] } }, peers: { lastReport: () => undefined } };
+    const events: unknown[] = [];
+    const job = { send: (event) => void events.push(event) } as Job;
+    assert.equal(forAllAgents(agent as unknown as Agent, job, data).build?.cron, undefined);
+    assert.match(JSON.stringify(events), /not scheduled.*deis-2/);
   });
 });

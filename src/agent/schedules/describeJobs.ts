@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { describeResult, formatUtc } from '../../core/model/scheduledJobs';
+import { formatUtc } from '../../core/model/scheduledJobs';
 import type { AppRecord, State } from '../cluster/records';
 import type { JobDefinition, JobStatus } from '../cronProtocol';
 import { nextDue } from './schedule';
@@ -19,14 +19,6 @@ export const describeJobs = (state: State, app: AppRecord, time: number): JobSta
     const { last, missed, run, request, handledUntil = 0 } = state.cron?.find((record) => record.id === id) ?? {};
     const nextAt = nextDue(schedules, Math.max(time, handledUntil));
     return { name, command, schedules, last, missed, nextAt, runningSince: run?.startedAt ?? request?.at };
-  });
-
-/** The jobs whose last run did not succeed. Their commands are left out, because a command may contain a secret. */
-export const findFailedJobs = (state: State) =>
-  state.apps.flatMap(jobsOf).flatMap(({ id, app, name }) => {
-    const last = state.cron?.find((record) => record.id === id)?.last;
-    if (last === undefined || last.outcome === 'succeeded') return [];
-    return { id, app, name, outcome: last.outcome, cause: describeResult(last) };
   });
 
 /** A line for the output of a deploy. */

@@ -11,6 +11,7 @@ import { megabytes } from '../system/files';
 import { MINUTE, SECOND } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName, type Summary } from './messages';
+import { TURN } from '../upkeepProtocol';
 
 /** A node that a drill has cut off can't see that the announcement is being renewed. */
 const UNSEEN_RENEWALS_MS = 15 * MINUTE;
@@ -25,7 +26,10 @@ function findAnnounced({ alerts }: State, graceMs = 0): string[] | undefined {
 /** The addresses of the nodes that planned work may take down, or undefined if there is no such work. */
 export function findMaintenance(state: State): string[] | undefined {
   const announced = findAnnounced(state);
-  return state.turn?.address === undefined ? announced : [state.turn.address, ...(announced ?? [])];
+  const { address, renewedAt = 0 } = state.turn ?? {};
+  // Only the leader's agent ends an expired turn, and the update may have broken that very agent.
+  const hasTurn = address !== undefined && Math.abs(Date.now() - renewedAt) < 2 * TURN.leaseMs;
+  return hasTurn ? [address, ...(announced ?? [])] : announced;
 }
 
 export const ownName = ({ view, address }: Agent): string =>

@@ -107,10 +107,18 @@ describe('Alerts about the quorum', () => {
 });
 
 describe('Alerts during planned work', () => {
-  it('skips the node that is being updated, but not another one', async () => {
-    cluster.state.turn = { kind: 'turn', address: addressOf(1), purposes: ['reboot'], drains: true, renewedAt: 0 };
-    await cluster.off(1, 2).pass(10);
+  it('skips the node that is being updated until its turn expires, but not another one', async () => {
+    cluster.state.turn = {
+      kind: 'turn',
+      address: addressOf(1),
+      purposes: ['reboot'],
+      drains: true,
+      renewedAt: cluster.time,
+    };
+    await cluster.off(1, 2).pass(4);
     assert.deepEqual(cluster.events, ['problem node shop-2']);
+    await cluster.pass(2);
+    assert.equal(cluster.events[1], 'problem node shop-1');
   });
 
   it('reports the nodes of a drill only after its window has stopped renewing the announcement', async () => {

@@ -102,7 +102,7 @@ describe('Alerts about what runs on the nodes', () => {
   });
 
   it('does not report a job or a backup that an update has interrupted, but a later interruption', async () => {
-    store({ turn: { address: addressOf(5), purposes: ['reboot'] } });
+    store({ turn: { address: addressOf(5), purposes: ['reboot'], renewedAt: cluster.time } });
     await cluster.pass(1);
     endJob('interrupted');
     store({ turn: undefined, backups: { lastAt: cluster.time, problem: SECRET } });

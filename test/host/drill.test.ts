@@ -235,11 +235,19 @@ describe('Run Fault Drill', function () {
   it('Run Fault Drill says after a cancel that the nodes are on again', async () => {
     boxes = answerBoxes('Run Fault Drill');
     const message = 'The fault drill was stopped. deis-2 and deis-4 are powered on again.';
-    failure = new ClusterError(message, { code: 'drillStopped', remedy: 'refresh' });
+    failure = new ClusterError(message, { code: 'drillStopped', remedy: 'refresh', cause: AbortSignal.abort().reason });
 
     await runFaultDrill(services(), { ...onCluster });
 
     assert.deepEqual([boxes.shown.at(-1)?.kind, boxes.shown.at(-1)?.text], ['showInformationMessage', message]);
+  });
+
+  it('Run Fault Drill reports a failure as an error, even if the nodes are on again', async () => {
+    boxes = answerBoxes('Run Fault Drill');
+    const cause = new Error('The request timed out.');
+    failure = new ClusterError('The fault drill was stopped.', { code: 'drillStopped', remedy: 'refresh', cause });
+
+    await assert.rejects(runFaultDrill(services(), { ...onCluster }), failure);
   });
 
   it('Run Fault Drill gives the report to a program, which must confirm', async () => {

@@ -6,6 +6,7 @@ import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
 import { ClusterError, invalidInput } from '../model/errors';
 import { HTTP_PORT } from '../model/network';
 import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/providers';
+import { clusterName } from '../model/names';
 import { readDomain } from '../ssh/readDomain';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Disposable } from '../ports/host';
@@ -66,7 +67,7 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
   const open = async (clusterId: string, signal = new AbortController().signal): Promise<PlatformRun> => {
     const run = await jobs.open(clusterId, signal);
     if (needsDns(run.journal.data.spec)) return run;
-    const message = `${run.journal.data.name ?? clusterId} runs on this computer and needs no DNS: browsers resolve APP.localhost by themselves. Run Open App in Browser.`;
+    const message = `${clusterName(run.journal.data)} runs on this computer and needs no DNS: browsers resolve APP.localhost by themselves. Run Open App in Browser.`;
     throw invalidInput(message);
   };
 
@@ -165,7 +166,7 @@ async function findDomain(run: Run): Promise<string> {
   const domain = known ?? data.domain ?? data.spec.domain;
   if (domain === undefined) {
     throw new ClusterError(
-      `The platform of ${run.journal.data.name ?? run.clusterId} has no domain yet. Set one with Configure Platform.`,
+      `The platform of ${clusterName(run.journal.data)} has no domain yet. Set one with Configure Platform.`,
       {
         code: 'invalidInput',
         remedy: 'configurePlatform',
@@ -183,7 +184,7 @@ async function findAddresses(run: Run): Promise<string[]> {
   });
   if (addresses.length > 0) return addresses;
   throw new ClusterError(
-    `The nodes of ${run.journal.data.name ?? run.clusterId} have no addresses yet. Run Resume Setup to create them.`,
+    `The nodes of ${clusterName(run.journal.data)} have no addresses yet. Run Resume Setup to create them.`,
     {
       code: 'notFound',
       remedy: 'resumeSetup',

@@ -6,6 +6,7 @@ import { unfinishedChange } from '../model/describeChange';
 import { ClusterError, messageOf } from '../model/errors';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
 import { type ProviderName, DEFAULT_VENDOR } from '../model/providers';
+import { clusterName } from '../model/names';
 import { endpointOf } from '../ssh/nodes';
 import { JournalFile, JournalFolder } from '../plan/journalFile';
 import { lockedFor, type Activity } from '../plan/lock';
@@ -274,4 +275,4 @@ const yieldsName = (journal: Journal, to: Journal): boolean =>
 
 /** The name that the plan showed. A later cluster with the same name is shown by its id. */
 const nameOf = (journal: Journal, all: readonly Journal[]): string =>
-  all.some((other) => yieldsName(journal, other)) ? journal.id : (journal.name ?? journal.id);
+  all.some((other) => yieldsName(journal, other)) ? journal.id : clusterName(journal);

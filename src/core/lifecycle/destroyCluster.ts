@@ -12,6 +12,7 @@ import type { OperationContext } from '../model/requests';
 import type { Journal } from '../model/journal';
 import { mayHaveReservedIp } from '../model/reservedIp';
 import { createsMachines } from '../model/providers';
+import { clusterName } from '../model/names';
 import type { Cloud } from '../ports/cloud';
 import type { OperatorParts } from '../jobs/operatorParts';
 import { undoServersStep } from '../provision/ownServers/leave';
@@ -79,7 +80,7 @@ async function openOwnAccount(
   await ensureSameEngine(provider, { ...journal, file: clusterStore.folder.fileOf(journal.id) }, signal);
   const account = await cloud.getAccount?.(signal);
   if (account !== undefined && compareOwner(journal, account) === 'another') {
-    throw wrongOwner(journal.id, account, {
+    throw wrongOwner(clusterName(journal), account, {
       consequence: 'Nothing was changed.',
       file: clusterStore.folder.fileOf(journal.id),
     });

@@ -7,6 +7,10 @@ const TAG_PREFIX = clusterTag('');
 export const clusterIdOfTag = (tag: string): string | undefined =>
   tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : undefined;
 
+/** How messages name a cluster. Clusters of earlier versions have only an id. */
+export const clusterName = ({ id, name }: { readonly id: string; readonly name?: string | undefined }): string =>
+  name ?? id;
+
 /** The name of a machine, and of the node that runs on it. */
 export const nodeName = (prefix: string, number: number): string => `${prefix}-${number}`;
 

@@ -45,8 +45,8 @@ export const clusterSecrets = (clusterId: string): string[] => [
 ];
 
 /** `what` is the subject of a sentence. Practice and local clusters have no access file. */
-export function missingSecret(what: string, { id, spec }: Pick<Journal, 'id' | 'spec'>): ClusterError {
-  const cause = `${what} of cluster ${id} is not in this computer's secret storage.`;
+export function missingSecret(what: string, { spec }: Pick<Journal, 'spec'>): ClusterError {
+  const cause = `${what} of this cluster is not in this computer's secret storage.`;
   return isPublic(spec)
     ? new ClusterError(`${cause} Run Import Access with a file from Export Access on a computer that has the key.`, {
         code: 'secretMissing',

@@ -8,7 +8,7 @@ import { convertPrivateKey, readPrivateKey } from '../ssh/keys/privateKey';
 import { explained } from '../provision/explain';
 import { parseDomain } from '../model/domain';
 import { invalidInput } from '../model/errors';
-import { wildcardDomain } from '../model/names';
+import { clusterName, wildcardDomain } from '../model/names';
 import type { OperationContext, OwnKey } from '../model/requests';
 import { PLATFORM_COMMANDS } from '../plan/tryAgain';
 import { offers } from '../ports/cloud';
@@ -104,12 +104,14 @@ export function createPlatformConfigOperations({ deps, jobs }: OperatorParts): P
   };
 }
 
-async function checkReservedIp({ clusterId, provider, journal }: Run, isWanted: boolean | undefined): Promise<void> {
+async function checkReservedIp({ provider, journal }: Run, isWanted: boolean | undefined): Promise<void> {
   if (isWanted === true && !offers(provider.cloud, 'reservedIps')) {
-    throw invalidInput(`The provider of ${clusterId} has no reserved IPs. Leave out "reservedIp".`);
+    throw invalidInput(`The provider of ${clusterName(journal.data)} has no reserved IPs. Leave out "reservedIp".`);
   }
   if (isWanted === false && journal.data.reservedIp !== undefined) {
-    throw invalidInput(`Only Destroy Cluster deletes the reserved IP of ${clusterId}. Leave out "reservedIp".`);
+    throw invalidInput(
+      `Only Destroy Cluster deletes the reserved IP of ${clusterName(journal.data)}. Leave out "reservedIp".`,
+    );
   }
   // The user has seen it, and gets a reserved IP now or goes on without.
   if (journal.data.reservedIpProblem !== undefined) await journal.change((data) => delete data.reservedIpProblem);

@@ -2,7 +2,7 @@ import type { ClusterError } from '../model/errors';
 import { clusterTag } from '../model/cluster';
 import type { Account } from '../model/cloud';
 import type { Run } from '../ports/step';
-import { firewallName } from '../model/names';
+import { clusterName, firewallName } from '../model/names';
 import { isBilled, machineWord } from '../model/providers';
 import { compareOwner, ensureSameEngine, ownerOf, wrongOwner } from './owner';
 import { partOf } from '../ports/cloud';
@@ -20,7 +20,7 @@ export async function ensureSameAccount(run: Run): Promise<void> {
     case 'same':
       return;
     case 'another':
-      throw wrongOwner(run.clusterId, account, { consequence: 'Nothing was changed.' });
+      throw wrongOwner(clusterName(run.journal.data), account, { consequence: 'Nothing was changed.' });
     case 'unknown':
       await saveOwner(run, account);
   }
@@ -77,8 +77,8 @@ function unknownOwner(run: Run, account: Account): ClusterError {
     ids.length === 0
       ? `its ${machineWord(run.journal.data.spec)}s`
       : `its ${machineWord(run.journal.data.spec)}s ${ids.join(', ')}`;
-  return wrongOwner(run.clusterId, account, {
-    cause: `Cluster ${run.clusterId} may belong to another team: the account does not show ${machines}.`,
+  return wrongOwner(clusterName(run.journal.data), account, {
+    cause: `Cluster ${clusterName(run.journal.data)} may belong to another team: the account does not show ${machines}.`,
     consequence:
       `They may still ${isBilled(run.journal.data.spec) ? 'be billed' : 'exist'}, so the cluster is kept. ` +
       `If you deleted the ${machineWord(run.journal.data.spec)}s yourself, delete the file ${run.journal.file}.`,

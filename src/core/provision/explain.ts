@@ -1,6 +1,7 @@
 import { ClusterError, invalidInput } from '../model/errors';
 import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
 import { hasHostFirewall } from '../model/providers';
+import { clusterName } from '../model/names';
 import { endpointOf } from '../ssh/nodes';
 import { waitForValue } from '../plan/poll';
 import { findCause } from '../plan/runPlan';
@@ -39,7 +40,7 @@ export async function ensureQuorum(run: Run, { mayBeJoining = false } = {}): Pro
     status = await readMemberStatus(run);
     return status.inQuorum.length > 0 || (mayBeJoining && status.isJoining === true) ? status : undefined;
   };
-  const message = `Cluster ${run.clusterId} has no ${run.platform.consensus} quorum.`;
+  const message = `Cluster ${clusterName(run.journal.data)} has no ${run.platform.consensus} quorum.`;
   return await waitForValue(run, probe, { timeoutMs: ELECTION_MS, message }).catch(async (error: unknown) => {
     run.signal.throwIfAborted();
     throw ClusterError.is(error, 'timedOut') && status !== undefined ? await quorumLost(run, status) : error;

@@ -3,7 +3,7 @@ import { clusterTag } from '../model/cluster';
 import { ClusterError, invalidInput } from '../model/errors';
 import { coversMachine, describeSshSources, findExposure, hasPort, isInternet, type Exposure } from '../model/exposure';
 import type { Journal } from '../model/journal';
-import { firewallName } from '../model/names';
+import { clusterName, firewallName } from '../model/names';
 import { SSH_PORT } from '../model/network';
 import { hasHostFirewall, machineWord } from '../model/providers';
 import { offers, partOf } from '../ports/cloud';
@@ -157,7 +157,7 @@ async function readExposure(run: Run): Promise<Exposure | undefined> {
 export async function explainSilence(run: Run): Promise<void> {
   const sshFrom = (await readExposure(run))?.sshFrom;
   if (sshFrom !== undefined) {
-    throw new ClusterError(`No node of ${run.clusterId} answers: ${describeSshSources(sshFrom)}`, {
+    throw new ClusterError(`No node of ${clusterName(run.journal.data)} answers: ${describeSshSources(sshFrom)}`, {
       code: 'sshBlocked',
       remedy: 'refresh',
     });

@@ -1,5 +1,6 @@
 import { ClusterError } from '../model/errors';
 import { isJoining, memberOf, quorumSize, type Member } from '../model/quorum';
+import { clusterName } from '../model/names';
 import { Stopwatch } from '../plan/stopwatch';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -13,7 +14,7 @@ const PAUSE_MS = 500;
 
 /** The current state of the members, read from each of them. */
 export interface MemberStatus {
-  readonly clusterId: string;
+  readonly clusterName: string;
   /** The platform's word for the program whose members vote. */
   readonly consensus: string;
   /** Configured members, dead ones included. */
@@ -95,7 +96,7 @@ async function readOnce(run: Run): Promise<MemberStatus> {
     // A proxy answers too, but has no vote.
     const voting = answers.filter(({ name }) => !outside.includes(name));
     return {
-      clusterId: run.clusterId,
+      clusterName: clusterName(run.journal.data),
       consensus: run.platform.consensus,
       members: members.length === 0 ? spec.instances : members.length,
       answering: voting.map(({ name }) => name),

@@ -70,7 +70,7 @@ export async function ensureSameEngine(
   if ((await computer.check(0, signal)).id === accountUuid) return;
   const ifGone = file === undefined ? 'run Destroy Cluster' : `delete the file ${file}`;
   throw new ClusterError(
-    `Cluster ${id} was created in another Docker engine. Nothing was changed. Switch to it with "docker context use", ` +
+    `This cluster was created in another Docker engine. Nothing was changed. Switch to it with "docker context use", ` +
       `then try again. If that engine was reset or removed, ${ifGone}.`,
     { code: 'wrongAccount', remedy: 'showLog' },
   );

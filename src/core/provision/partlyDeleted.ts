@@ -13,8 +13,8 @@ const RECHECK_MS = 3_000;
 /** After a cancel, the user waits for this check. */
 const CHECK_MS = 10_000;
 
-const describePartlyDeleted = (id: string, isCertain = true): string =>
-  `Cluster ${id} ${isCertain ? 'is' : 'may be'} partly deleted. Run Destroy Cluster again to finish.`;
+const describePartlyDeleted = (isCertain = true): string =>
+  `This cluster ${isCertain ? 'is' : 'may be'} partly deleted. Run Destroy Cluster again to finish.`;
 
 /**
  * Saves the steps and the problem, to restore them when the destroy deletes nothing. Returns the ids of the machines that
@@ -53,7 +53,7 @@ export async function endFailedDestroy(
     // The steps of an unfinished destroy would look like a stopped setup.
     data.steps = [];
     data.isDestroying = true;
-    data.problem = `${describePartlyDeleted(data.id, isIntact === false)}${reason}`;
+    data.problem = `${describePartlyDeleted(isIntact === false)}${reason}`;
   });
 }
 
@@ -81,7 +81,7 @@ export async function refusePartlyDeleted(run: Run): Promise<void> {
     (await findMachines(run)).length >= quorumSize(run.journal.data.nodes.length);
   // The user's own servers always exist, so counting them does not show how much was undone.
   if (data.isDestroying && (!createsMachines(data.spec) || !(await isSeenTwice(run, isUsable)))) {
-    throw new ClusterError(describePartlyDeleted(data.id), { code: 'invalidInput', remedy: 'destroyCluster' });
+    throw new ClusterError(describePartlyDeleted(), { code: 'invalidInput', remedy: 'destroyCluster' });
   }
   if (data.isDestroying || data.beforeDestroy !== undefined) {
     await restore(run);
@@ -119,7 +119,7 @@ export function shownState(journal: Journal, isBeingDestroyed: boolean): Pick<Jo
     return journal;
   }
   if (journal.isDestroying) {
-    return { steps: [], problem: journal.problem ?? describePartlyDeleted(journal.id) };
+    return { steps: [], problem: journal.problem ?? describePartlyDeleted() };
   }
   return journal.beforeDestroy ?? journal;
 }

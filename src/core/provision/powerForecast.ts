@@ -76,7 +76,7 @@ export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, fore
   if (isUnknown === true) {
     const reason = status.problem === undefined ? '' : ` ${status.problem}`;
     return new ClusterError(
-      `No ${status.consensus} member of ${status.clusterId} answers, so the quorum without ${nodeName} is unknown.${reason} ` +
+      `No ${status.consensus} member of ${status.clusterName} answers, so the quorum without ${nodeName} is unknown.${reason} ` +
         'Power on the nodes that are off, or wait until one answers.',
       { code: 'breaksQuorum', remedy: 'refresh' },
     );

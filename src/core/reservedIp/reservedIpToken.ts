@@ -7,6 +7,7 @@ import type { OperationContext } from '../model/requests';
 import { tokenSecret } from '../model/secretKeys';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { vendorWord, tokenRulesOf } from '../model/providers';
+import { clusterName } from '../model/names';
 import type { ReservedIpMover, MoverState } from '../ports/maintenance';
 import { type Cloud, partOf } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
@@ -90,7 +91,7 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
       steps({ data }, platform) {
         const mover = required(platform, 'reservedIpMover');
         if (data.reservedIp === undefined) {
-          const message = `Cluster ${data.name ?? clusterId} has no reserved IP. Run Configure Platform to get one.`;
+          const message = `Cluster ${clusterName(data)} has no reserved IP. Run Configure Platform to get one.`;
           throw new ClusterError(message, { code: 'invalidInput', remedy: 'configurePlatform' });
         }
         const tell: Step = {

@@ -41,6 +41,7 @@ export const clearToken: Command = async (services, call) => {
 
 interface BilledMachines {
   readonly clusters: readonly Billed[];
+  readonly names: readonly string[];
   /** ` in the account … of the team …`, or empty if the API does not return it. */
   readonly where: string;
 }
@@ -55,7 +56,8 @@ async function findBilled(
   try {
     const core = await operator.get();
     const clusters = await core.account.listBilled(vendor.provider, signal);
-    return { clusters, where: clusters.length === 0 ? '' : await nameOwner(core, vendor, token, signal) };
+    const names = clusters.map(({ clusterId }) => operator.find(clusterId)?.name ?? clusterId);
+    return { clusters, names, where: clusters.length === 0 ? '' : await nameOwner(core, vendor, token, signal) };
   } catch (error) {
     log.warn(
       `Could not list the billed ${machineWord(vendor)}s: ${ClusterError.is(error) ? error.message : String(error)}`,
@@ -92,8 +94,8 @@ function describe(billed: BilledMachines | undefined, vendor: AtProvider): strin
   if (billed === undefined) {
     return `Can't check whether ${machineWord(vendor)}s are still billed.`;
   }
-  const { clusters, where } = billed;
+  const { clusters, names, where } = billed;
   const machines = clusters.reduce((sum, each) => sum + each.machines, 0);
   const money = formatPrice(addPrices(clusters), vendor);
-  return `${count(machines, machineWord(vendor))} of ${joinNames(clusters.map((b) => b.clusterId))} cost ${money}${where}.`;
+  return `${count(machines, machineWord(vendor))} of ${joinNames(names)} cost ${money}${where}.`;
 }

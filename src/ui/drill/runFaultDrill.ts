@@ -2,7 +2,7 @@ import os from 'node:os';
 import * as vscode from 'vscode';
 import type { DrillReport } from '../../core/faultTolerance/drill/drillReport';
 import type { DrillPlan, DrillRequest } from '../../core/faultTolerance/drill/prepareDrill';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { ClusterError, invalidInput, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';
 import { WEB_TYPES } from '../../core/model/apps';
@@ -53,7 +53,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
 
 /** The user cancelled, and all nodes are on again. */
 const isCancelledDrill = (error: unknown): error is ClusterError =>
-  ClusterError.is(error, 'drillStopped') && error.remedy === 'refresh';
+  ClusterError.is(error, 'drillStopped') && isCancelled(error.cause) && error.remedy === 'refresh';
 
 function readRequest(args: Arguments): DrillRequest {
   args.allow('cluster', 'app', 'nodes', 'allowDegraded', 'confirmed').confirmed('Powering off nodes for a fault drill');

@@ -34,7 +34,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
     const { remedy } = await fails(
       operator.clusters.create(SMALL, context()),
       'wrongAccount',
-      /small-\w{5} belongs to another team.*Nothing was changed.*Set the token/,
+      /Cluster small belongs to another team.*Nothing was changed.*Set the token/,
     );
     assert.equal(remedy, 'setToken');
     assert.deepEqual(await world.holdings(), NOTHING);

@@ -17,6 +17,7 @@ import {
 } from '../../model/secretKeys';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import { isPublic, createsMachines, needsToken } from '../../model/providers';
+import { clusterName } from '../../model/names';
 import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { billedFor } from './billed';
@@ -61,7 +62,7 @@ export function createAccess(
   const collect = async (clusterId: string): Promise<v.InferInput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
     if (!isPublic(journal.spec)) {
-      throw invalidInput(`${clusterId} exists only on this computer, so other computers can't use it.`);
+      throw invalidInput(`${clusterName(journal)} exists only on this computer, so other computers can't use it.`);
     }
     const secrets: Record<string, string> = {};
     const personal = [registryLoginsSecret(clusterId), keyPassphrasesSecret(clusterId)];
@@ -71,7 +72,7 @@ export function createAccess(
     }
     if (secrets[privateKeySecret(clusterId)] === undefined) {
       throw new ClusterError(
-        `The private key of ${clusterId} is not on this computer. Run Export Access on the computer that created the cluster.`,
+        `The private key of ${clusterName(journal)} is not on this computer. Run Export Access on the computer that created the cluster.`,
         { code: 'secretMissing' },
       );
     }
@@ -179,7 +180,7 @@ export function createAccess(
       owner === 'another' ||
       (owner === 'unknown' && (await billedFor(cloud, { id: journal.id, journal }, signal)).machines === 0);
     if (isOther) {
-      throw wrongOwner(journal.id, account, { consequence: 'Nothing was imported.' });
+      throw wrongOwner(clusterName(journal), account, { consequence: 'Nothing was imported.' });
     }
   }
 }

@@ -3,6 +3,7 @@ import { isSameRecord } from '../../model/dnsRecords';
 import { type ClusterError, invalidInput } from '../../model/errors';
 import type { Journal, JournalNode } from '../../model/journal';
 import { machineWord } from '../../model/providers';
+import { clusterName } from '../../model/names';
 
 /** What the account and the nodes show. */
 export interface Evidence {
@@ -100,8 +101,10 @@ function refuseUnfinished(here: Journal, file: Journal): void {
   }
 }
 
-const older = ({ id }: Journal, reason: string): ClusterError =>
-  invalidInput(`The file is older than the records of ${id} on this computer: ${reason}. Nothing was changed.`);
+const older = (journal: Journal, reason: string): ClusterError =>
+  invalidInput(
+    `The file is older than the records of ${clusterName(journal)} on this computer: ${reason}. Nothing was changed.`,
+  );
 
 const progressOf = (journal: Journal): number =>
   hasFinished(journal) ? Infinity : journal.steps.filter(({ state }) => state === 'done').length;

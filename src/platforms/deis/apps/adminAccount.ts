@@ -24,7 +24,7 @@ export async function requireAdminAccount(owner: Owner): Promise<AdminAccount> {
   const account = await readAdminAccount(owner);
   if (account !== undefined) return account;
   throw new ClusterError(
-    `The administrator of the platform on ${owner.clusterId} is not known on this computer. Run Log In as Administrator.`,
+    'The administrator of this platform is not known on this computer. Run Log In as Administrator.',
     { code: 'loginRejected', remedy: 'logIn' },
   );
 }

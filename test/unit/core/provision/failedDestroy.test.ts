@@ -102,7 +102,7 @@ describe('Failed destroy', () => {
     await assert.rejects(operator.clusters.destroy(id, context(cancel)));
 
     const [cluster] = operator.snapshots();
-    assert.equal(cluster?.problem, `Cluster ${id} is partly deleted. Run Destroy Cluster again to finish.`);
+    assert.equal(cluster?.problem, 'This cluster is partly deleted. Run Destroy Cluster again to finish.');
     assert.deepEqual(cluster.steps, []);
     await assert.rejects(operator.clusters.resume(id, context()), code('invalidInput'));
   });

@@ -282,7 +282,7 @@ describe('Power commands that would break the quorum', () => {
 describe('Forecast of a power-off', () => {
   const NAMES = ['deis-1', 'deis-2', 'deis-3', 'deis-4', 'deis-5'];
   const statusOf = (members: number, inQuorum: readonly string[], answering = inQuorum): MemberStatus => ({
-    clusterId: 'deis-abcde',
+    clusterName: 'deis',
     consensus: 'etcd',
     members,
     answering,

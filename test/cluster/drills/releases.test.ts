@@ -46,7 +46,7 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
       /Warning: This push does not contain.*replaces v3[^]*Released v4[^]*exit 0$/,
     );
     await git('clone', '--depth=1', `file://${folder}`, '../ci');
-    assert.match(await git('-C', '../ci', 'push', plan.url, 'main'), /^(?![^]*lacks)[^]*Released v5/);
+    assert.match(await git('-C', '../ci', 'push', plan.url, 'main'), /^(?![^]*does not contain)[^]*Released v5/);
   });
 
   // It waits for the test, and then writes more than any buffer holds.

@@ -108,7 +108,7 @@ async function convertLineEnds(folder: string, name: string): Promise<void> {
 async function locate(folder: string, name: string): Promise<string | undefined> {
   const found = await readTextFile(folder, name);
   if (found === undefined) return undefined;
-  // Below the folder as the window knows it, although that may be a link too.
+  // The path keeps the folder's name as VS Code knows it, even if the folder itself is a link.
   const [realFolder, realFile] = await Promise.all([realpath(folder), realpath(path.join(folder, found.name))]);
   const inside = path.relative(realFolder, realFile);
   return isOutside(inside) ? realFile : path.join(folder, inside);

@@ -12,7 +12,7 @@ interface Part {
   readonly accepts: (character: string) => boolean;
   /** Any number of characters, not one. */
   readonly repeats?: boolean;
-  /** It and the next part may be left out together. */
+  /** This part and the next one are optional, but only together. */
   readonly isOptionalPair?: boolean;
 }
 

@@ -15,7 +15,7 @@ import { AppWatch } from './appWatch';
 import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
 import type { JobResult } from '../model/scheduledJobs';
 
-/** The platform has answered, so that no other cause needs to be looked for. */
+/** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
 
 /** The apps of all clusters. `PlatformApps` says what each call does. */
@@ -38,7 +38,7 @@ export interface AppOperations extends Disposable {
     signal: AbortSignal,
   ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
-  /** Call the result again whenever it has ended. */
+  /** Returns a function that streams the log. Call that function again each time it resolves. */
   followLogs(
     id: string,
     app: string,

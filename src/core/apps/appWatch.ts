@@ -17,7 +17,7 @@ const DETAILS_MS = 30_000;
 /** What is known about one cluster. */
 interface Known {
   apps?: ClusterApps;
-  /** `mark`: what a change of the app changes too. */
+  /** `mark` is a fingerprint of the app's state. The details are outdated when it changes. */
   readonly details: Map<string, { readonly details: AppDetails; readonly readAt: number; readonly mark: string }>;
   /** When the tree last asked for the details of an app. */
   readonly askedAt: Map<string, number>;

@@ -63,7 +63,7 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
       const run = await jobs.open(clusterId, signal);
       return await run.platform.deployer.canPush?.(run);
     },
-    // One that can't be read is reported when the user chooses its folder.
+    // An unreadable Dockerfile counts as present. The error is reported when the user chooses its folder.
     hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile').catch(() => '')) !== undefined,
     locateDockerfile: (folder, name) => tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
     explainNoDraft: (folder) => explainNoDraft(tools.folders, folder),

@@ -150,7 +150,10 @@ async function isUnderWay(run: Run, { verb, node }: WantedChange): Promise<boole
   return !isNew || (await exists(run, instanceId));
 }
 
-/** Whether an interrupted Add Node has lost its machine. That may have a vote already, which only a replace takes away. */
+/**
+ * Whether the machine of an interrupted Add Node has been deleted. It may already be a member, and only replacing the node removes
+ * that member.
+ */
 export async function hasLostNewMachine(run: Run): Promise<boolean> {
   const { nodeChange } = run.journal.data;
   const instanceId = nodeChange?.verb === 'add' ? nodeNamed(run, nodeChange.node).instanceId : undefined;

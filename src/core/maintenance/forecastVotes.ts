@@ -28,7 +28,7 @@ export function forecastVotes(
   const upWithout = up - (verb !== 'add' && votes.isNodeUp ? 1 : 0);
   const membersAfter = staying + (verb === 'remove' ? 0 : 1);
   const leaves = up >= quorumSize(votes.members) && upWithout >= quorumSize(staying);
-  // A single member has to accept this: it waits for the second one to start.
+  // A single remaining member is allowed to lose quorum until the second one starts, because it could not grow otherwise.
   const joins = verb === 'remove' || upWithout >= quorumSize(membersAfter) || (staying === 1 && upWithout === 1);
   const sentence = `${describeMajority(membersAfter, consensus)}.`;
   const refusal = `${consensus} would lose its majority: only ${up} of ${votes.members} members are up. ${sentence} ${advice}`;

@@ -32,7 +32,7 @@ export interface QuorumLoss {
 export const canReturn = ({ survivors, mayReturn, members }: QuorumLoss): boolean =>
   survivors.filter(({ isExpired }) => isExpired !== true).length + mayReturn.length >= quorumSize(members);
 
-/** The platform stores three copies of all data on any three nodes: the number of such sets. */
+/** The number of ways to choose three nodes. The platform stores each piece of data on one such set. */
 const triples = (nodes: number): number => (nodes * (nodes - 1) * (nodes - 2)) / 6;
 
 /** The part of the platform's data without a copy, 0 to 1, with the unreachable nodes lost or back. */

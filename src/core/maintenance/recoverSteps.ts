@@ -111,7 +111,7 @@ export function refuseRecovery({ consensus }: Platform, loss: QuorumLoss, force:
   }
 }
 
-/** For when the lost nodes are back before anything was forced. Resolves with the error for the user. */
+/** Abandons the recovery because the lost nodes returned before anything was forced. Resolves with the error for the user. */
 export async function endRecovery(run: Run): Promise<ClusterError> {
   await forgetRecovery(run);
   return new ClusterError(
@@ -128,7 +128,7 @@ const finishStep = ({ recovery: { advice } }: Platform): Step => ({
   title: 'Update the records',
   observe: (run) => Promise.resolve(run.journal.data.recovery === undefined),
   async apply(run) {
-    // Programs and Resume Setup show no message of Recover Quorum.
+    // The advice is also logged, because it is not shown when a program or Resume Setup runs the recovery.
     if (advice !== undefined) run.log.warn(`${run.clusterId}: ${advice}`);
     await forgetRecovery(run);
   },

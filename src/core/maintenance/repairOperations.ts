@@ -128,7 +128,7 @@ export function createRepairOperations({ jobs, deps }: Pick<OperatorParts, 'jobs
 
 interface Checked {
   readonly findings: Findings;
-  /** Could not be checked, and must not keep the firewall from being restored. */
+  /** The parts that could not be checked. They must not keep the firewall from being restored. */
   readonly skipped: readonly Part[];
 }
 

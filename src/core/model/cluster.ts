@@ -8,7 +8,7 @@ export type PlatformName = (typeof PLATFORM_NAMES)[number];
 /** Clusters and programs of earlier versions name no platform. */
 export const platformNameOf = ({ platform }: { readonly platform?: PlatformName }): PlatformName => platform ?? 'deis';
 
-/** A majority that survives a failure needs three nodes. More than nine would slow down its votes. */
+/** A quorum needs three nodes to survive a failure. More than nine would slow down consensus. */
 export const MIN_NODES = 3;
 export const MAX_NODES = 9;
 /** Two of them may fail. */

@@ -57,7 +57,7 @@ export function extendHistory(history: PriceHistory, { from, to, before, after, 
   const isSame = before?.hourly === after.hourly;
   if (isSame && resizes.length < 2) return history;
   const price = before ?? after;
-  // The sizes between the first resize and the last are not known. Without any, the middle is the least wrong.
+  // With several resizes, the sizes in between are unknown. If no resize is recorded, the middle of the pause is the best estimate.
   const until = resizes.length === 0 ? (from + to) / 2 : Math.max(...resizes);
   const isGuess =
     before === undefined ||

@@ -54,7 +54,7 @@ const leaving = v.object({
   memberId: v.optional(v.string()),
   /** Other machines with the node's name and the cluster's tag. They are deleted with it. */
   namesakeIds: v.optional(v.array(v.number())),
-  /** A server of the user has been released: what the user must know of it. */
+  /** Notes for the user about what remains on their server. Present once the server has been released. */
   left: v.optional(v.array(v.string())),
 });
 
@@ -63,7 +63,7 @@ const nodeChange = v.object({
   node: v.string(),
   /** The node's resources when the change began. Absent: it had none. */
   leaving: v.optional(leaving),
-  /** The node with the server of the user that it gets. */
+  /** The record that the node will have on its new server. Only for the user's own servers. */
   arriving: v.optional(node),
 });
 

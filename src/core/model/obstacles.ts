@@ -18,7 +18,7 @@ export interface Verdict {
   readonly detail?: string;
   /** Empty when the state is unknown: one warning covers all unknown checks. */
   readonly obstacles: readonly Obstacle[];
-  /** The platform itself is out of reach, and another one would not need this. */
+  /** The platform's own downloads are unavailable, so choosing another platform would avoid the obstacle. */
   readonly rulesOutPlatform?: boolean;
 }
 

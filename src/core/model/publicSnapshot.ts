@@ -12,7 +12,7 @@ interface PublicNode extends Omit<NodeSnapshot, 'instanceId' | 'vote' | 'notIn'>
 }
 
 export function toPublicSnapshot({ processes = [], ...cluster }: ClusterSnapshot): PublicSnapshot {
-  delete cluster.overload; // The summary names it.
+  delete cluster.overload; // Programs learn of an overload from `summary`.
   const unplaced = processes.filter((process) => process.unit === undefined && !isPlaced(process));
   const units = [...cluster.units, ...processesWithoutUnit({ processes }).map(toUnit)];
   return {

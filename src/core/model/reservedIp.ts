@@ -16,7 +16,10 @@ export const unassignedCost = (at: AtProvider): string =>
 export const describeMoving = ({ movesByItself }: Pick<ReservedIpSnapshot, 'movesByItself'>): string =>
   movesByItself ? 'moves by itself' : 'moves only while VS Code is open';
 
-/** The address for DNS records. One that waits for an editor may lead to a dead node for days, which is worse than a list of routers. */
+/**
+ * The reserved IP, if DNS records should point to it. If only the extension can move it, it may stay on a dead node for days, so the
+ * routers' addresses are safer.
+ */
 export const selfMovingAddress = ({ reservedIp }: Pick<Journal, 'reservedIp'>): string | undefined =>
   reservedIp?.movesByItself === true ? reservedIp.address : undefined;
 

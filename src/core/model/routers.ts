@@ -14,8 +14,8 @@ export const isRouter = ({ software }: Pick<ClusterSnapshot, 'software'>, unit: 
   unit.split(/[@.]/)[0] === software.router;
 
 /**
- * Whether a 404 is from the app. Routers answer with 404 too for names that they don't know, but with 200 below their health
- * check. An app has no such page.
+ * Tells an app's own 404 from the 404 that a router returns for an unknown host. It requests a path below the health check, which
+ * the router answers with 200 for an unknown host and which no app has.
  */
 export async function isKnownToRouter(ask: (path: string) => Promise<number | undefined>): Promise<boolean> {
   const status = await ask(`${HEALTH_CHECK_PATH}/app`);

@@ -46,11 +46,11 @@ export function keepRenewing(file: string): () => void {
   return () => clearInterval(timer);
 }
 
-/** Quick, for display. After the computer has slept, a lock may look abandoned for some seconds. */
+/** A quick check that is only good enough for display. After the computer has slept, a lock may look abandoned for some seconds. */
 export const seemsAlive = async (owner: Owner, file: string): Promise<boolean> =>
   (await checkProcess(owner)) ?? isYoung(await renewedAt(file));
 
-/** Sure, for taking a lock over. A lock that looks abandoned is observed until its owner would have renewed it. */
+/** The reliable check before a lock is taken over. A lock that looks abandoned is watched until its owner would have renewed it. */
 export async function isAlive(owner: Owner, file: string): Promise<boolean> {
   const known = await checkProcess(owner);
   if (known !== undefined) return known;

@@ -113,7 +113,7 @@ async function checkReservedIp({ provider, journal }: Run, isWanted: boolean | u
       `Only Destroy Cluster deletes the reserved IP of ${clusterName(journal.data)}. Leave out "reservedIp".`,
     );
   }
-  // The user has seen it, and gets a reserved IP now or goes on without.
+  // The user has seen the earlier problem, and now either gets a reserved IP or continues without one.
   if (journal.data.reservedIpProblem !== undefined) await journal.change((data) => delete data.reservedIpProblem);
 }
 

@@ -113,7 +113,7 @@ export interface ReservedIps {
   getReservedIp(address: string, signal?: AbortSignal): Promise<ReservedIp | undefined>;
   /** When the account got this address. Undefined if it does not tell. */
   getReservationTime(address: string, signal?: AbortSignal): Promise<number | undefined>;
-  /** Always for a machine, by which it is found if the reply is lost. A machine can have only one. */
+  /** The address is always created for a machine, so that it can be found if the reply is lost. A machine can have only one. */
   createReservedIp(instanceId: number, signal?: AbortSignal): Promise<ReservedIp>;
   /** Begins the move. The address is locked until it has ended. */
   assignReservedIp(address: string, instanceId: number, signal?: AbortSignal): Promise<MachineAction>;

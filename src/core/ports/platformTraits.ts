@@ -103,7 +103,7 @@ export interface Findings {
   readonly files: ReadonlyMap<string, Finding>;
 }
 
-/** What the nodes download, and may be gone. */
+/** The images and files that the nodes download. The preflight checks that they still exist. */
 export interface Downloads {
   images(spec: ClusterSpec): readonly { readonly name: string }[];
   files(spec: ClusterSpec): readonly { readonly name: string; readonly url: string }[];

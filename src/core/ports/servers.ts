@@ -11,7 +11,10 @@ export interface ServerSoftware {
   readonly packages: readonly string[];
   /** The packages that are never removed. The others stay only if the user has started to use them. */
   readonly generalPackages: readonly string[];
-  /** What is the platform's in Docker: containers with one of the labels, images of the repositories, and a wrapper of runc. */
+  /**
+   * Identifies what the platform owns in Docker: containers with one of the labels, images of the repositories, and a wrapper of
+   * runc.
+   */
   readonly docker: {
     readonly labels: readonly string[];
     readonly repository: string;
@@ -37,7 +40,7 @@ export interface ServerSoftware {
   readonly ports: PlatformPorts & {
     readonly privateUdp: readonly number[];
     readonly loopback: readonly number[];
-    /** Public ports that a node can do without: what for, and the unit that must then stay off. */
+    /** Public ports that a node can do without. If such a port is unavailable, its `unit` must stay stopped. */
     readonly optional: readonly { readonly port: number; readonly purpose: string; readonly unit: string }[];
   };
   /** What the platform changes besides the packages, in markdown. */

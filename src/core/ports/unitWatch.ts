@@ -54,7 +54,7 @@ export interface Units extends Required<
   readonly isInstalled: boolean;
   /** The worst problem, in one short sentence. */
   readonly trouble?: string | undefined;
-  /** By machine id. */
+  /** By instance id. */
   readonly upkeep?: ReadonlyMap<number, NodeUpkeep>;
   /** The value of `NodeSnapshot.notIn` for each node that has one, with the same keys as `upkeep`. */
   readonly outsiders?: ReadonlyMap<number, string>;

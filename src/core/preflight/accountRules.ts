@@ -37,7 +37,7 @@ export function evaluateLimit(
   if ('value' in account && limit === undefined) {
     return { subject, name: needed, state: 'unknown', detail: 'the token has no access to it', obstacles: [] };
   }
-  // The account could not be read, and the limit neither.
+  // The limit is unknown if the account could not be read.
   if (limit === undefined) return evaluate({ subject, name: needed }, account, () => []);
   const use = 'value' in machineCount ? `${machineCount.value} of ${limit} in use, ${needed}` : needed;
   return evaluate({ subject, name: use }, machineCount, (count) =>

@@ -100,8 +100,8 @@ export async function closeFirewallGaps(run: Run): Promise<void> {
 }
 
 /**
- * A user's rules may name the nodes by tag, by machine id or by private address. They count if the nodes reach each other, also one
- * whose machine is created next.
+ * The rules that are missing for traffic between the nodes. The user's own rules may name nodes by tag, instance id or private
+ * address. They are enough if they admit every node, including one whose machine is yet to be created.
  */
 function missingInside(run: Run, { inbound }: Firewall): FirewallRule[] {
   const tag = clusterTag(run.clusterId);

@@ -36,7 +36,7 @@ export async function waitForFirstBoot(run: Run, read: ReadStage = readStage): P
   }
 }
 
-/** Replace Node needs a cluster that has formed. During a change of nodes, that change comes first. */
+/** Replace Node is possible only after the cluster has formed, and not during another change of the nodes. */
 const canBeReplaced = ({ journal, scope }: Run): boolean => journal.data.isFormed === true && scope === undefined;
 
 async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stage: string) => void): Promise<void> {

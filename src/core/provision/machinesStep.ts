@@ -81,7 +81,7 @@ async function create(run: Run, names: readonly string[], userData: string): Pro
     if (ClusterError.is(error, ...REFUSED)) {
       await forgetRequest(run);
     } else {
-      // The call that had no reply may have left minutes after the first note: the rate limit can delay it.
+      // Record the time again, because the rate limit may have delayed the unanswered request by minutes.
       await noteRequest(run);
     }
     throw error;
@@ -113,7 +113,7 @@ function refuseInFormedCluster(run: Run, names: readonly string[]): void {
   if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {
     const [verb, them, each] =
       names.length === 1 ? ['no longer exists', 'it', 'it'] : ['no longer exist', 'them', 'each of them'];
-    // Other clusters exist on one computer only.
+    // Only a public cluster can have been changed from another computer.
     const advice = isPublic(spec)
       ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`
       : 'Run';

@@ -23,7 +23,7 @@ export function separatesNodes(
   { peer }: PlatformPorts,
 ): boolean {
   const own = firewalls.find(({ name }) => name === firewallName(clusterId));
-  // A lost tag is reported as such.
+  // Assume that every machine has the cluster's tag, because a missing tag is reported separately.
   const senders = machines.map((machine) => ({ ...machine, tags: [clusterTag(clusterId), ...machine.tags] }));
   const guarded = machines.filter((machine) => own !== undefined && coversMachine(own, machine));
   return guarded.some((machine) => {
@@ -34,11 +34,11 @@ export function separatesNodes(
   });
 }
 
-/** The rules that matter between the nodes. Of UDP, any rule counts. */
+/** The rules that affect traffic between the nodes. A TCP rule must include the peer port, while a UDP rule may have any port. */
 export const rulesFor = (protocol: string, rules: readonly FirewallRule[], peerPort: number): FirewallRule[] =>
   rules.filter((rule) => rule.protocol === protocol && (protocol !== 'tcp' || hasPort(rule, peerPort)));
 
-/** A rule for the Internet is reported as such. */
+/** A rule that is open to the Internet admits the nodes too. That exposure is reported separately. */
 const isOpenToAll = (rules: readonly FirewallRule[]): boolean =>
   rules.some(({ addresses = [] }) => addresses.some(isInternet));
 

@@ -28,8 +28,8 @@ export interface FoundRecords {
 export const recordsOf = ({ journal }: Run): readonly JournalRecord[] => journal.data.dnsRecords ?? [];
 
 /**
- * Whether a cluster created the record, even if the owner has changed it since. Such a record does not make the cluster's own name
- * taken. If the reply with the id was lost, name, type and data tell: the name was free before.
+ * Whether a cluster created the record, even if the owner has changed it since. Such a record does not block the cluster's own
+ * domain. If the reply with the id was lost, name, type and data identify the record, because the name was unused before.
  */
 export const wasCreatedFor = (known: readonly JournalRecord[], zone: string, record: StoredRecord): boolean =>
   known.some((one) => one.zone === zone && (one.id === record.id || isSameRecord(one, record)));

@@ -12,8 +12,8 @@ const DOCKER_PORT = 2375;
 
 export interface PortCheck {
   /**
-   * Begins to check the private ports in the background, since a filtered port takes seconds to check. Call it when
-   * the nodes vote: the port between them is among these.
+   * Starts checking the private ports in the background, because a filtered port takes seconds. Call it once the cluster has formed,
+   * so that the members' peer port is in use.
    */
   readonly start: (run: Run) => void;
   readonly step: Step;

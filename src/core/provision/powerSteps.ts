@@ -199,8 +199,8 @@ function rebootStep(nodeName: string, guard: Guard): Step {
 }
 
 /**
- * What a node must be again: reachable, a member with a vote, and what else its platform asks. While too many other nodes are
- * down, the platform can't recover. Then a member that answers is enough, so that the user can power on the next node.
+ * Waits until a node is reachable, votes, and meets the platform's other conditions. If too many other nodes are down for a quorum,
+ * it is enough that its member answers, so that the user can power on the next node.
  */
 function returnSteps(nodeName: string, { votes, withQuorum }: PlatformSetup['afterBoot']): Step[] {
   let isQuorumPossible = true;
@@ -223,7 +223,10 @@ function returnSteps(nodeName: string, { votes, withQuorum }: PlatformSetup['aft
 const answers = async (node: NodeConnection, run: Run): Promise<boolean> =>
   (await node.exec(['true'], { signal: run.signal, timeoutMs: 10_000 })).exitCode === 0;
 
-/** With `canHaveQuorum`, the wait needs a quorum: it is skipped if there can't be one, and names one that is lost. */
+/**
+ * Pass `canHaveQuorum` if the condition needs quorum. The step is then skipped while a quorum is impossible, and reports a loss of
+ * quorum as such.
+ */
 const waitStep = (
   id: string,
   title: string,

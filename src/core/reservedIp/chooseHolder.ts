@@ -86,7 +86,7 @@ export async function chooseHolder(run: Run, avoid: readonly string[] = []): Pro
     .flatMap((node) => usable.flatMap(({ id }) => (id === node.instanceId ? { ...node, instanceId: id } : [])));
   if (isFormed !== true) return candidates[0] && { ...candidates[0], fitness: FITNESS.answers };
 
-  // The first node that lacks nothing ends the wait for those that are silent.
+  // As soon as one node is fully healthy, stop waiting for the others.
   const found = new AbortController();
   const asking = { ...run, signal: AbortSignal.any([run.signal, found.signal]) };
   const measured = await Promise.all(
@@ -100,7 +100,10 @@ export async function chooseHolder(run: Run, avoid: readonly string[] = []): Pro
   return measured.sort((a, b) => b.fitness - a.fitness)[0];
 }
 
-/** Whether a majority of all nodes gets no answer from this node's router. What this computer can't reach counts for nothing. */
+/**
+ * Whether a majority of all nodes confirm that they can't reach the holder's router. Nodes that this computer can't reach confirm
+ * nothing.
+ */
 export async function isLostToMajority(run: Run, holder: JournalNode): Promise<boolean> {
   const { nodes } = run.journal.data;
   const confirmed = new AbortController();
@@ -110,7 +113,7 @@ export async function isLostToMajority(run: Run, holder: JournalNode): Promise<b
     nodes.map(({ name }) =>
       ask(asking, name, async (witness, signal) => {
         if (await hasRouter(witness, holder, signal)) return;
-        // The request also fails when the way to the witness is broken.
+        // The request would also have failed if the witness itself were unreachable, so rule that out.
         await witness.exec(['true'], { signal });
         if (++votes === quorumSize(nodes.length)) confirmed.abort();
       }),

@@ -29,8 +29,9 @@ async function findInstanceIds({ provider, clusterId, journal, signal }: Run): P
 }
 
 /**
- * The first step of a destroy: the address is free while it has a machine. So if it can't be deleted, the machines stay.
- * Only a token that can't see reserved IPs at all goes on, and the address is named. `addresses` gets the address.
+ * This is the first step of a destroy, because a reserved IP is billed once its machine is gone. If the address can't be deleted,
+ * the machines are kept. The exception is a token that can't read reserved IPs: the destroy then continues and reports the address.
+ * The address is added to `addresses`.
  */
 export const deleteReservedIpStep = (deletions: Deletions, addresses: Set<string>, teller: Teller): Step => ({
   id: 'deleteReservedIp',
@@ -117,8 +118,8 @@ export async function rememberOtherIps(run: Run): Promise<void> {
 }
 
 /**
- * Before the machines `ids` of a cluster with a damaged journal, or without one. Only an address that the journal still names is deleted:
- * nothing else tells ours from one of the user.
+ * For a cluster whose journal is damaged or missing. Call it before the machines `ids` are deleted. It deletes only an address that
+ * the journal still names, because any other may belong to the user.
  */
 export async function deleteWithoutJournal(
   { cloud, clock, provider }: { readonly cloud: Cloud; readonly clock: Clock; readonly provider: ProviderName },

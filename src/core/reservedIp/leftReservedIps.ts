@@ -13,7 +13,7 @@ function tell({ clusterId, log, onLeft }: Teller, note: string): void {
   onLeft?.(note);
 }
 
-/** Those that are not known to be the cluster's. They have no machine now, and are billed. */
+/** Reports reserved IPs that were kept because they may belong to the user. They are now unassigned, and therefore billed. */
 export function tellOtherIps(teller: Teller, addresses: readonly string[]): void {
   if (addresses.length > 0) tell(teller, describeOtherIps(addresses, teller));
 }
@@ -53,7 +53,7 @@ export async function findAtMachines(
   }
 }
 
-/** Those of the addresses that the account still has without a machine, or all if it does not tell. */
+/** Returns the addresses that still exist and are unassigned, or all of them if the account can't be read. */
 export async function findUnassigned(cloud: Cloud, addresses: readonly string[], signal: AbortSignal) {
   if (addresses.length === 0) return [];
   try {

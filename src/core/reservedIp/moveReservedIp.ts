@@ -26,7 +26,10 @@ export const moveAway = (run: Run, name: string, others: readonly string[] = [])
 export const moveIfLost = async (run: Run, known?: ReservedIp): Promise<boolean> =>
   (await move(run, (ip) => findBetterHolder(run, ip), known)) !== undefined;
 
-/** Undefined: the address is well where it is, no node is better, or the user has given it to another machine. */
+/**
+ * Returns undefined if the current holder is healthy, no node is better, or the user has assigned the address to a machine outside
+ * the cluster.
+ */
 export async function findBetterHolder(run: Run, ip: ReservedIp): Promise<Candidate | undefined> {
   if (ip.instanceId === undefined) return await chooseHolder(run);
   const holder = holderOf(run, ip);

@@ -96,8 +96,8 @@ async function datesFrom({ provider, signal }: Run, address: string, requestedAt
 }
 
 /**
- * Ends a creation request whose reply was lost. Its address is the one that was made for its machine at its time. Any other new one may be
- * the user's, so it is only named once it has no machine.
+ * Looks for the result of a creation request whose reply was lost. An address is adopted only if its machine and creation time match
+ * the request. Any other new address may be the user's, so it is only reported, once it is unassigned.
  */
 export async function findRequested(run: Run): Promise<void> {
   const { reservedIpRequest: request, spec } = run.journal.data;

@@ -64,7 +64,7 @@ export class ReservedIpKeeper implements Disposable {
     const journal = this.parts.clusterStore.get(cluster.id);
     if (journal?.reservedIp === undefined) return undefined;
     if (!hasFinished(journal) || journal.isDestroying) return undefined;
-    // A look would start the practice cloud in every window.
+    // Checking the cluster would start the practice cloud in every window.
     if (startsOnDemand(cluster) && (cluster.seenAt ?? 0) < this.#startedAt) return undefined;
     const holder = cluster.nodes.find(({ name }) => name === cluster.reservedIp?.node);
     return [holder?.state, holder?.lacksQuorum, nodesWithRouter(cluster).some((node) => node === holder)].join();

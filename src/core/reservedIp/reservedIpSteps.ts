@@ -19,13 +19,13 @@ const addressStep = (id: string, title: string, apply: Step['apply']): Step => (
   verify: unverified,
 });
 
-/** For a user who has asked for nothing else: a refusal is an error. */
+/** Used when the user explicitly asks for a reserved IP, so a refusal is an error. */
 export const reservedIpStep = addressStep('reservedIp', 'Create the reserved IP', obtainReservedIp);
 
 /** For a setup, which goes on without a reserved IP if the token or the account allows none. */
 export const optionalReservedIpStep: Step = {
   ...reservedIpStep,
-  // One that comes after the domain would not be in the name.
+  // Skipped once the domain is set, because the domain would not point to a reserved IP that is created later.
   observe: ({ journal: { data } }) =>
     Promise.resolve(data.domain !== undefined && data.reservedIp === undefined && data.reservedIpRequest === undefined),
   async apply(run) {

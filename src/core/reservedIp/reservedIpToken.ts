@@ -20,10 +20,10 @@ export interface ReservedIpTokenOperations {
   withdraw(clusterId: string, context: OperationContext): Promise<ClusterSnapshot>;
 }
 
-/** How late a node learns that a token was given or withdrawn through another. */
+/** How long a node may take to learn that the token was given or withdrawn through another node. */
 const LAG_MS = 3_000;
 
-/** No call lists the scopes of a token, so they are tried. */
+/** The API does not list the scopes of a token, so each scope is tested with a call. */
 async function checkToken(run: Run, token: string, access: { readonly cloud: Cloud }): Promise<void> {
   const cloud = partOf(access, 'reservedIps');
   const { signal } = run;
@@ -48,7 +48,7 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
         throw refuse(`The token can read ${what}, so it is not safe to store it on the nodes.`);
     if ((await cloud.getReservedIp(ip.address, signal)) === undefined)
       throw refuse(`The token is for another team: it has no access to ${ip.address}.`);
-    // To the machine that has it, which changes nothing. The scope is checked before the request is.
+    // Assigning the address to its current machine changes nothing, and the API checks the scope before it validates the request.
     await cloud.assignReservedIp(ip.address, ip.instanceId, signal).catch(ignoring('cloudRefused'));
   } catch (error) {
     if (ClusterError.is(error, 'tokenRejected')) throw refuse(`${vendorWord(spec)} rejects the token.`);

@@ -20,7 +20,7 @@ export async function checkCloud(check: Check, firewalls: FirewallList): Promise
     const machines = await withDeadline(check, CLOUD_MS, (until) =>
       readCloud(provider, cluster, check.seen().machines, until),
     );
-    // After the machines, so the token is of the right team.
+    // Reading the machines has already verified that the token belongs to the right team.
     const rules = await tryToRead(check, 'the firewalls', () => readFirewalls(check, firewalls, machines));
     const address = await tryToRead(check, 'the reserved IP', () => readAddress(check));
     const news = {

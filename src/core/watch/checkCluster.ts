@@ -84,7 +84,7 @@ async function checkNodes(check: NodesCheck): Promise<void> {
 
 type OnVote = (answering: Answering, vote: VoteSeen) => Promise<void>;
 
-/** Reads what all nodes have in common, through the first one that can tell. */
+/** Reads the cluster-wide state once, through the first node that can provide it. */
 function readOnce(check: Check, units: FirstAnswer<Answering>): OnVote {
   let hasMembers = false;
   let hasDomain = false;

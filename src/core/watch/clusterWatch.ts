@@ -234,7 +234,7 @@ export class ClusterWatch implements Disposable {
     this.#publish();
   }
 
-  /** The next check asks everything again, and takes no answer to a call that is already on its way. */
+  /** Makes the next check read everything again, without sharing calls that are already in flight. */
   #expire(): void {
     this.#cloudReads.expire();
     this.#nodeReads.expire();

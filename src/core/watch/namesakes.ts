@@ -49,7 +49,10 @@ export function markNamesakes(
 
 const memberIdOf = (node: NodeSnapshot, { members }: Observation): string | undefined => memberOf(members, node)?.id;
 
-/** A new machine may get the address of the deleted one. Then only the machines tell whether the member with that address is still up. */
+/**
+ * A new machine may reuse the address of the deleted one. In that case, only the scheduler's list of machines shows whether the
+ * member with that address is up.
+ */
 function wasReplacedElsewhere(old: NodeSnapshot, { privateAddress }: NodeSnapshot, seen: Observation): boolean {
   const member = memberOf(seen.members, { privateAddress });
   if (member === undefined) return false;

@@ -37,14 +37,14 @@ const vote = v.object({
   isUp: v.boolean(),
   memberId: someText,
   leaderId: someText,
-  /** Number of consecutive checks in which the member had no quorum. 1 as long as an election may take. 0: it has quorum. */
+  /** The number of consecutive checks in which the member had no quorum. It stays at 1 for as long as an election may take. */
   unhealthyLooks: number,
 });
 
 export interface VoteSeen extends v.InferOutput<typeof vote>, Pick<Role, 'isCutOff'> {
   /** The time of the first check without quorum, in the provider's time. */
   readonly unhealthySince?: number;
-  /** The first answer since which it has had quorum, or has had none. */
+  /** The time of the first answer after the member last gained or lost quorum. */
   readonly sinceAt?: number;
   /** When it was last asked. */
   readonly askedAt?: number;
@@ -118,7 +118,7 @@ export const cachedObservation = v.object({
  * which may run faster.
  */
 export interface Observation extends Readonly<v.InferOutput<typeof cachedObservation>> {
-  /** By machine id. */
+  /** By instance id. */
   readonly nodes: Readonly<Record<string, NodeSeen>>;
   readonly units?: UnitsSeen;
   /** Number of checks since `unitsAt` in which the units could not be read. */

@@ -37,10 +37,7 @@ const PAUSE_FACTOR = 2;
 
 const MAX_JITTER_MS = 10_000;
 
-/**
- * Checks every 15 s could find a unit that crashes every 30 s running each time. So every third pause is shorter, by an amount that
- * has no period.
- */
+/** A check every 15 s could always miss a unit that crashes every 30 s. So every third pause is shortened by an irregular amount. */
 const jitterOf = (check: number): number =>
   check % 3 === 0 ? Math.round(((check ** 2 * Math.SQRT2) % 1) * MAX_JITTER_MS) : 0;
 

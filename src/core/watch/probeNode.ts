@@ -35,7 +35,7 @@ async function probeOnce(check: Check, { name }: ClusterNode, last: VoteSeen | u
   const { cluster, time, signal } = check;
   const [{ clock }, { votes }] = [check.provider, cluster.platform];
   const connection = await withDeadline(check, CONNECT_MS, (until) => cluster.connect(name, until));
-  // An election lasts a moment of real time in a fast provider, so an estimate of its time is not good enough.
+  // In a fast simulation an election takes only a moment of real time, so an estimate of the provider's time is too coarse.
   const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());
   const askedOn = last?.unhealthyLooks === 1 ? await readTime() : clock.now();
   const askedAt = time.now();
@@ -60,7 +60,7 @@ async function probeOnce(check: Check, { name }: ClusterNode, last: VoteSeen | u
     signal.throwIfAborted();
     if (ClusterError.is(error, 'sshUnreachable', 'sshAuthFailed', 'sshClosed', 'hostKeyChanged') || isHung(check))
       throw error;
-    // A node without power also keeps the connection silent. Only a command shows the difference.
+    // The call may have failed because the whole node lost power. If a command still runs, only its member is down.
     await connection.exec(['true'], { signal, timeoutMs: COMMAND_MS });
     return { connection, vote: { isUp: false, unhealthyLooks: 0 } };
   }

@@ -27,7 +27,7 @@ const LISTS: readonly Keyword[] = ['proxycommand', 'userknownhostsfile', 'global
 
 export const isUsedKeyword = (word: string): word is Keyword => KEYWORDS.some((keyword) => keyword === word);
 
-/** A string is the place of a `Match` that can't be judged. */
+/** Whether a block applies. For a `Match` that can't be evaluated, this is its file and line. */
 type Applies = boolean | string;
 
 /** The lines of the configuration that apply to one server. The first value of a keyword wins. */
@@ -99,7 +99,7 @@ export class HostSettings {
     if (line.words.length > 1 && !LISTS.includes(keyword)) {
       throw invalidInput(`${line.where} has more than one value. Put a value with spaces in quotes.`);
     }
-    // One key too many does no harm.
+    // A key is added even if its `Match` can't be evaluated, because trying an extra key does no harm.
     if (keyword === 'identityfile') this.identityFiles.push(line);
     else if (applies === true) this.#first.set(slot, line);
     else {

@@ -108,7 +108,7 @@ function readConfiguredPort(settings: HostSettings): number {
   return port;
 }
 
-/** A variable stays one, because its value changes with each desktop session. */
+/** A variable is stored unexpanded, because its value changes with each desktop session. */
 function readAgent(line: ConfigLine | undefined, user: SshUser, tokens: Tokens): string | undefined {
   const [word = ''] = line?.words ?? [];
   if (line === undefined || word === 'SSH_AUTH_SOCK') return DEFAULT_AGENT;
@@ -137,7 +137,7 @@ function readJump(settings: HostSettings, tokens: Tokens): NamedServer | undefin
   };
 }
 
-/** Of `a,b,c`: c, reached through `a,b`. Only the first one may have a jump host of its own. */
+/** For the chain `a,b,c`, returns the host c with the jump hosts `a,b`. Only the first host may have a jump host of its own. */
 function lastOfChain(chain: string): NamedServer | undefined {
   if (chain === 'none') return undefined;
   const comma = chain.lastIndexOf(',');

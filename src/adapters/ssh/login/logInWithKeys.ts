@@ -7,7 +7,7 @@ import { findKeys, lineOf, usable, type LockedKey, type UserKey } from './findKe
 import { Offer } from './offer';
 import type { Passphrases } from './passphrases';
 
-/** Of a first login that tries many keys. sshd and fail2ban block an address that keeps failing. */
+/** Limits a first login that tries many keys, because sshd and fail2ban block an address that keeps failing. */
 const MAX_REJECTIONS = 4;
 const MAX_PASSPHRASES = 3;
 /** Nodes are polled, so a key that never worked is left out for as long as fail2ban counts failures. */
@@ -19,7 +19,7 @@ export interface KeyLogin {
   readonly passphrases: Passphrases;
   /** Absent: a later login, which asks nothing and connects once. */
   readonly answers?: LoginAnswers;
-  /** Of later logins: when a host last rejected a key. */
+  /** When a host last rejected a key. Only logins after the first one use this. */
   readonly rejectedAt?: Map<string, number>;
   /** Connects, verifies the host key and offers keys. */
   open(offer: Offer): Promise<Transport>;

@@ -44,7 +44,8 @@ class Logins implements SshLogins {
       try {
         return await this.#logInAgain(endpointFor('the jump host', hop), hop, before, signal);
       } catch (error) {
-        // Without its cause: a jump host that refuses the connection does not show that the server is on.
+        // The cause is dropped. Callers take a refused connection as a sign that the server is on, but here it came from the jump
+        // host.
         if (!ClusterError.is(error, 'sshUnreachable')) throw error;
         const message = `Jump host unreachable: ${error.message}`;
         throw new ClusterError(message, { code: 'sshUnreachable', remedy: 'refresh', host: hop.host });

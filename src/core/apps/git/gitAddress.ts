@@ -11,7 +11,7 @@ export interface GitAddress {
   readonly port: number;
 }
 
-/** The addresses of the cluster, the most lasting first. */
+/** The addresses of the cluster, beginning with the one that is least likely to change. */
 const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
   ...(reservedIp === undefined || ['deleted', 'elsewhere'].includes(reservedIp.state) ? [] : [reservedIp.address]),
   ...nodes
@@ -20,7 +20,10 @@ const addressesOf = ({ nodes, reservedIp }: ClusterSnapshot): string[] => [
     .flatMap(({ publicAddress }) => publicAddress ?? []),
 ];
 
-/** The addresses of the user's servers at which a push would reach another program, and known_hosts would get a wrong key for that. */
+/**
+ * The addresses of the user's servers on which another program has the git port. They must stay out of known_hosts, which would get
+ * the wrong key for that program.
+ */
 async function findTaken(run: Run, cluster: ClusterSnapshot, git: GitServer): Promise<(string | undefined)[]> {
   const servers = run.journal.data.nodes.filter(({ login }) => login !== undefined);
   const scope = cluster.nodes
@@ -34,8 +37,8 @@ async function findTaken(run: Run, cluster: ClusterSnapshot, git: GitServer): Pr
 }
 
 /**
- * Where to push: the first is for the remote, the others lead to the same server. The cluster's name counts only if it points to
- * the cluster, not to a proxy, and is more than another spelling of one address.
+ * The addresses to push to. The first becomes the remote's URL, and the others are alternatives. The cluster's domain is used only
+ * if it points directly to the cluster and is not derived from an IP address, as sslip.io names are.
  */
 export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: GitServer): Promise<GitAddress[]> {
   const { port } = git;

@@ -98,7 +98,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         const run = await jobs.open(id, signal);
         const before = known.get(id);
         const access = await run.platform.git?.read(run);
-        // A change that has ended meanwhile knows better.
+        // If the keys were changed during this read, the result of that change is newer.
         if (access !== undefined && known.get(id) === before) remember(id, access);
       } catch (error) {
         deps.log.debug(`Can't read the git keys of ${id}: ${String(error)}`);
@@ -134,7 +134,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
         const urlAt = (at: GitAddress): string => `ssh://${server.user}@${at.host}:${at.port}/${app}.git`;
         const urls = (await findGitAddresses(run, parts.snapshotOf(id), server)).map(urlAt);
-        // Another address of the same app is no loss.
+        // Replacing another URL of the same app needs no warning.
         const others = present.filter((url) => !urls.includes(url));
         return { app, folder, name, url: urls[0] ?? '', ...(others.length > 0 && { replaces: others.join(', ') }) };
       }),

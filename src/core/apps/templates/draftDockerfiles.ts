@@ -69,7 +69,7 @@ async function listPaths(project: Project): Promise<string[]> {
   return [...project.names, ...below.flat()];
 }
 
-/** `.env` counts before it exists. */
+/** `.env` is always listed, because the user may create it later. */
 const listUnwanted = async (project: Project): Promise<string[]> =>
   ['.env', ...(await listPaths(project))].filter(
     (name) =>

@@ -27,7 +27,7 @@ const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepare'];
 
 interface Manager {
   readonly name: 'npm' | 'pnpm' | 'yarn';
-  /** Puts it in the image. */
+  /** The Dockerfile lines that install the package manager. */
   readonly setup: readonly string[];
   readonly install: string;
 }

@@ -57,7 +57,7 @@ export const python: Template = async (project) => {
   if (web !== undefined && /^(?:node|npm|pnpm|yarn) /.test(web) && !PYTHON_COMMAND.test(web)) return undefined;
   const start = await findStart(project, web);
   if (start === undefined)
-    // Beside a page, Python is only a tool.
+    // If the folder has an index.html, it is taken for a static site that only uses Python as a tool.
     return [...names, ...(await project.list('public'))].includes('index.html')
       ? undefined
       : misfit('a Python project in which no web server was found', 'Add a Procfile with a web line, or a Dockerfile.');

@@ -7,7 +7,7 @@ const TERM = /(>=|<=|~=|==|!=|[<>^~=]|)\s*v?(\d[\d.]*)/g;
 const compare = (a: Version, b: Version): number =>
   a.map((part, index) => part - (b[index] ?? part)).find((difference) => difference !== 0) ?? 0;
 
-/** An image has the last release of its version. */
+/** Assumes the latest release of `version`, because that is what its Docker image contains. */
 function allows(version: Version, sign: string, bound: Version): boolean {
   const order = compare(version, bound);
   const isFiner = bound.length > version.length;

@@ -37,7 +37,7 @@ export async function recordDrillStart(
   const record = {
     nodes: plan.nodes,
     requestedAt: run.provider.clock.now(),
-    // A pause that an earlier drill has left is not the user's.
+    // If an earlier drill left rebalancing paused, this drill resumes it. A pause that the user set is kept.
     hasNoout: dataBefore.isRebalancingOn || earlier?.hasNoout === true,
   };
   if (record.hasNoout) {

@@ -21,8 +21,8 @@ export type LessonStep =
   | 'own';
 
 /**
- * `unsettled`: nodes are off, boot or get their quorum back, which looks like a split network for a moment. It ends when the cluster
- * is healthy.
+ * `unsettled` means that nodes are off, booting or regaining quorum, which can briefly look like a network split. It lasts until the
+ * cluster is healthy.
  */
 type Condition = 'healthy' | 'unsettled' | 'quorumLost';
 
@@ -94,9 +94,9 @@ const isSetUp = ({ state, steps }: ClusterSnapshot): boolean =>
 
 const countOff = ({ nodes }: ClusterSnapshot): number => nodes.filter(({ state }) => state === 'off').length;
 
-/** The nodes that may be off. Five: two. */
+/** How many nodes may be off without a loss of quorum, such as two of five. */
 const toleranceOf = ({ quorum, nodes }: ClusterSnapshot): number => failureTolerance(quorum?.members ?? nodes.length);
 
-/** More nodes are off than may be, and the cluster shows it. With all nodes off, none can say so. */
+/** Whether too many nodes are off and the cluster's state confirms it. If all nodes are off, that state is `unreachable`. */
 const hasLostQuorum = (cluster: ClusterSnapshot): boolean =>
   ['noQuorum', 'unreachable'].includes(cluster.state) && countOff(cluster) > toleranceOf(cluster);

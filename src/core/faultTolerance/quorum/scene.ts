@@ -37,7 +37,10 @@ export interface Scene {
   /** Absent without quorum. During an election, the last one. */
   readonly leader?: string;
   readonly isHeld: boolean;
-  /** When quorum came back: the latest answer of a node until then, in this computer's time. Older answers tell of the time before. */
+  /**
+   * When quorum returned, taken as the time of the latest answer from a node, by this computer's clock. Earlier answers are
+   * outdated.
+   */
   readonly heldAt?: number;
   /** Where each unit runs or last ran, by the name in the picture. */
   readonly units: Readonly<Record<string, UnitInScene>>;

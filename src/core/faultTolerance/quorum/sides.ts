@@ -48,7 +48,7 @@ export function reach(cluster: Cluster, a: NodeSnapshot, b: NodeSnapshot): boole
 export const isSplit = (cluster: Pick<ClusterSnapshot, 'nodes' | 'faults'>): boolean =>
   cluster.nodes.some((a) => cluster.nodes.some((b) => areSplit(cluster, a, b)));
 
-/** Whether the node is cut off from all others. Deleted machines are no others. */
+/** Whether the node is cut off from all other nodes that still have a machine. */
 export const isAlone = (cluster: Pick<ClusterSnapshot, 'nodes' | 'faults'>, node: NodeSnapshot): boolean =>
   cluster.nodes
     .filter(({ state }) => state !== 'gone' && state !== 'missing')

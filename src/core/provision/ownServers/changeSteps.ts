@@ -19,7 +19,7 @@ export function isOtherServer(run: Run, server: ServerLogin | undefined): boolea
   return server !== undefined && earlier !== undefined && identify(server) !== identify(earlier);
 }
 
-/** Takes the place of deleting the old machine. */
+/** On the user's own servers, this runs instead of the step that deletes the old machine. */
 export const releaseStep = (name: string, { onLeft }: ServerChange): Step => ({
   id: `${name}.releaseServer`,
   title: `Undo the changes on the server of ${name}`,
@@ -62,7 +62,7 @@ const adoptStep = (name: string): Step => ({
     }),
 });
 
-/** Take the place of making a new machine. */
+/** On the user's own servers, these run instead of the steps that create a new machine. */
 export const arriveSteps = (name: string): Step[] => [
   adoptStep(name),
   ...setupSteps.map((step) => inScope([name], step)),

@@ -19,7 +19,7 @@ export async function checkServers(
   { servers: logins = [], instances }: ClusterSpec,
   signal: AbortSignal,
 ): Promise<ServerCheck> {
-  // The platform's own rules say that it does not run here.
+  // The platform does not run on the user's own servers. Its own checks report that.
   if (planning.onServers === undefined) return UNCHECKED;
   if (logins.length !== instances) {
     return {

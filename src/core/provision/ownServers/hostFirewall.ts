@@ -58,7 +58,7 @@ export const hostFirewallStep: Step = {
   title: 'Set the host firewalls',
   observe: () => Promise.resolve(false),
   apply: protectAll,
-  verify: unverified, // Each server has kept its rules after a new login.
+  verify: unverified, // `apply` has verified the rules with a new login to each server.
 };
 
 export const hostFirewallPart: Part = {

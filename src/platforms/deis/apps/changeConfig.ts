@@ -32,7 +32,7 @@ export function changeConfig(
     try {
       await send(controller, run);
     } catch (error) {
-      // Others are tried again through another node.
+      // Other errors are retried through another node.
       if (!ClusterError.is(error, 'controllerRefused', 'controllerUnavailable')) throw error;
       // After a failed first deploy there is no image to release. The next deploy gets the values all the same.
       const isKept = !before.running.hasImage && (await hasValues(controller, app, values));

@@ -26,7 +26,7 @@ export function rollBack(app: string, version: number): Work {
       await make(controller, run);
       await keepServing(controller, app, countServing(before.structure));
     } catch (error) {
-      // Others are tried again through another node.
+      // Other errors are retried through another node.
       if (!ClusterError.is(error, 'controllerRefused', 'controllerUnavailable')) throw error;
       throw await restoreAfter((await findBadConfig(controller, app, version, before)) ?? error, run, app, before);
     }

@@ -42,7 +42,7 @@ export function findTooNew(instructions: readonly Instruction[]): DockerfileProb
 
 const isAtDockerHub = (image: string): boolean => !/^(?!docker\.io\/)(?:[^/]*[.:][^/]*|localhost)\//.test(image);
 
-/** Undefined also if the registry does not answer. Only Docker Hub is believed that an image is missing. */
+/** Also returns undefined if the registry does not answer. A report that the image is missing is trusted only from Docker Hub. */
 async function whyNoPull(run: Run, image: string): Promise<'oci' | 'missing' | undefined> {
   const finding = await run.provider.outside.findImage(image, run.signal);
   if (finding.state !== 'missing') return undefined;

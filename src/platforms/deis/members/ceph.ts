@@ -17,7 +17,7 @@ const MAX_COPYING_MS = 15 * 60_000;
 /** A monitor of a node that swaps. */
 const MAX_STARTING_MS = 10 * 60_000;
 const CHECK_MS = 60_000;
-/** For so long an OSD (Ceph's object store) that was killed counts as up. */
+/** A killed OSD (Ceph's object store) is still reported as up for this long. */
 const MAX_MISSING_MS = 30_000;
 const POLL_MS = 2_000;
 

@@ -36,7 +36,7 @@ export function createConfigureStep(changes: PlatformConfig): Step {
       await onNodeWithDeisctl(run, async (node) => {
         if (domain !== undefined) {
           await runCommand(node, [DEISCTL, 'config', 'platform', 'set', `domain=${domain}`], { signal: run.signal });
-          // At once: after an interruption, an unknown domain would look like the owner's.
+          // Record the domain immediately, because a domain that is missing from the journal is assumed to be set by the owner.
           await record(run, { domain });
         }
         if (key !== undefined) await setPrivateKey(run, node, key);

@@ -95,7 +95,7 @@ async function deployFolder(
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
-    // A build fails in this way at a rate limit, which a login raises.
+    // A build fails with this error at the registry's rate limit. Logging in raises that limit.
     if (failedWith(error, 'loginRejected')) return findNamedImage(images, error.lines);
     if (!(error instanceof BuildFailure) || !asksForLogin(error.facts.output ?? '')) return undefined;
     // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.

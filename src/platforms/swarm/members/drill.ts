@@ -22,7 +22,7 @@ export const swarmDrill: DrillSupport = {
   method:
     'The state of Swarm and of the processes was read over SSH from the agents on the surviving nodes. An agent can take up to 4 s to notice a change.',
 
-  /** The power-on has checked the parts of each node, so a manager that answers stands for them. */
+  /** The power-on step has already checked each node's services, so they count as running if the node's manager answers. */
   async listRunning({ signal }, node) {
     const [{ members }, { apps }] = await Promise.all([readStatus(node, signal), callAgent(node, 'apps', {}, signal)]);
     const answering = members.filter(({ answers }) => answers);

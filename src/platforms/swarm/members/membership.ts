@@ -52,7 +52,7 @@ async function findOldMembers(run: Run, name: string): Promise<Member[]> {
   return members.filter(({ address }) => address === leavingOf(run)?.privateAddress);
 }
 
-/** For when another node has failed since the change began. That one can be replaced only when no change is under way. */
+/** Used if another node has failed since the change began, because that node can't be replaced while a change is in progress. */
 const abandonChange = (run: Run): Promise<void> =>
   run.journal.change((journal) => {
     delete journal.nodeChange;

@@ -27,7 +27,7 @@ const forceStep: Step = {
     const { newest, startedAt, isForced = false } = recoveryOf(run);
     const outcomes = await onEachNode(run, (node) => readStatus(node, signal));
     const inQuorum = outcomes.filter((each) => 'value' in each && each.value.hasQuorum).map(({ name }) => name);
-    // A node that has quorum after a forced start may owe it to that start, which then has to be completed.
+    // If `newest` has quorum after a forced start, the quorum may come from that start, so the recovery must continue.
     if (inQuorum.length > 0 && !(isForced && inQuorum.includes(newest))) throw await endRecovery(run);
     await withNode(run, newest, async (node) => {
       const backUp = ['sudo', 'sh', '-c', BACK_UP, 'sh', SWARM_FOLDER, recoveryCopyFolder(startedAt)];

@@ -29,7 +29,7 @@ export async function rejoin(run: Run, name: string): Promise<void> {
   // In this order: a node that joins meanwhile is in the later list.
   const own = await readNodeStatus(run, name);
   const cluster = await readClusterStatus(run, name);
-  // The agent of an old manager joins by itself. To make it leave at that moment would cost the swarm a vote.
+  // The agent of a manager that missed a recovery rejoins by itself. Forcing it to leave at that moment would cost the swarm a vote.
   const isLeftBehind = own.nodeId !== undefined && own.recoveredAt !== cluster.recoveredAt;
   if (!isLeftBehind && !isManagerIn(cluster, own)) {
     const old = cluster.members.filter(

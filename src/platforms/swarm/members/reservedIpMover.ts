@@ -7,7 +7,7 @@ import type { Run, Step } from '../../../core/ports/step';
 import { AgentFailure, callCluster, readStatus } from '../client';
 import { readClusterStatus } from './rejoin';
 
-/** The agents need this list because they do not ask a metadata service for their machine ids. */
+/** The agents need this list because they do not ask a metadata service for their instance ids. */
 const machinesOf = ({ journal: { data } }: Run) => ({
   ip: data.reservedIp?.address ?? '',
   droplets: Object.fromEntries(

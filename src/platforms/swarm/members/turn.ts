@@ -12,7 +12,10 @@ const TURN_MS = 30 * 60_000;
 /** Long enough for an election. */
 const END_MS = 40_000;
 
-/** Runs `work` in the node's turn to go down. Its processes begin to move, and `drain` waits until they have. */
+/**
+ * Only one node may go down at a time. This waits for the node's turn, starts moving its processes away, and runs `work`. `drain`
+ * waits until they have moved.
+ */
 export async function inTurn(
   run: Run,
   name: string,

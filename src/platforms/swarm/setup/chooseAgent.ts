@@ -40,7 +40,10 @@ async function readNewerAgent(run: Run, name: string): Promise<string | undefine
   return text.includes(MARK) ? text.slice(text.indexOf(MARK) + MARK.length) : undefined;
 }
 
-/** The other nodes with a newer agent, newest first. None for a member that has never had one: its update is not ours to make. */
+/**
+ * The other nodes that have a newer agent, newest first. Empty for an existing member that has never had a newer agent, because the
+ * newer extension must update it.
+ */
 async function findNewerNodes(run: Run, name: string): Promise<string[]> {
   const { isFormed, nodes } = run.journal.data;
   if (isFormed !== true) return [];

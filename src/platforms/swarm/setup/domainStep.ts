@@ -21,7 +21,7 @@ export const domainStep = (wanted?: string): Step => ({
   async apply(run) {
     const domain = wanted ?? domainOf(run);
     await callCluster(run, 'setClusterDomain', { domain });
-    // At once: an unknown domain would look like the owner's.
+    // Record the domain immediately, because a domain that is missing from the journal is assumed to be set by the owner.
     await record(run, { domain });
   },
 });

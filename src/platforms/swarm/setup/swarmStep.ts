@@ -10,7 +10,7 @@ import { callAgent, callCluster, failedWith, readStatus } from '../client';
 /** A node that has rebooted needs up to a minute. */
 const TIMEOUT_MS = 3 * 60_000;
 
-/** The node votes, and knows the nodes of this run. Its firewall lets them in only then. */
+/** Whether the node has quorum and sees all nodes of this run as managers. Its firewall admits them only then. */
 const isManager = (run: Run, { hasQuorum, members }: NodeStatus): boolean =>
   hasQuorum &&
   nodesInScope(run).every(({ privateAddress }) =>
@@ -32,7 +32,7 @@ async function join(run: Run, name: string, invitation: Result<'invite'>): Promi
   await withNode(run, name, (node) => callAgent(node, 'join', invitation, run.signal));
 }
 
-/** Swarm adds one vote at a time. Most of a join comes after the vote, so the next node begins then. */
+/** Swarm adds one voter at a time. A node becomes a voter early in its join, so the next join starts at that point. */
 async function joinFounder(run: Run, founder: string, names: readonly string[]): Promise<void> {
   const invite = (after?: string) => withNode(run, founder, (node) => callAgent(node, 'invite', { after }, run.signal));
   const invitation = await invite();

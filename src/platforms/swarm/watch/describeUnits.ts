@@ -93,7 +93,7 @@ function describeTrouble(nodes: UnitView['nodes'], current: readonly Reported[])
   if (down.length > 0) return down.length === 1 ? down[0] : `${down.length} parts of the platform do not answer`;
   const unreadable = [...new Set(current.flatMap(({ report }) => report.unreadableRecords ?? []))];
   if (unreadable.length > 0) return `unreadable record${unreadable.length > 1 ? 's' : ''}: ${joinNames(unreadable)}`;
-  // Its vote may be known before its report.
+  // A node's vote may be known before its report arrives.
   const late = nodes.find((node) => node.state === 'ready' && node.vote === 'member' && node.lacksQuorum !== true);
   if (late !== undefined) return `${late.name} has not found the leader yet`;
   if (having('drainedFor') !== '') return `drained: ${having('drainedFor')}`;

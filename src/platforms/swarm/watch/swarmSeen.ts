@@ -57,7 +57,7 @@ export const swarmSeen = v.object({
       v.transform((stored): Wanted => readId(stored)),
     ),
   ),
-  /** By machine id. */
+  /** By instance id. */
   reports: v.record(v.string(), report),
   alerts: v.optional(AlertStatus),
 });

@@ -23,7 +23,7 @@ export const swarmVotes: Votes = {
   async readRole(node, signal) {
     const { nodeId, hasQuorum, members } = await readManager(node, signal);
     const leaderId = members.find(({ isLeader }) => isLeader)?.id;
-    // Agents miss each other within seconds, long before an election could be called failed.
+    // Agents notice within seconds that others are unreachable, long before an election times out.
     const isCutOff = !hasQuorum && members.filter(({ answers }) => answers).length < quorumSize(members.length);
     return { memberId: nodeId, isCutOff, ...(leaderId === undefined ? {} : { leaderId }) };
   },

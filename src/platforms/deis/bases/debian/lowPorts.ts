@@ -14,7 +14,7 @@ export async function allowLowPorts(run: Run): Promise<void> {
   const { path, content } = DOCKER_WRAPPER;
   await onEachNode(run, async (node) => {
     if (await succeeds(node, ['test', '-x', path], signal)) return;
-    // Units pass over the file until it is executable.
+    // Units ignore the file until it is executable.
     await writeFile(node, path, content, signal);
     await runCommand(node, ['sudo', 'chmod', '755', path], { signal });
   });

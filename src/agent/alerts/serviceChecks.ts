@@ -13,13 +13,15 @@ import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
-import { describeResult } from '../../core/model/scheduledJobs';
+import { describeResult, formatUtc } from '../../core/model/scheduledJobs';
 import { jobsOf } from '../schedules/describeJobs';
 
 /** Nodes remember incidents for an hour. */
 const MEMORY_KILLS = 3;
 /** A backup that planned work has interrupted is repeated within this time. */
 const BACKUP_RETRY_MS = 15 * MINUTE;
+/** A missed run is not reported if the job runs again within this time. */
+const NEXT_RUN_MS = 4 * MINUTE;
 
 function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
   const name = plainName(app.name);
@@ -63,16 +65,26 @@ function checkBackups({ backups, alerts }: State): Check[] {
 /** The message leaves out the job's command, which may contain a secret. */
 function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[] {
   return apps.flatMap(jobsOf).flatMap(({ id, app, name }): Check[] => {
-    const last = cron?.find((record) => record.id === id)?.last;
+    const { last, missed, run } = cron?.find((record) => record.id === id) ?? {};
+    const about = { kind: 'job', subject: `${name} of ${app}` } as const;
+    const job = `The scheduled job ${plainName(about.subject)}`;
+    const plannedUntil = (alerts?.maintainedAt ?? 0) + MINUTE;
+    if (missed !== undefined && missed.lastAt > (last?.endedAt ?? 0)) {
+      const problem = {
+        cause: `${job} missed its run at ${formatUtc(missed.lastAt)}.`,
+        advice: 'Run it with Run Now.',
+      };
+      const isSuspended = isDisturbed || run !== undefined || missed.lastAt < plannedUntil;
+      return [{ ...about, problem, isSuspended, extraDelayMs: NEXT_RUN_MS }];
+    }
     if (last === undefined) return [];
-    const subject = `${app} ${name}`;
-    if (last.outcome === 'succeeded') return [{ kind: 'job', subject, problem: undefined }];
+    if (last.outcome === 'succeeded') return [{ ...about, problem: undefined }];
     const problem = {
-      cause: `The scheduled job ${plainName(subject)} ${describeResult(last)}.`,
+      cause: `${job} ${describeResult(last)}.`,
       advice: 'Run Show App Logs to find the cause, then Run Now.',
     };
-    const wasPlanned = last.outcome === 'interrupted' && last.startedAt < (alerts?.maintainedAt ?? 0) + MINUTE;
-    return [{ kind: 'job', subject, problem, isSuspended: isDisturbed || wasPlanned }];
+    const wasPlanned = last.outcome === 'interrupted' && last.startedAt < plannedUntil;
+    return [{ ...about, problem, isSuspended: isDisturbed || wasPlanned }];
   });
 }
 

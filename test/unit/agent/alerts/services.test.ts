@@ -46,7 +46,9 @@ const CASES: Record<string, (isBad: boolean) => unknown> = {
   'The database has 4 of 5 copies': loseCopy,
   'The last backup has failed': (isBad) =>
     store({ backups: { lastAt: cluster.time, problem: isBad ? SECRET : undefined } }),
-  'The scheduled job blog cron.1 exited with code 3': (isBad) => endJob(isBad ? 'failed' : 'succeeded'),
+  'The scheduled job cron.1 of blog exited with code 3': (isBad) => endJob(isBad ? 'failed' : 'succeeded'),
+  'missed its run at 2026-01-01 00:05 UTC': (isBad) =>
+    isBad ? store({ cron: [{ id: jobsOf(APP)[0]?.id, missed: { lastAt: cluster.time } }] }) : endJob('succeeded'),
   'App blog is failing': failApp,
   'App blog keeps running out of memory': (isBad) => {
     const incident = { ...PROCESS, kind: 'outOfMemory', at: cluster.time, detail: SECRET };
@@ -110,7 +112,7 @@ describe('Alerts about what runs on the nodes', () => {
     assert.equal(cluster.events.length, 0);
     endJob('interrupted');
     await cluster.pass(5);
-    assert.deepEqual(cluster.events, ['problem job blog cron.1', 'problem backup']);
+    assert.deepEqual(cluster.events, ['problem job cron.1 of blog', 'problem backup']);
   });
 
   it('limits the waiting messages without losing a problem, and shows the failure without the address', async () => {

@@ -10,7 +10,7 @@ export const plainName = (name: string): string =>
   name
     .slice(0, 100)
     .replaceAll(/[^a-z0-9 .-]/gi, '-')
-    .replaceAll(/\.(?!\d{1,3}$)/g, '[.]');
+    .replaceAll(/\.(?!\d{1,3} )/g, '[.]');
 
 const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed', string> | string>> = {
   node: (name) => ({ ended: `Node ${name} is back.`, removed: `Node ${name} has been removed from the cluster.` }),

@@ -72,7 +72,7 @@ function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[]
     if (missed !== undefined && missed.lastAt > (last?.endedAt ?? 0)) {
       const problem = {
         cause: `${job} missed its run at ${formatUtc(missed.lastAt)}.`,
-        advice: 'Run it with Run Now.',
+        advice: 'Run Now starts it by hand.',
       };
       const isSuspended = isDisturbed || run !== undefined || missed.lastAt < plannedUntil;
       return [{ ...about, problem, isSuspended, extraDelayMs: NEXT_RUN_MS }];

@@ -74,7 +74,6 @@ const DatabaseRecord = v.looseObject({ kind: v.literal('database'), ...DatabaseL
 export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
-export type DomainRecord = v.InferOutput<typeof DomainRecord>;
 
 /** `secret` lets agents read each other's logs and ask for an invitation. `recoveredAt` grows with each Recover Quorum. */
 const ClusterRecord = v.looseObject({

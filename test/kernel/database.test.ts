@@ -5,6 +5,7 @@ import {
   DATABASE_PORTS,
   DATABASE_PROXY,
   DATABASE_UNITS,
+  POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
 } from '../../src/agent/databaseProtocol';
 import { swapSizeMbFor } from '../../src/platforms/swarm/setup/userData';
@@ -15,7 +16,8 @@ import { UNRULY_APP } from '../cluster/rig/unrulyApp';
 import { CARDS, PATIENCE_MS, startGuest } from './guest';
 
 const UNITS = Object.values(DATABASE_UNITS).join(' ');
-const PSQL = `psql -At -h ${POSTGRES_SOCKETS} -p ${DATABASE_PORTS.postgres} -U postgres`;
+const PSQL = `${POSTGRES_PROGRAMS}/psql -At -h ${POSTGRES_SOCKETS} -p ${DATABASE_PORTS.postgres} -U postgres`;
+const PGBENCH = `${POSTGRES_PROGRAMS}/pgbench`;
 const URL = `postgres://load:secret@${DATABASE_PROXY.host}/load?sslmode=disable`;
 const MEGABYTES = `cd /sys/fs/cgroup/system.slice; for unit in ${UNITS}; do cat $unit/memory.stat; echo swap $(cat $unit/memory.swap.current); done |
   awk '$1 ~ /^(anon|shmem|pagetables|swap)$/ { sum += $2 } END { print int(sum / 2^20) }'`;
@@ -48,7 +50,7 @@ it('A droplet of 1 GB holds an app and the database with all its connections', a
     `${PSQL} -c "CREATE ROLE load LOGIN PASSWORD 'secret' IN ROLE ${APPS_ROLE}" -c 'CREATE DATABASE load OWNER load'`,
   );
   await node.shell(
-    `pgbench --initialize '${URL}' && systemd-run --unit=load pgbench -N --client=${connections} --rate=20 --time=600 '${URL}'`,
+    `${PGBENCH} --initialize '${URL}' && systemd-run --unit=load ${PGBENCH} -N --client=${connections} --rate=20 --time=600 '${URL}'`,
   );
   await patiently(async () =>
     assert.ok(Number(await node.shell(`${PSQL} -c 'SELECT count(*) FROM pgbench_history' load`)) > 10 * connections),
@@ -63,7 +65,7 @@ it('A droplet of 1 GB holds an app and the database with all its connections', a
     `The database has ${idle} MB when idle, and ${busy} MB with ${connections} connections.\n${await node.shell('free -m')}`,
   );
   assert.ok(busy > 0 && busy <= SHARE_MB, `The database has ${busy} MB.`);
-  assert.match(await node.shell(`pgbench -nS --client=5 '${URL}' 2>&1 || true`), /connection slots are reserved/);
+  assert.match(await node.shell(`${PGBENCH} -nS --client=5 '${URL}' 2>&1 || true`), /connection slots are reserved/);
   assert.equal(await node.visit('steady'), steady);
   assert.doesNotMatch(await node.shell('dmesg'), /Out of memory/);
 });

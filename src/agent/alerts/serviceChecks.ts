@@ -51,14 +51,14 @@ function checkDatabase(agent: Agent, isSuspended: boolean): Check[] {
 
 function checkBackups({ backups, alerts }: State): Check[] {
   if (backups === undefined) return [];
-  const trouble = findBackupTrouble(backups, Date.now());
-  const problem = trouble && {
-    cause: trouble === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
+  const state = findBackupTrouble(backups, Date.now());
+  const problem = state && {
+    cause: state === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
     advice: 'Run Back Up Now to try again and see the cause.',
   };
   const mayBeInterrupted = Math.abs(Date.now() - (alerts?.maintainedAt ?? 0)) < BACKUP_RETRY_MS;
   // A cluster that has been off catches up by itself.
-  const extraDelayMs = mayBeInterrupted || trouble === 'overdue' ? BACKUP_RETRY_MS : 0;
+  const extraDelayMs = mayBeInterrupted || state === 'overdue' ? BACKUP_RETRY_MS : 0;
   return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
 }
 

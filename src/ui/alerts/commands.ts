@@ -93,7 +93,7 @@ const setUp = onCluster(['url', 'format', 'heartbeatUrl'], async (core, cluster,
   const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
   if (settings === undefined) return;
   await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.setUp(id, settings, context));
-  tell(call, `Alerts are on for ${name}. Check that the test message has arrived.`);
+  tell(call, `Alerts are on for ${name}. A test was sent.`);
 });
 
 const sendTest = onCluster([], async (core, { id, name }, call) => {

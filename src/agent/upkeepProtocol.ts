@@ -86,6 +86,8 @@ export const UPKEEP_CALLS = {
       waitsFor: v.optional(v.string()),
       purposes: v.array(Purpose),
       neededBecause: v.optional(v.string()),
+      /** The apps that have a scheduled job running on the node. */
+      appsWithRuns: v.optional(v.array(v.string())),
     }),
   },
   /** When its last purpose has ended, the node takes processes again. `isWell`: it works after its updates. */

@@ -78,6 +78,7 @@ class Runner {
       return time !== undefined && record !== undefined && findWaiting(record, factsOf(state, job, time)) !== undefined;
     });
     const ids = waiting.map(({ id }) => id);
+    // Forgets the jobs that no longer wait.
     this.#waiting.longerThan(0, ids);
     for (const job of waiting) {
       const rank = rankFor(this.agent, job);
@@ -120,7 +121,10 @@ class Runner {
       const uptime = await readUptime();
       const run = { id, node: address, startedAt: time, stopAtUptime: timeLimitFrom(uptime), renewals: 0 };
       const claimed = await claimOnce(job.id, CronRecord, (stored) => begin(stored, facts, waiting.dueAt, run));
-      if (claimed === undefined) return await removeRun(id);
+      if (claimed === undefined) {
+        await removeRun(id);
+        return;
+      }
       await extendLease(id, uptime);
       await startRun(id);
       await view.refresh();
@@ -184,7 +188,11 @@ function findUnused(state: State): CronRecord[] {
 /** `hints` announces changes of the records. */
 export function startScheduler(agent: Agent, hints: Changes): void {
   const [runner, leases] = [new Runner(agent), new Durations()];
-  repeat('scheduled jobs', SECOND, () => Promise.resolve(runner.run()), hints);
+  const run = (): Promise<void> => {
+    runner.run();
+    return Promise.resolve();
+  };
+  repeat('scheduled jobs', SECOND, run, hints);
   repeat('job records', 2 * SECOND, () => keepRecords(agent, leases), hints);
   repeat('job containers', 60 * SECOND, () => removeOldRuns(agent.view, runner.starting), hints);
 }

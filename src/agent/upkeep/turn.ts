@@ -9,8 +9,11 @@ import { AgentError } from '../errors';
 import { HEALTH_PATH, PORTS, type Input, type Result } from '../protocol';
 import { answersOk } from '../system/http';
 import { TURN } from '../upkeepProtocol';
+import { readUpdateFailure } from './upkeepStatus';
 
 const JOB_WAIT_MS = TURN.drainMs - 60_000;
+/** Once a node's updates are this late, they no longer wait for scheduled jobs. */
+const MAX_POSTPONED_MS = 24 * 3_600_000;
 
 export const routerAnswers = (host: string): Promise<boolean> => answersOk({ host, port: PORTS.router }, HEALTH_PATH);
 
@@ -75,6 +78,12 @@ function findChange({ view, peers }: Agent): string | undefined {
   return busy && `${busy.hostname} is changing an app`;
 }
 
+/** Why an automatic update should wait for the jobs of `apps`. */
+export const findJobDelay = (apps: readonly string[], postponedSince = Date.now()): string | undefined =>
+  apps.length > 0 && Date.now() - postponedSince < MAX_POSTPONED_MS
+    ? `a scheduled job of ${joinNames(apps)} is running`
+    : undefined;
+
 /** What keeps a node that has the turn from going down. */
 export function findWork({ peers, view }: Agent, { address, availability, state }: SwarmMember): string | undefined {
   // It has died during its drain. Its last report still lists its processes.
@@ -105,7 +114,10 @@ export async function takeTurn(
     throw new AgentError('notFound', `${input.address} is not a member of the cluster. Run Repair Cluster.`);
   const isUpdate = input.purpose === 'updates';
   const faults: Faults = isUpdate ? await readFaults(agent) : new Map();
-  const change = findChange(agent);
+  const runs = view.known.state.cron?.filter(({ run }) => run?.node === input.address) ?? [];
+  const appsWithRuns = [...new Set(runs.map(({ app }) => app))];
+  // A node asks its own agent before an automatic update, so the stored failure is that node's.
+  const change = findChange(agent) ?? findJobDelay(appsWithRuns, (await readUpdateFailure())?.since);
   const findRefusal = (turn: TurnRecord) => judgeUpdate(faults, input.address, turn).refusal ?? change;
   const turn = await updateTurn((current) => {
     const taken = withTurn(current, input, Date.now());
@@ -119,7 +131,7 @@ export async function takeTurn(
       ? undefined
       : (judgeUpdate(faults, address, turn).neededBecause ?? database.shortage);
     const work = neededBecause ?? database.shortage ?? database.delay ?? findWork(agent, member);
-    return { purposes, neededBecause, waitsFor: input.drains ? work : undefined };
+    return { purposes, neededBecause, appsWithRuns, waitsFor: input.drains ? work : undefined };
   }
   const other = members.find((each) => each.address === address)?.hostname ?? address;
   return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is being updated` };

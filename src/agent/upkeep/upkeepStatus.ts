@@ -16,7 +16,7 @@ export const REBOOT_DUE = `${RUN_FOLDER}/reboot-due`;
 /** The second file is used when the disk is full. */
 const FAILURE_FILES = [STATE_FOLDER, RUN_FOLDER].map((folder) => `${folder}/update-failure.json`);
 
-async function readUpdateFailure(): Promise<UpkeepStatus['updateFailure']> {
+export async function readUpdateFailure(): Promise<UpkeepStatus['updateFailure']> {
   const texts = await Promise.all(FAILURE_FILES.map(readIfPresent));
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), UpdateFailure), texts.findLast(Boolean));
   return parsed.success ? parsed.output : undefined;

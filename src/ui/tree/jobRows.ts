@@ -42,7 +42,8 @@ function jobRow(cluster: ClusterSnapshot, app: string, job: ScheduledJob): Row {
   return new Row({
     id: `${cluster.id}/app/${app}/job/${name}`,
     label: name,
-    description: [...(isKnown ? [...states, describeNext(job)] : ['unknown']), command].join(' · '),
+    // A narrow sidebar cuts off the end. The next run comes first, because the icon shows the result too.
+    description: [...(isKnown ? [describeNext(job), ...states] : ['unknown']), command].join(' · '),
     icon: isKnown ? ICONS[state] : UNIT_ICONS.stale,
     context: 'appJob',
     target: appTarget(cluster, { name: app, job: name }),

@@ -11,6 +11,7 @@ import { withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Job } from '../../../src/agent/job';
 import { jobsOf, warnOfLostJobs } from '../../../src/agent/schedules/describeJobs';
+import { findJobDelay } from '../../../src/agent/upkeep/turn';
 
 const timeOf = (minute: number): number => Date.parse('2027-01-01T00:00Z') + minute * 60_000;
 const at = (minute: number, schedule = '* * * * *') => ({
@@ -40,6 +41,18 @@ describe('A scheduled job', () => {
 
   it('does not apply a new schedule to the past', () => {
     assert.equal(findWaiting(newRecord('id', 'shop', at(0, '@daily')), at(10.5)), undefined);
+  });
+
+  it('repeats no due time when a rollback restores its schedule, or the job itself', () => {
+    const changed = settle(finish(RUNNING, RUN, SUCCESS), at(1.2, '@daily'));
+    for (const record of [settle(changed, at(0.9)), newRecord('id', 'shop', at(1.4))])
+      assert.deepEqual([findWaiting(record, at(1.5)), findWaiting(record, at(2))], [undefined, { dueAt: timeOf(2) }]);
+  });
+
+  it('postpones automatic updates of its node for at most a day', () => {
+    assert.match(findJobDelay(['shop']) ?? '', /job of shop is running/);
+    assert.equal(findJobDelay(['shop'], Date.now() - 25 * 3_600_000), undefined);
+    assert.equal(findJobDelay([]), undefined);
   });
 
   it('skips what a lost node may have started before Recover Quorum', () => {

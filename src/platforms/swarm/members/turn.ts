@@ -6,6 +6,7 @@ import { tryAgain } from '../../../core/plan/tryAgain';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
 import type { Run } from '../../../core/ports/step';
 import { callCluster } from '../client';
+import { joinNames } from '../../../core/model/format';
 
 /** Another node may be installing its updates. */
 const TURN_MS = 30 * 60_000;
@@ -34,7 +35,16 @@ export async function inTurn(
     maxWaitMs: 1_000,
     message: () => `${name} was not drained within ${timeoutMs / 60_000} minutes: ${reason}. ${tryAgain(run)}`,
   });
-  const drain = (): Promise<void> => waitFor(run, async () => (await ask()).waitsFor === undefined, wait(TURN.drainMs));
+  const isDrained = async (): Promise<boolean> => {
+    const { waitsFor, appsWithRuns = [] } = await ask();
+    if (waitsFor === undefined && appsWithRuns.length > 0) {
+      const warning = `A scheduled job of ${joinNames(appsWithRuns)} is still running on ${name}, and will be interrupted`;
+      run.report(warning);
+      run.log.warn(`${run.clusterId}: ${warning}. Use Run Now to repeat it.`);
+    }
+    return waitsFor === undefined;
+  };
+  const drain = (): Promise<void> => waitFor(run, isDrained, wait(TURN.drainMs));
 
   const ended = new AbortController();
   let renewing: Promise<void> | undefined;

@@ -14,14 +14,13 @@ import { sharedSettings } from './settings';
 import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing';
 import { findDatabaseWork, readCopies } from './status';
 
-/** The standby that connected last comes first. During Update Nodes it has had its reboot, so it makes the best successor. */
 const REPLICATION = String.raw`SELECT
   ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int AS timeline,
   coalesce(substring(names FROM '^ANY (\d+)')::int, 0) AS awaited,
   array(SELECT application_name FROM pg_stat_replication
     WHERE state = 'streaming' AND (sync_state <> 'async' OR names = '') AND pg_current_wal_lsn() - flush_lsn < 2 ^ 27
       AND application_name <> 'pg_basebackup'
-    ORDER BY backend_start DESC) AS standbys
+    ORDER BY application_name) AS standbys
   FROM current_setting('synchronous_standby_names') names`;
 
 const SIZES = `SELECT datname AS name, coalesce(pg_database_size(oid), 0) AS bytes FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`;
@@ -105,10 +104,10 @@ export class PrimaryWork {
       turn.drains &&
       findDatabaseWork(this.agent, address, turn.purposes.includes('leave')).shortage === undefined;
     const isCramped = access !== 'open' && roomy.length >= quorumSize(server.members.length);
-    const candidate = (roomy[0] ?? able[0])?.name;
-    if (!(isDrained || isCramped) || candidate === undefined || now() - this.#switchedAt < 20 * SECOND) return;
+    if (!(isDrained || isCramped) || able.length === 0 || now() - this.#switchedAt < 20 * SECOND) return;
     this.#switchedAt = now();
-    log(`Handing the database's primary over to ${candidate}.`);
-    await tellPatroni(server, address, '/switchover', { leader: database.name, candidate });
+    log("Handing the database's primary over to another node.");
+    // The request must name no successor. Patroni would promote it even if it lacked acknowledged commits that other standbys have.
+    await tellPatroni(server, address, '/switchover', { leader: database.name });
   }
 }

@@ -65,6 +65,8 @@ export const sharedSettings = (server: DatabaseServerRecord) => ({
   synchronous_node_count: Math.max(1, failureTolerance(server.nodes)),
   failsafe_mode: true,
   primary_start_timeout: 0,
+  // PostgreSQL can hang in its shutdown when its disk is full. Without a limit, Patroni would keep the leader lock meanwhile.
+  primary_stop_timeout: 20,
   // The quorum decides which standby is safe. A limit in bytes could block all of them.
   maximum_lag_on_failover: 2 ** 40,
   postgresql: {
@@ -110,6 +112,8 @@ export const patroniSettings = (
   name,
   log: { level: 'INFO', deduplicate_heartbeat_logs: true },
   watchdog: { mode: 'off' },
+  // Of two equally current standbys, the one with free disk space becomes the primary.
+  tags: { failover_priority: access === 'open' ? 2 : 1 },
   restapi: {
     listen: `${address}:${PORTS.patroni}`,
     connect_address: `${address}:${PORTS.patroni}`,

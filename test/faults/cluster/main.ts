@@ -107,7 +107,13 @@ async function showJournals(): Promise<void> {
   const tasks = 'docker node ls; docker service ps --no-trunc $(docker service ls --quiet)';
   say((await docker(['exec', leader.container, 'sh', '-c', tasks]).catch(() => [])).join('\n'));
   for (const { name, container } of nodes) {
-    const read = ['journalctl', '--no-pager', '--lines=25', '--unit=deis-*', '--unit=docker', '--unit=haproxy'];
+    // Refused connections to PostgreSQL would crowd out their cause.
+    const noise = 'the database system is|could not connect|waiting for WAL|no action|no pg_hba';
+    const read = [
+      'sh',
+      '-c',
+      `journalctl -n 20000 -u 'deis-*' -u docker -u haproxy | grep -Ev '${noise}' | tail -n 150`,
+    ];
     say(`\n${name}:\n${(await docker(['exec', container, ...read]).catch(() => [])).join('\n')}`);
   }
 }

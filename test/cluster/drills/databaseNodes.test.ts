@@ -13,6 +13,7 @@ import {
 } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
+import { INTERNET } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 import { startWriters, type Writers } from '../rig/writers';
 
@@ -95,6 +96,43 @@ describe('The nodes of a cluster with a database', () => {
   step('hand the primary over before Update Nodes reboots it', async (primary) => {
     assert.deepEqual((await cluster.operator.updates.update(cluster.id, context, primary)).updated, [primary]);
     assert.notEqual((await waitForDatabase(cluster)).primary, primary);
+  });
+
+  it('hand the primary over even if its shutdown hangs, and Update Nodes raises no alarm', async (t) => {
+    const { id, operator } = cluster;
+    const { primary } = await waitForDatabase(cluster);
+    const webhook = await startReceiver(t, INTERNET);
+    await operator.alerts.setUp(id, { url: webhook.origin, format: 'json' }, context);
+    t.after(() => operator.alerts.turnOff(id, context));
+    const pid = await sqlOn(cluster, primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
+    await shell(primary, `kill -STOP ${pid}`);
+    const start = Date.now();
+
+    assert.deepEqual((await operator.updates.update(id, context, primary)).updated, [primary]);
+
+    await writers.check();
+    t.diagnostic(`The longest pause was ${writers.pauseSince(start)} s.`);
+    assert.notEqual((await waitForDatabase(cluster)).primary, primary);
+    // The nodes share this computer's disk, which may really be nearly full.
+    const kinds = webhook.requests.map(({ body }) => (JSON.parse(body) as { kind: string }).kind);
+    assert.deepEqual(
+      kinds.filter((kind) => kind !== 'disk'),
+      ['test'],
+    );
+  });
+
+  step("let a scheduled job reach its app's database", async () => {
+    const { id, operator } = cluster;
+    const { host, port } = DATABASE_PROXY;
+    const command = `echo "$DATABASE_URL" | grep -q /app_timed && nc -w 3 ${host} ${port} -e true`;
+    const files = {
+      Dockerfile: 'FROM busybox\nEXPOSE 8080\nCMD exec httpd -f -p 8080\n',
+      'app.json': JSON.stringify({ cron: [{ command, schedule: '@daily', maintenance: true }] }),
+    };
+    await deploy(cluster, 'timed', folderOf(files));
+    assert.equal((await operator.apps.runJob(id, 'timed', 'cron.1', context)).outcome, 'failed');
+    await operator.databases.add(id, 'timed', context);
+    assert.equal((await operator.apps.runJob(id, 'timed', 'cron.1', context)).outcome, 'succeeded');
   });
 
   step('rebuild a standby that needs a part of the log which is gone', async (primary, a) => {

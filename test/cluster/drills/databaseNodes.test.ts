@@ -3,6 +3,8 @@ import { after, before, describe, it } from 'node:test';
 import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/agent/databaseProtocol';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { begin } from '../../faults/cluster/breakage';
+import { startReceiver } from '../../webhookReceiver';
+import { deploy, folderOf } from '../2-apps/apps';
 import {
   deletingData,
   databaseCluster,

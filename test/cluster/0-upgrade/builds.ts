@@ -28,6 +28,8 @@ export async function buildNextAgent(): Promise<string> {
     bundle: true,
     platform: 'node',
     loader: { '.sh': 'text' },
+    // As in buildAgent.
+    alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
     write: false,
     plugins: [{ name: 'next', setup: (build) => build.onLoad({ filter: /agent\/protocol\.ts$/ }, raiseVersion) }],
   });

@@ -69,6 +69,7 @@ function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[]
     const about = { kind: 'job', subject: `${name} of ${app}` } as const;
     const job = `The scheduled job ${plainName(about.subject)}`;
     const plannedUntil = (alerts?.maintainedAt ?? 0) + MINUTE;
+    // Unlike the tree, alerts ignore a run that was missed because the previous run was still in progress.
     if (missed !== undefined && missed.lastAt > (last?.endedAt ?? 0)) {
       const problem = {
         cause: `${job} missed its run at ${formatUtc(missed.lastAt)}.`,

@@ -7,6 +7,8 @@ import { SECOND } from '../system/timing';
 import { plainName } from './messages';
 
 export const REQUEST_MS = 10 * SECOND;
+/** By default Node abandons an address after 250 ms and tries the next. That fails for a distant server if the node has no IPv6. */
+const CONNECTION = { agent: false, autoSelectFamilyAttemptTimeout: 4 * SECOND };
 const DISCORD_SUPPRESS_EMBEDS = 4;
 const NTFY_TAGS = { problem: 'warning', resolved: 'white_check_mark', test: 'bell' } as const;
 
@@ -51,7 +53,7 @@ async function call(what: string, url: URL, post?: Post): Promise<Failure | unde
     const reply = await new Promise<http.IncomingMessage>((resolve, reject) => {
       const headers = { 'user-agent': 'deis-cheap-cluster', ...post?.headers };
       (url.protocol === 'https:' ? https : http)
-        .request(url, { method: post === undefined ? 'GET' : 'POST', headers, agent: false, signal }, resolve)
+        .request(url, { ...CONNECTION, method: post === undefined ? 'GET' : 'POST', headers, signal }, resolve)
         .on('error', reject)
         .on('close', () => reject(new Error('The connection was closed.')))
         .end(post?.body);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import dns from 'node:dns';
 import type { ServerResponse } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
 import { writeTestMessage } from '../../../../src/agent/alerts/messages';
@@ -54,6 +55,23 @@ describe('Webhooks', () => {
     const timeout = new AbortController();
     t.mock.method(AbortSignal, 'timeout', () => timeout.signal);
     assert.match((await sendTo(t, () => timeout.abort()))?.problem ?? '', /within 10 seconds/);
+  });
+
+  it('waits for a slow connection, although the name also has an address that does not work', async (t) => {
+    const { origin } = await startReceiver(t, '127.0.0.1');
+    const addresses = [
+      { address: '127.0.0.1', family: 4 },
+      { address: '::1', family: 6 },
+    ];
+    t.mock.method(dns, 'lookup', (_name: string, _options: object, answer: (error: null, all: object[]) => void) =>
+      setImmediate(() => {
+        answer(null, addresses);
+        // While the thread is blocked, the first connection looks as slow as one to another continent.
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+      }),
+    );
+    const url = origin.replace('127.0.0.1', 'localhost');
+    assert.equal(await sendMessage({ url, format: 'json' }, message), undefined);
   });
 
   it('recognizes the public services, and refuses a wrong address without quoting it', () => {

@@ -38,6 +38,13 @@ export class Arguments {
     return value;
   }
 
+  /** The error leaves out the value, because errors are logged. */
+  secret(name: string): string {
+    const value = this.values[name];
+    if (typeof value !== 'string' || value === '') throw invalidInput(`"${name}" must be a non-empty string.`);
+    return value;
+  }
+
   strings(name: string): string[] {
     const value = this.values[name];
     if (!Array.isArray(value) || !value.every((each) => typeof each === 'string')) {

@@ -45,7 +45,7 @@ describe('The commands and the row for alerts', () => {
 
   it('a program gets JSON by default, no address in an error, and must confirm turning alerts off', async () => {
     const settings = { url: 'https://example.com/a', heartbeatUrl: 'https://example.com/b' };
-    await assert.rejects(run('setUp', { url: [settings.url] }), { message: '"url" must be a string.' });
+    await assert.rejects(run('setUp', { url: [settings.url] }), { message: '"url" must be a non-empty string.' });
     await assert.rejects(run('turnOff', {}), /"confirmed": true/);
     await run('setUp', settings);
     await run('turnOff', { confirmed: true });

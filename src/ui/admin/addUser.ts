@@ -33,7 +33,7 @@ function readRequest(args: Arguments): UserRequest {
   return {
     username: args.string('username'),
     email: args.string('email'),
-    ...(args.has('password') ? { password: args.string('password') } : {}),
+    ...(args.has('password') ? { password: args.secret('password') } : {}),
   };
 }
 

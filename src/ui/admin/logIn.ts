@@ -13,7 +13,7 @@ export const logIn: Command = async ({ operator }, call) => {
     call.by === 'program'
       ? {
           username: call.args.allow('cluster', 'username', 'password').string('username'),
-          password: call.args.string('password'),
+          password: call.args.secret('password'),
         }
       : undefined;
   const question = 'Which platform do you want to log in to?';

@@ -6,14 +6,13 @@ import {
   type AlertFormat,
   type AlertSettings,
 } from '../../core/model/alerts';
-import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
+import { clusterCommand } from '../calls/clusterCommand';
 import type { Command } from '../calls/services';
 import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget, type Call } from '../target';
+import type { TargetOptions } from '../target';
 
 const TITLE = 'Set Up Alerts';
 const FORMAT_HINTS: Readonly<Record<AlertFormat, string>> = {
@@ -23,32 +22,16 @@ const FORMAT_HINTS: Readonly<Record<AlertFormat, string>> = {
   json: 'for your own program',
 };
 
-/** `allowed` are the further arguments of a program. */
-const onCluster =
-  (
-    allowed: readonly string[],
-    work: (core: Operator, cluster: ClusterSnapshot, call: Call) => Promise<void>,
-  ): Command =>
-  async ({ operator }, call) => {
-    if (call.by === 'program') call.args.allow('cluster', ...allowed);
-    const found = await resolveTarget(operator, call, {
-      question: "Which cluster's alerts do you mean?",
-      needs: 'alerts',
-      none: 'No cluster can send alerts. Create a cluster with Docker Swarm.',
-    });
-    if (found !== undefined) await work(await operator.get(), found.cluster, call);
-  };
+const CLUSTERS: TargetOptions = {
+  question: "Which cluster's alerts do you mean?",
+  needs: 'alerts',
+  none: 'No cluster can send alerts. Create a cluster with Docker Swarm.',
+};
 
 function readSettings(args: Arguments): AlertSettings {
-  // `args.string` would quote a wrong value in its error.
-  const readUrl = (name: string): string => {
-    const value = args.value(name);
-    if (typeof value !== 'string') throw invalidInput(`"${name}" must be a string.`);
-    return value.trim();
-  };
-  const url = readUrl('url');
+  const url = args.secret('url').trim();
   const format = args.oneOf('format', ALERT_FORMATS, detectFormat(url) ?? 'json');
-  return { url, format, ...(args.has('heartbeatUrl') && { heartbeatUrl: readUrl('heartbeatUrl') }) };
+  return { url, format, ...(args.has('heartbeatUrl') && { heartbeatUrl: args.secret('heartbeatUrl').trim() }) };
 }
 
 async function askForUrl(
@@ -88,7 +71,7 @@ async function askForSettings({ alerts }: ClusterSnapshot): Promise<AlertSetting
   return heartbeatUrl === undefined ? undefined : { url, format, ...(heartbeatUrl !== '' && { heartbeatUrl }) };
 }
 
-const setUp = onCluster(['url', 'format', 'heartbeatUrl'], async (core, cluster, call) => {
+const setUp = clusterCommand(CLUSTERS, ['url', 'format', 'heartbeatUrl'], async (core, cluster, call) => {
   const { id, name } = cluster;
   const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
   if (settings === undefined) return;
@@ -96,12 +79,12 @@ const setUp = onCluster(['url', 'format', 'heartbeatUrl'], async (core, cluster,
   tell(call, `Alerts are on for ${name}. A test was sent.`);
 });
 
-const sendTest = onCluster([], async (core, { id, name }, call) => {
+const sendTest = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
   await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.sendTest(id, context));
   tell(call, `The webhook has accepted a test alert from ${name}.`);
 });
 
-const turnOff = onCluster(['confirmed'], async (core, { id, name }, call) => {
+const turnOff = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
   const detail = 'The cluster forgets the webhook, the heartbeat address and any messages that it has not delivered.';
   if (call.by === 'program') call.args.confirmed('Turning off the alerts');
   else if (!(await confirm(`Turn off the alerts of ${name}?`, detail, 'Turn Off Alerts'))) return;

@@ -2,18 +2,8 @@ import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/lifecycle/access/maxAccessFileBytes';
 import { ClusterError, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
-import type { Arguments } from '../arguments';
 
 export const FILTERS = { 'Access to a Deis cluster': ['json'] };
-
-/** The `passphrase` argument of a program. The error must not contain the value. */
-export function passphraseOf(args: Arguments): string {
-  const passphrase = args.value('passphrase');
-  if (typeof passphrase !== 'string' || passphrase === '') {
-    throw invalid('"passphrase" must be a non-empty string.');
-  }
-  return passphrase;
-}
 
 export async function readAccess(file: vscode.Uri): Promise<string> {
   try {

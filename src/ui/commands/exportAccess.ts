@@ -6,7 +6,7 @@ import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import { resolveTarget } from '../target';
-import { FILTERS, passphraseOf } from './accessFiles';
+import { FILTERS } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
 import { isPublic, isOnComputer, isOnServers } from '../../core/model/providers';
 
@@ -27,7 +27,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   const { access } = await operator.get();
   if (call.by === 'program') {
     const file = vscode.Uri.file(call.args.absolutePath('file'));
-    await saveText(file, await access.export(id, passphraseOf(call.args)));
+    await saveText(file, await access.export(id, call.args.secret('passphrase')));
     return;
   }
   // Fail before asking for a passphrase.

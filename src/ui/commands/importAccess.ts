@@ -7,7 +7,7 @@ import { needsToken, machineWord, vendorWord } from '../../core/model/providers'
 import type { Command, Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { REMEDIES, runRemedy } from '../reportError';
-import { FILTERS, passphraseOf, readAccess } from './accessFiles';
+import { FILTERS, readAccess } from './accessFiles';
 import { askPassphrase } from './askPassphrase';
 
 /** Gives this computer access to a cluster from another one, with a file from Export Access. */
@@ -16,7 +16,7 @@ export const importAccess: Command = async (services, call) => {
   if (call.by === 'program') {
     const { args } = call;
     const file = vscode.Uri.file(args.allow('file', 'passphrase').absolutePath('file'));
-    const passphrase = passphraseOf(args);
+    const passphrase = args.secret('passphrase');
     return await access.import(await readAccess(file), passphrase);
   }
   const [file] =

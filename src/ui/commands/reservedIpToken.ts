@@ -44,7 +44,7 @@ export const giveReservedIpToken: Command = async ({ operator }, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'token', 'confirmed').confirmed('Giving every node a token');
   const found = await resolveTarget(operator, call, choice('Which cluster should move its reserved IP by itself?'));
   if (found === undefined) return undefined;
-  const text = call.by === 'program' ? call.args.string('token') : await askForToken(found.cluster);
+  const text = call.by === 'program' ? call.args.secret('token') : await askForToken(found.cluster);
   if (text === undefined) return undefined;
   const parsed = parseToken(text);
   if ('problem' in parsed) throw invalidInput(parsed.problem);

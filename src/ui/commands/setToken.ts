@@ -20,7 +20,7 @@ export const setToken: Command = async ({ operator, secrets, log }, call) => {
   if (vendor === undefined) return;
   const key = tokenSecret(vendor.provider);
   if (call.by === 'program') {
-    const parsed = parseToken(call.args.string('token'));
+    const parsed = parseToken(call.args.secret('token'));
     if ('problem' in parsed) throw invalidInput(parsed.problem);
     const { token } = parsed;
     await check(core, vendor, token, log);

@@ -1,5 +1,5 @@
 import { bucketUrlProblem, bucketValueProblem, type Backup, type Bucket } from '../../core/model/backups';
-import { ignoring, invalidInput } from '../../core/model/errors';
+import { ignoring } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { askPassphrase } from '../commands/askPassphrase';
@@ -8,18 +8,13 @@ import { withProgress } from '../progress';
 
 export const BUCKET_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'passphrase', 'region'];
 
-export function readBucket(args: Arguments): Bucket {
-  // The error of `args.string` would show the value.
-  const text = (name: string): string => {
-    const value = args.value(name);
-    if (typeof value !== 'string') throw invalidInput(`"${name}" must be a string.`);
-    return value.trim();
-  };
-  return {
-    ...{ url: text('url'), accessKeyId: text('accessKeyId'), secretAccessKey: text('secretAccessKey') },
-    ...{ passphrase: text('passphrase'), region: args.has('region') ? text('region') : undefined },
-  };
-}
+export const readBucket = (args: Arguments): Bucket => ({
+  url: args.secret('url').trim(),
+  accessKeyId: args.secret('accessKeyId').trim(),
+  secretAccessKey: args.secret('secretAccessKey').trim(),
+  passphrase: args.secret('passphrase').trim(),
+  region: args.has('region') && args.value('region') !== '' ? args.string('region').trim() : undefined,
+});
 
 export const readOptionalBucket = (args: Arguments): Bucket | undefined =>
   BUCKET_ARGUMENTS.some((name) => args.has(name)) ? readBucket(args) : undefined;

@@ -7,32 +7,22 @@ import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { pathOf } from '../apps/localFiles';
+import { clusterCommand } from '../calls/clusterCommand';
 import type { Command } from '../calls/services';
 import { askPassphrase } from '../commands/askPassphrase';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
-import { resolveTarget, type Call } from '../target';
+import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
-import { findDatabase } from './findDatabase';
+import { findDatabase, WITH_DATABASES } from './findDatabase';
 import { chooseBackup, restoreDatabase } from './restoreDatabase';
 
-/** `allowed` are the further arguments of a program. */
-const onCluster =
-  (
-    allowed: readonly string[],
-    work: (core: Operator, cluster: ClusterSnapshot, call: Call) => Promise<unknown>,
-  ): Command =>
-  async ({ operator }, call) => {
-    if (call.by === 'program') call.args.allow('cluster', ...allowed);
-    const found = await resolveTarget(operator, call, {
-      question: "Which cluster's backups do you mean?",
-      cluster: ({ database }) => database !== undefined,
-      needs: 'databases',
-      none: 'There is no database yet. Run Add Database on an app.',
-    });
-    return found && (await work(await operator.get(), found.cluster, call));
-  };
+const CLUSTERS: TargetOptions = {
+  ...WITH_DATABASES,
+  question: "Which cluster's backups do you mean?",
+  needs: 'databases',
+};
 
 /** Not in the workspace, where the file could be committed or deployed. */
 const askWhere = (title: string, name: string): Thenable<vscode.Uri | undefined> =>
@@ -46,7 +36,7 @@ async function savePassphrase({ id }: ClusterSnapshot, { url, passphrase }: Buck
   if (chosen === undefined) return false;
   if (chosen === save) {
     const file = await askWhere('Save Passphrase', `${id}-backups.txt`);
-    if (file !== undefined) await saveText(file, `Bucket: ${url}\nPassphrase: ${passphrase}\n`);
+    if (file !== undefined) await saveText(file, `Bucket: ${url}\nPassphrase: ${passphrase}\n`, { isSecret: true });
     return file !== undefined;
   }
   await vscode.env.clipboard.writeText(passphrase);
@@ -65,7 +55,7 @@ async function askForSettings(core: Operator, cluster: ClusterSnapshot): Promise
     : undefined;
 }
 
-const setUp = onCluster([...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster, call) => {
+const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster, call) => {
   const bucket = call.by === 'program' ? readBucket(call.args) : await askForSettings(core, cluster);
   if (bucket === undefined) return;
   await withProgress(`Taking the first backup of ${cluster.name}`, (context) =>
@@ -74,12 +64,12 @@ const setUp = onCluster([...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster
   tell(call, `The databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`);
 });
 
-const backUpNow = onCluster([], async (core, { id, name }, call) => {
+const backUpNow = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
   await withProgress(`Backing up the databases of ${name}`, (context) => core.backups.backUpNow(id, context));
   tell(call, `The databases of ${name} are backed up.`);
 });
 
-const stop = onCluster(['confirmed'], async (core, { id, name }, call) => {
+const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
   const detail =
     'The cluster forgets the bucket and its key. The existing backups stay in the bucket, and no longer expire.';
   if (call.by === 'program') call.args.confirmed('Stopping the backups');
@@ -87,14 +77,14 @@ const stop = onCluster(['confirmed'], async (core, { id, name }, call) => {
   await withProgress(`Stopping the backups of ${name}`, (context) => core.backups.stop(id, context));
 });
 
-const list = onCluster(BUCKET_ARGUMENTS, async (core, { id, name }, call) => {
+const list = clusterCommand(CLUSTERS, BUCKET_ARGUMENTS, async (core, { id, name }, call) => {
   const bucket = call.by === 'program' ? readOptionalBucket(call.args) : undefined;
   const backups = await withProgress('Reading the backups', (context) => core.backups.list(id, context, bucket));
   if (call.by === 'user') await chooseBackup(backups, `Backups in the bucket of ${name}`);
   return backups;
 });
 
-const copyPassphrase = onCluster([], async (core, { id, name }, call) => {
+const copyPassphrase = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
   const passphrase = await core.backups.readPassphrase(id);
   if (passphrase === undefined)
     throw invalidInput(

@@ -2,9 +2,11 @@ import type { FoundApp } from '../apps/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
-import { appTarget, resolveTarget, type Call } from '../target';
+import { appTarget, resolveTarget, type Call, type TargetOptions } from '../target';
 
 const NONE = 'There is no database yet. Run Add Database on an app.';
+
+export const WITH_DATABASES: Partial<TargetOptions> = { cluster: ({ database }) => database !== undefined, none: NONE };
 
 /** Like `findApp`, but it chooses among the databases, including those of destroyed apps. */
 export async function findDatabase(
@@ -16,8 +18,7 @@ export async function findDatabase(
   if (call.by === 'program') call.args.allow('cluster', 'app', ...allowed);
   const found = await resolveTarget(operator, call, {
     question: `Which cluster's database do you want to ${verb}?`,
-    cluster: ({ database }) => database !== undefined,
-    none: NONE,
+    ...WITH_DATABASES,
   });
   if (found === undefined) return undefined;
   const { cluster } = found;

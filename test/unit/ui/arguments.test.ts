@@ -25,6 +25,10 @@ describe('The argument object of a command', () => {
     rejects(() => readArguments({ cluster: 5 }).string('cluster'), /"cluster" must be a non-empty string, not 5/);
   });
 
+  it('secret() keeps a wrong value out of its error', () => {
+    rejects(() => readArguments({ password: 4711 }).secret('password'), /^"password" must be a non-empty string\.$/);
+  });
+
   it('integer() rejects numbers outside the limits', () => {
     const limits = { min: 3, max: 9, fallback: 5 };
     assert.equal(readArguments({}).integer('instances', limits), 5);

@@ -201,9 +201,10 @@ export async function buildExtension({ minify = true, sourcemap = true, outdir =
 }
 
 /** The program on every Swarm node. The same source gives the same file in every kind of build: nodes are updated by its hash. */
-export function buildAgent(outdir = 'dist') {
+export function buildAgent(outdir = 'dist', plugins = []) {
   return bundle({
     ...common,
+    plugins: [...common.plugins, ...plugins],
     minify: true,
     entryPoints: ['src/agent/daemon/main.ts'],
     // The package's default entry loads its parts in a way that esbuild can't follow.

@@ -1,24 +1,17 @@
 /** Clusters of the practice cloud that are written to a window's storage folder instead of created in it. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { buildModule } from '../../scripts/build/build.mjs';
 import { temporaryFolder } from '../../scripts/serve/vscode.mjs';
 import { launch } from '../../scripts/serve/window.mjs';
 import { SPEC } from '../bench/laboratory.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
+import { importTypeScript } from '../importTypeScript.mjs';
 import * as ui from './recipes.mjs';
 
 const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';
 
 /** `home` is the folder for `launch()`. */
 export const storageOf = (home) => path.join(home, 'data', 'User', 'globalStorage', EXTENSION_ID);
-
-export async function importTypeScript(file) {
-  const bundle = path.join(ROOT, 'dist', file.replace(/\.ts$/, '.mjs'));
-  await buildModule(file, bundle);
-  return await import(pathToFileURL(bundle).href);
-}
 
 /** Opens a window whose Clusters view shows the guide's cluster, healthy. It is the one that the integration tests save. */
 export async function launchWithCluster({ reservedIp = false, ...options } = {}) {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
-import { importTypeScript } from './savedCluster.mjs';
+import { importTypeScript } from '../importTypeScript.mjs';
 import * as ui from './recipes.mjs';
 
 const { startOpenSsh, whyNot } = await importTypeScript('test/integration/adapters/openssh.ts');

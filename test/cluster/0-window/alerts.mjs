@@ -1,30 +1,26 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import http from 'node:http';
-import { json } from 'node:stream/consumers';
+import { importTypeScript } from '../../importTypeScript.mjs';
 import * as ui from '../../ui/recipes.mjs';
 
-/** The rig's computer, as the nodes see it. */
-const ADDRESS = '203.0.113.1';
+const { INTERNET } = await importTypeScript('test/cluster/rig/stage.ts');
+const { startReceiver } = await importTypeScript('test/webhookReceiver.ts');
 
-const messages = [];
+let webhook;
+const messages = () => webhook.requests.map(({ body }) => JSON.parse(body));
 
-export async function setUpAlerts(page, picture) {
-  const server = http.createServer(async (request, reply) => {
-    messages.push(await json(request));
-    reply.end();
-  });
-  await once(server.listen(0, ADDRESS).unref(), 'listening');
+/** The webhook listens until `story` ends. */
+export async function setUpAlerts(story, page, picture) {
+  webhook = await startReceiver(story, INTERNET);
   await ui.runWithoutNotifications(page, 'Deis: Set Up Alerts…');
   await ui.inputMessage(page, 'Paste the address');
   assert.equal(await page.locator('.quick-input-box input').getAttribute('type'), 'password');
   await picture('alerts-address');
-  await ui.answer(page, `http://${ADDRESS}:${server.address().port}/hook`);
+  await ui.answer(page, `${webhook.origin}/hook`);
   await ui.pick(page, /^JSON/);
   await ui.inputMessage(page, 'every five minutes');
   await ui.accept(page);
   await ui.notification(page, 'Alerts are on');
-  assert.equal(messages.shift()?.status, 'test');
+  assert.equal(messages()[0]?.status, 'test');
   await ui.rowSays(page, 'Clusters', 'Alerts', 'JSON');
   await picture('alerts');
 }
@@ -32,7 +28,9 @@ export async function setUpAlerts(page, picture) {
 export function assertNoAlarm() {
   // The nodes share this computer's disk, which may really be nearly full.
   assert.deepEqual(
-    messages.filter(({ kind }) => kind !== 'disk'),
+    messages()
+      .slice(1)
+      .filter(({ kind }) => kind !== 'disk'),
     [],
     'Deploys and the drill raise no alarm.',
   );

@@ -128,6 +128,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
   after(async () => {
     if (steps.hasFailed && page !== undefined) await picture('failed');
     await window?.close();
+    await steps.end();
     // After a failed step the cluster is left, and would slow the other files down.
     const left = docker('ps', '-aq', '--filter=label=deis.cluster').filter((id) => !atStart[0].includes(id));
     if (left.length > 0) docker('rm', '--force', '--volumes', ...left);
@@ -227,7 +228,9 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     },
   );
 
-  storyStep('Set Up Alerts sends a test from a node, and adds a row', () => setUpAlerts(page, pictureInAllThemes));
+  storyStep('Set Up Alerts sends a test from a node, and adds a row', () =>
+    setUpAlerts(steps, page, pictureInAllThemes),
+  );
 
   storyStep('a line that fails is in Problems until it is changed', async () => {
     await ui.openContainer(page, 'Explorer');

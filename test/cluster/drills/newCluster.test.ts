@@ -64,10 +64,12 @@ it('A new cluster on droplets, made on another computer', { timeout: 1_500_000 }
     assert.deepEqual([cost.monthly, database?.copies.length], [72, 3]);
     assert.match(await psql('TABLE days'), /the first day/);
     assert.match(await psql('SELECT rolconnlimit FROM pg_roles WHERE rolname = current_user'), /^82$/m);
-    const smaller = (await operator.sizes.listSizes(id, context.signal)).find(
-      ({ size }) => size.slug === 's-1vcpu-2gb',
-    );
-    assert.deepEqual([smaller?.nodes.length, smaller?.refusal], [3, undefined]);
+  });
+
+  await t.test('keeps the data when the resize is undone', async () => {
+    const { cost, database } = await operator.sizes.resize(id, place.sizeSlug, context);
+    assert.deepEqual([cost.monthly, database?.copies.length], [18, 3]);
+    assert.match(await psql('TABLE days'), /the first day/);
   });
 
   await t.test('names its database to a computer that has only the token', async () => {

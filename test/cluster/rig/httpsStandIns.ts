@@ -3,11 +3,13 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
-import type { AddressInfo } from 'node:net';
+import net, { type AddressInfo } from 'node:net';
+import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
+import tls from 'node:tls';
 import { run } from '../../base/program';
-import { ADDRESS, CERTIFICATE, KEY, ROOT, type Pebble } from './pebble';
+import { ADDRESS, CERTIFICATE, HOST, KEY, ROOT, type Pebble } from './pebble';
 
 export const PROXY = '203.0.113.239';
 
@@ -63,6 +65,23 @@ export async function startAuthorityFront(
     forward(request, reply, { protocol: 'https:', host: ADDRESS, port }, addChallenge),
   );
   return `https://${hostname}:${await listen(t, server, ADDRESS, 0)}${pathname}`;
+}
+
+/** Gives an HTTPS address for the HTTP address `url`, with the rig's certificate. */
+export async function serveWithTls(t: TestContext, url: string): Promise<string> {
+  const { hostname, port, pathname } = new URL(url);
+  const ended = new AbortController();
+  const server = tls.createServer(identity(), (client) =>
+    pipeline(
+      client,
+      net.connect({ host: hostname, port: Number(port), signal: ended.signal }),
+      client,
+      () => undefined,
+    ),
+  );
+  await once(server.listen({ host: ADDRESS, port: 0, signal: ended.signal }), 'listening');
+  t.after(() => ended.abort());
+  return `https://${HOST}:${(server.address() as AddressInfo).port}${pathname}`;
 }
 
 /** The settings of one name at Cloudflare. */

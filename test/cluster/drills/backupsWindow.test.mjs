@@ -1,0 +1,219 @@
+/** The tutorial's free path with a database, and then its backups, in a real VS Code window. The bucket and the webhook use HTTPS. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { after, before, describe } from 'node:test';
+import { launch } from '../../../scripts/serve/window.mjs';
+import { ROOT } from '../../../scripts/shared/root.mjs';
+import { importTypeScript } from '../../importTypeScript.mjs';
+import { saveWindow } from '../../ui/guidePictures.mjs';
+import * as ui from '../../ui/recipes.mjs';
+import { storySteps } from '../../ui/storySteps.mjs';
+
+const { serveWithTls } = await importTypeScript('test/cluster/rig/httpsStandIns.ts');
+const { mountBackupPrograms, startS3Server } = await importTypeScript('test/cluster/rig/s3Server.ts');
+const { INTERNET, stage } = await importTypeScript('test/cluster/rig/stage.ts');
+const { startReceiver } = await importTypeScript('test/webhookReceiver.ts');
+
+const VIEW = 'Clusters';
+const MINUTE = 60_000;
+
+const home = fs.mkdtempSync(path.join(stage.folder, 'backups-window-'));
+const docker = (...args) => execFileSync('docker', args, { encoding: 'utf8' }).split('\n').filter(Boolean);
+const listNodes = () => docker('ps', '-aq', '--filter=label=deis.node');
+const otherNodes = listNodes();
+const ownNodes = () => listNodes().filter((id) => !otherNodes.includes(id));
+
+const story = storySteps();
+const { storyStep } = story;
+let window, page, tab, bucket;
+
+const picture = (name) => saveWindow(window, `backups-${name}`);
+const databaseRow = () => ui.treeRow(page, VIEW, /^guestbook\s*\d+ MB/);
+
+async function answerPrompt(prompt, text) {
+  await ui.inputMessage(page, prompt);
+  return await ui.answer(page, text);
+}
+
+async function chooseFile(title, file) {
+  await ui.question(page, title);
+  const box = page.locator('.quick-input-widget');
+  // The dialog ignores its button while it reads a folder.
+  await ui.retry(page, `${file} can't be chosen`, async (timeout) => {
+    await box.locator('.quick-input-box input').fill(file, { timeout });
+    await box.getByRole('button', { name: /^(OK|Choose)$/ }).click({ timeout });
+    await box.waitFor({ state: 'hidden', timeout });
+  });
+}
+
+async function enterBucket({ url, accessKeyId, secretAccessKey }) {
+  await answerPrompt('S3-compatible bucket', url);
+  await answerPrompt('access key ID', accessKeyId);
+  assert.equal(await answerPrompt('secret key', secretAccessKey), 'password');
+}
+
+async function sign(text) {
+  await tab.getByRole('textbox').fill(text);
+  await tab.getByRole('button', { name: 'Sign' }).click();
+  await tab.getByRole('listitem').getByText(text).waitFor();
+}
+
+async function assertEntries(...entries) {
+  await tab.reload();
+  assert.deepEqual((await tab.getByRole('listitem').allInnerTexts()).sort(), entries);
+}
+
+async function beginRestore(way) {
+  await ui.runWithoutNotifications(page, 'Deis: Restore Database…');
+  await ui.question(page, 'Restore the Database of guestbook');
+  await ui.pick(page, way);
+}
+
+async function finishRestore() {
+  await ui.answerDialog(page, 'Restore');
+  await ui.notification(page, 'The database of guestbook is restored');
+}
+
+describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
+  before(async () => {
+    story.after(() => ownNodes().forEach((id) => docker('rm', '--force', '--volumes', id)));
+    const s3 = await startS3Server(await mountBackupPrograms());
+    story.after(s3.stop);
+    bucket = s3.bucket('backups');
+    bucket.url = await serveWithTls(story, bucket.url);
+    const folder = path.join(home, 'guestbook');
+    fs.cpSync(path.join(ROOT, 'test/fixtures/frameworks/guestbook'), folder, { recursive: true });
+    window = await launch({
+      extension: ROOT,
+      folder,
+      // The login shell would set another PATH, with another docker command than the rig's.
+      flags: ['--force-disable-user-env'],
+      settings: { 'workbench.colorTheme': 'Default Dark Modern' },
+    });
+    story.after(() => window.close());
+    ({ page } = window);
+    await ui.openContainer(page, 'Deis');
+  });
+  after(async () => {
+    if (story.hasFailed)
+      await page.screenshot({ path: path.join(ROOT, 'test-results/screenshots/backups-failed.png') });
+    await story.end();
+  });
+
+  storyStep('Deploy This Folder creates the cluster, the database and the app', async () => {
+    await page.getByRole('button', { name: 'Deploy This Folder' }).click();
+    await ui.pick(page, 'Write and Deploy');
+    await ui.pick(page, /On this computer, free/);
+    await ui.question(page, 'Create 5 privileged containers?');
+    await ui.pick(page, 'Create Cluster');
+    await ui.rowSays(page, VIEW, ui.CLUSTER, 'healthy · 2 may fail', 6 * MINUTE);
+    await ui.question(page, 'Add a PostgreSQL database?');
+    await picture('plan');
+    await ui.pick(page, /^Add Database/);
+    await ui.rowSays(page, VIEW, 'Databases', '5 of 5 copies', 8 * MINUTE);
+    const done = await ui.notification(page, 'guestbook v1 is running');
+    tab = await page.context().newPage();
+    await tab.goto(/http:\/\/guestbook\.localhost:\d+/.exec(await done.innerText())[0]);
+    await sign('first');
+    await page.bringToFront();
+  });
+
+  storyStep('a click on the warning starts Set Up Backups, which refuses a wrong key', async () => {
+    await ui.clickRow(page, ui.treeRow(page, VIEW, 'No backups'), 'Set Up Backups');
+    await picture('address');
+    await enterBucket({ ...bucket, secretAccessKey: 'wrong' });
+    await ui.notification(page, /signature.*Check the address, the key/);
+    await picture('wrong-key');
+  });
+
+  storyStep('the first backup is taken once the passphrase is in a file that only the user can read', async () => {
+    await ui.runWithoutNotifications(page, 'Deis: Set Up Backups…');
+    await enterBucket(bucket);
+    await ui.dialog(page).waitFor();
+    await picture('passphrase');
+    const shown = await ui.answerDialog(page, 'Save to a File…');
+    const file = path.join(home, 'passphrase.txt');
+    await chooseFile('Save Passphrase', file);
+    await ui.notification(page, 'are backed up');
+    await ui.rowSays(page, VIEW, /^Backups/, 'just now');
+    assert.ok(shown.includes(/Passphrase: (.+)/.exec(fs.readFileSync(file, 'utf8'))[1]));
+    assert.equal(fs.statSync(file).mode & 0o077, 0);
+    await picture('on');
+  });
+
+  storyStep('Restore Database brings the backup back, and can be undone', async () => {
+    await sign('second');
+    await beginRestore('From a Backup…');
+    await ui.question(page, 'Which backup do you want to restore into guestbook?');
+    await picture('list');
+    await ui.pick(page, /^guestbook/);
+    await ui.dialog(page).waitFor();
+    await picture('confirm');
+    await finishRestore();
+    await assertEntries('first');
+    await beginRestore('Undo the Last Restore');
+    await finishRestore();
+    await assertEntries('first', 'second');
+  });
+
+  storyStep('a downloaded backup can be restored, and half of it changes nothing', async () => {
+    const [whole, half] = ['whole.dump', 'half.dump'].map((name) => path.join(home, name));
+    await ui.chooseFromContextMenu(page, databaseRow(), 'Download Backup…');
+    await chooseFile('Download Backup', whole);
+    await ui.notification(page, 'The file is not encrypted');
+    const dump = fs.readFileSync(whole);
+    fs.writeFileSync(half, dump.subarray(0, dump.length / 2));
+    await sign('third');
+
+    await beginRestore('From a File…');
+    await chooseFile('Choose a Dump', half);
+    await ui.answerDialog(page, 'Restore');
+    await ui.notification(page, "The app's data was not changed");
+    await picture('half');
+    await assertEntries('first', 'second', 'third');
+
+    await beginRestore('From a File…');
+    await chooseFile('Choose a Dump', whole);
+    await finishRestore();
+    await assertEntries('first', 'second');
+  });
+
+  storyStep('Back Up Now adds a backup to those that Show Backups lists', async () => {
+    await ui.chooseFromContextMenu(page, ui.treeRow(page, VIEW, /^Backups/), 'Back Up Now');
+    await ui.notification(page, 'are backed up');
+    await ui.runWithoutNotifications(page, 'Deis: Show Backups');
+    await ui.question(page, 'Backups in the bucket');
+    assert.equal((await ui.pickLabels(page)).length, 2);
+    await page.keyboard.press('Escape');
+  });
+
+  storyStep("Set Up Alerts sends its test only if the nodes trust the webhook's certificate", async () => {
+    const webhook = await startReceiver(story, INTERNET);
+    const url = await serveWithTls(story, `${webhook.origin}/topic`);
+    const setUp = async () => {
+      await ui.runWithoutNotifications(page, 'Deis: Set Up Alerts…');
+      await answerPrompt('Paste the address', url);
+      await ui.pick(page, /^ntfy/);
+      await answerPrompt('every five minutes', '');
+    };
+    await setUp();
+    await ui.notification(page, 'SELF_SIGNED_CERT');
+    assert.equal(webhook.requests.length, 0);
+    // restic reads every file in this folder, but Node finds a certificate only by its hash.
+    for (const id of ownNodes()) docker('exec', id, 'openssl', 'rehash', '/etc/ssl/certs');
+    await setUp();
+    await ui.notification(page, 'Alerts are on');
+    assert.match(webhook.requests[0].body, /This is a test alert from deis-\d\. 5 of 5 nodes are up/);
+  });
+
+  storyStep('Destroy Cluster names the database and its last backup', async () => {
+    await ui.runWithoutNotifications(page, 'Deis: Destroy Cluster');
+    await ui.inputMessage(page, /database of guestbook .*last backup/);
+    await picture('destroy');
+    await ui.answer(page, 'deis');
+    await ui.notification(page, 'Its containers, volumes and network are removed');
+    assert.deepEqual(ownNodes(), []);
+  });
+});

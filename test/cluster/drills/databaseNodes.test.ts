@@ -108,6 +108,7 @@ describe('The nodes of a cluster with a database', () => {
     t.after(() => operator.alerts.turnOff(id, context));
     const pid = await sqlOn(cluster, primary, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
     await shell(primary, `kill -STOP ${pid}`);
+    t.after(() => shell(primary, `kill -CONT ${pid} || true`));
     const start = Date.now();
 
     assert.deepEqual((await operator.updates.update(id, context, primary)).updated, [primary]);

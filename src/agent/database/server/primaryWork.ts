@@ -41,6 +41,10 @@ const FILLERS = {
   closed: 'client_addr IS NOT NULL OR datname <> usename',
 };
 
+/** A switchover begins with a checkpoint, which Patroni waits for without a time limit. It continues if that statement fails. */
+const CANCEL_CHECKPOINT = `SELECT pg_cancel_backend(pid) FROM pg_stat_activity
+  WHERE usename = 'postgres' AND application_name = 'Patroni' AND query = 'CHECKPOINT' AND query_start < now() - interval '10 s'`;
+
 export class PrimaryWork {
   #sizes: PrimaryReport['sizes'] = {};
   #measuredAt = -Infinity;
@@ -107,7 +111,13 @@ export class PrimaryWork {
     if (!(isDrained || isCramped) || able.length === 0 || now() - this.#switchedAt < 20 * SECOND) return;
     this.#switchedAt = now();
     log("Handing the database's primary over to another node.");
-    // The request must name no successor. Patroni would promote it even if it lacked acknowledged commits that other standbys have.
-    await tellPatroni(server, address, '/switchover', { leader: database.name });
+    try {
+      // The request must name no successor. Patroni would promote it even if it lacked acknowledged commits that other standbys have.
+      await tellPatroni(server, address, '/switchover', { leader: database.name });
+    } catch (error) {
+      // The request fails after 20 seconds without a new primary. By then PostgreSQL may already refuse connections.
+      await runSql(CANCEL_CHECKPOINT).catch(() => undefined);
+      throw error;
+    }
   }
 }

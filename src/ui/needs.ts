@@ -26,6 +26,8 @@ const CONDITIONS: Partial<Record<Ability, Condition>> = {
 export const canUse = (cluster: ClusterSnapshot, ability: Ability): boolean =>
   hasAbility(cluster, ability) && (CONDITIONS[ability]?.(cluster) ?? true);
 
+export const canResize: Condition = (cluster) => hasAccount(cluster) && hasAbility(cluster, 'updates');
+
 /** The needs that depend on the platform and the provider. */
 const FIXED_NEEDS = Object.entries<Condition>({
   ...Object.fromEntries(ABILITIES.map((name): [string, Condition] => [name, (cluster) => canUse(cluster, name)])),
@@ -67,7 +69,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
   lostQuorum: inState(({ cluster }) => cluster.state === 'noQuorum'),
   lostNode: inState(({ cluster }) => cluster.nodes.some(isLost)),
   offNode: (known) => canPowerOn(known.cluster) && hasOffNode(known),
-  resize: ({ cluster }) => hasAccount(cluster) && hasAbility(cluster, 'updates'),
+  resize: ({ cluster }) => canResize(cluster),
   jobs: inState(({ apps }) => apps === undefined || apps.apps.some(({ jobs }) => jobs !== undefined)),
   apps: inState(({ cluster, apps }) => apps?.apps.length !== 0 || (cluster.processes ?? []).length > 0),
 };

@@ -62,6 +62,7 @@ const nodes = new NodeTable((node, isShown) => {
 const BUTTONS: Record<Action, string> = {
   registerSwap: 'Register swapon.service',
   openTerminal: 'Open SSH Terminal',
+  resizeNodes: 'Resize Nodes…',
   openControlPanel: 'Open Control Panel',
   exportHistory: 'Export as CSV…',
 };

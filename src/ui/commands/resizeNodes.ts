@@ -1,18 +1,18 @@
 import type { SizeOffer } from '../../core/maintenance/resizeOperations';
 import { formatMoney, formatPrice, priceOf } from '../../core/model/cost';
-import { hasAccount } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { databaseNote, describeCapacity } from '../create/items';
 import { choose, confirm, tell } from '../dialogs';
+import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { count } from '../words';
 
 const DETAIL = [
   'One node at a time hands its processes to the others, shuts down and starts with the new size. Apps keep answering on the other nodes. ' +
-    'It takes a few minutes for each node. After a cancel, run the command again to continue.',
+    'It takes a few minutes for each node. If you cancel, run the command again to continue.',
   'The disks keep their size, so you can return to the old size. Nodes that you add or replace later get the whole disk of the new size, which cannot shrink.',
 ];
 
@@ -44,8 +44,7 @@ export const resizeNodes: Command = async ({ operator }, call) => {
   const given = call.by === 'program' ? call.args.string('size') : undefined;
   const found = await resolveTarget(operator, call, {
     question: "Which cluster's nodes do you want to resize?",
-    cluster: (cluster) => canBeChanged(cluster) && hasAccount(cluster),
-    needs: 'updates',
+    cluster: (cluster) => canBeChanged(cluster) && canResize(cluster),
     none: 'No cluster runs Docker Swarm in a cloud account.',
   });
   if (found === undefined) return undefined;

@@ -8,6 +8,7 @@ import type { Sample } from '../../core/faultTolerance/history/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
+import { canResize } from '../needs';
 import { CLUSTER_STATES, NODE_STATES, isStale, lastSeen } from '../words';
 import { routerName } from '../../core/model/routers';
 import {
@@ -41,6 +42,7 @@ export interface TargetHistory {
 export const ACTIONS = {
   registerSwap: 'deis.swap.register',
   openTerminal: 'deis.node.openTerminal',
+  resizeNodes: 'deis.cluster.resizeNodes',
   openControlPanel: 'deis.node.openInControlPanel',
   exportHistory: 'deis.dashboard.export',
 } as const;
@@ -193,26 +195,38 @@ function describeLimits(
       text: `The node closest to a limit is ${use} The nodes share the memory and disk of this computer. Free some up, or run fewer apps.`,
     };
   }
-  // Nodes that run all parts themselves also remove their old images.
-  const help = REMEDIES[remedy === 'removeImages' && cluster.software.nodeParts !== undefined ? 'largerSize' : remedy];
-  const canResize = hasControlPanel(cluster) || help.action !== 'openControlPanel';
+  const help = REMEDIES[chooseRemedy(cluster, remedy, resource)];
+  const hasButton = hasControlPanel(cluster) || help.action !== 'openControlPanel';
   return {
     node,
     isHigh: true,
     text: `The node closest to a limit is ${use} ${help.text(machineWord(cluster))}`,
-    ...(canResize ? { action: help.action } : {}),
+    ...(hasButton ? { action: help.action } : {}),
   };
 }
 
-const REMEDIES: Record<
-  NonNullable<ClosestNode['remedy']>,
-  { text(machine: string): string; readonly action: Action }
-> = {
+type Remedy = NonNullable<ClosestNode['remedy']> | 'moreMemory' | 'moreDisk';
+
+function chooseRemedy(cluster: ClusterSnapshot, suggested: Remedy, resource: ClosestNode['resource']): Remedy {
+  // Nodes that run all parts themselves also remove their old images.
+  const remedy = suggested === 'removeImages' && cluster.software.nodeParts !== undefined ? 'largerSize' : suggested;
+  if (remedy !== 'largerSize' || !canResize(cluster)) return remedy;
+  // A resize in the control panel would neither drain the node nor wait for the database's copies.
+  return resource === 'disk' ? 'moreDisk' : 'moreMemory';
+}
+
+const REMEDIES: Record<Remedy, { text(machine: string): string; readonly action: Action }> = {
   removeImages: {
     text: () => `To remove unused images of apps, run this on the node: ${REMOVE_APP_IMAGES}`,
     action: 'openTerminal',
   },
   registerSwap: { text: () => 'The node has no swap. Register swapon.service to add it.', action: 'registerSwap' },
+  moreMemory: { text: () => 'The apps need more memory. Run Resize Nodes.', action: 'resizeNodes' },
+  moreDisk: {
+    text: () =>
+      'Free some space. For larger disks, run Resize Nodes, then swap each node for a new one with Add Node and Remove Node.',
+    action: 'resizeNodes',
+  },
   largerSize: {
     text: (machine) =>
       `The apps need larger nodes: resize one ${machine} at a time, or create a cluster of a larger size.`,

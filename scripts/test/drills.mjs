@@ -8,6 +8,9 @@ const DRILLS = [
   '/test/integration/faults/ssh.',
   '/test/integration/faults/userData.',
   '/test/integration/members/changeNodes.',
+  '/test/ui/breakSomething.',
+  '/test/ui/lostNode.',
+  '/test/ui/resume.',
   '/practice/test/integration/memory/',
   '/practice/test/integration/timelines/',
 ];

@@ -37,7 +37,7 @@ const APART = ['clients', 'kernel'];
 const SETS = {
   quick: ['unit', 'host', 'integration'],
   rest: PARTS.filter((name) => !['unit', 'cluster-faults', ...APART].includes(name)),
-  drills: ['cluster', 'integration', 'practice', 'cluster-faults'],
+  drills: ['cluster', 'ui', 'integration', 'practice', 'cluster-faults'],
   all: PARTS.filter((name) => !APART.includes(name)),
 };
 /** They run the bundles in dist/. */
@@ -68,7 +68,11 @@ const PARTS_AT_ONCE = { quick: 2, rest: 3, drills: 2, all: 3 };
 /** How many files of `integration` or `practice` run at once: when the part runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** A part that takes longer hangs. */
-const maxMinutesOf = (name) => (name === 'kernel' ? 120 : 60);
+function maxMinutesOf(name, { share }) {
+  const hasDrills = share === 'drills' || share === 'all';
+  if (name === 'cluster' && hasDrills) return 240;
+  return name === 'kernel' ? 120 : 60;
+}
 
 const folder = path.dirname(fileURLToPath(import.meta.url));
 let results = [];
@@ -114,10 +118,10 @@ async function runPart(name, options, isLive) {
   child.on('message', (message) => (reported = message));
   const limit = setTimeout(
     () => {
-      console.error(`${name} takes longer than ${maxMinutesOf(name)} minutes and is ended.`);
+      console.error(`${name} takes longer than ${maxMinutesOf(name, options)} minutes and is ended.`);
       end(child);
     },
-    maxMinutesOf(name) * 60_000,
+    maxMinutesOf(name, options) * 60_000,
   );
   const closed = once(child, 'close');
   const [code, signal] = await once(child, 'exit');

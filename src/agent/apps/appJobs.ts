@@ -81,7 +81,7 @@ export const setConfig = (agent: Agent, job: Job, input: Input<'setConfig'>): Re
     if (old.database?.url !== undefined && Object.hasOwn(input.values, DATABASE_VARIABLE))
       throw new AgentError(
         'invalidInput',
-        `${DATABASE_VARIABLE} is the address of the database of ${old.name}, so nothing was changed. Leave that value out, or run Destroy Database first.`,
+        `${DATABASE_VARIABLE} is the connection URL for the database of ${old.name}, so nothing was changed. Leave that value out, or run Destroy Database first.`,
       );
     const changed = changeConfig(config, input.values);
     if (changed === undefined) return undefined;

@@ -61,7 +61,7 @@ export function parseBucketUrl(text: string): string | undefined {
 
 export const bucketUrlProblem = (text: string): string | undefined =>
   parseBucketUrl(text) === undefined
-    ? `This is not the address of a bucket. Enter it as https://HOST/BUCKET, without keys, in at most ${MOST_CHARACTERS} characters.`
+    ? `This is not a valid bucket address. Enter it as https://HOST/BUCKET, without keys, in at most ${MOST_CHARACTERS} characters.`
     : undefined;
 
 /** For keys, regions and passphrases. The message never shows the value. */

@@ -11,7 +11,7 @@ import { choose, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 
-const ADD = { label: 'Add Database', detail: `The app gets its address as ${DATABASE_VARIABLE}` };
+const ADD = { label: 'Add Database', detail: `The app gets the connection URL as ${DATABASE_VARIABLE}` };
 const SKIP = { label: 'Deploy Without a Database', detail: 'You can run Add Database later' };
 
 export const addDatabase: Command = async (services, call) => {
@@ -30,7 +30,7 @@ export const addDatabase: Command = async (services, call) => {
   if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
   if (!(await confirmAndAdd(found, plan))) return;
   void showInfo(
-    `${app} ${plan.existing === 'attached' ? 'already' : 'now'} has a database. Its address is in ${DATABASE_VARIABLE}.`,
+    `${app} ${plan.existing === 'attached' ? 'already' : 'now'} has a database. Its connection URL is in ${DATABASE_VARIABLE}.`,
   );
 };
 
@@ -109,7 +109,7 @@ const confirmInherit = (app: string): Promise<boolean> =>
 const confirmReplace = (app: string): Promise<boolean> =>
   confirm(
     `Replace the ${DATABASE_VARIABLE} that you have set for ${app}?`,
-    'The app stops using its present database, and no data is copied from there. A rollback does not bring your value back.',
+    'The app stops using its current database, and no data is copied from there. A rollback does not bring your value back.',
     'Replace',
   );
 

@@ -75,7 +75,7 @@ export async function askForBucket(
     prompt: 'This bucket already has backups. Enter the passphrase that you saved when they were set up.',
     async check(text, signal) {
       opened = await open(text.trim(), true, signal);
-      return opened === undefined ? 'This passphrase does not open the backups.' : undefined;
+      return opened === undefined ? 'This passphrase does not decrypt the backups.' : undefined;
     },
   });
   return entered === undefined ? undefined : opened;

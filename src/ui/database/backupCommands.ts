@@ -88,7 +88,7 @@ const copyPassphrase = clusterCommand(CLUSTERS, [], async (core, { id, name }, c
   const passphrase = await core.backups.readPassphrase(id);
   if (passphrase === undefined)
     throw invalidInput(
-      `This computer has no backup passphrase for ${name}. Run Export Access on the computer that set up the backups.`,
+      `This computer has no backup passphrase for ${name}. Run Export Access on the computer that set up the backups, and Import Access here.`,
     );
   if (call.by === 'program') return { passphrase };
   await vscode.env.clipboard.writeText(passphrase);

@@ -79,8 +79,8 @@ async function askForSource(found: FoundApp): Promise<RestoreSource | undefined>
   ];
   const chosen = await (await choose(ways, { title: `Restore the Database of ${app}` }))?.ask();
   const detail =
-    'The app keeps using its present data until the restore is complete, and then has to reconnect. ' +
-    `The present data is kept so that you can undo this. It is deleted after ${UNDO_HOURS} hours, or by the next restore.`;
+    'The app keeps using its current data until the restore is complete, and then has to reconnect. ' +
+    `The current data is kept so that you can undo this. It is deleted after ${UNDO_HOURS} hours, or by the next restore.`;
   return chosen && (await confirm(`Replace the data of ${app} with ${chosen.name}?`, detail, 'Restore'))
     ? chosen.source
     : undefined;

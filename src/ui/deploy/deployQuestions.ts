@@ -37,7 +37,7 @@ export async function askForSource(
     case 'image': {
       const image = await showInputBox({
         title: 'Deploy an Image',
-        prompt: `The name as in docker pull. The image must ${rules.readsPortVariable === true ? 'declare its port with EXPOSE or PORT' : 'expose one port'}.`,
+        prompt: `Enter the name as you would for docker pull. The image must ${rules.readsPortVariable === true ? 'declare its port with EXPOSE or PORT' : 'expose one port'}.`,
         placeHolder: 'nginx:1.17',
         ignoreFocusOut: true,
         validateInput: (value) => (value === '' ? undefined : rules.imageProblem(value)),

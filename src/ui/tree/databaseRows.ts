@@ -83,7 +83,7 @@ const primaryRow = ({ id }: ClusterSnapshot, { primary, isCurrent }: DatabaseSna
   });
 
 const STATES: Record<AppDatabase['state'], { readonly note?: string; readonly hint: string }> = {
-  attached: { hint: `The app has its address in ${DATABASE_VARIABLE}.` },
+  attached: { hint: `The app has the connection URL in ${DATABASE_VARIABLE}.` },
   unfinished: { note: 'not in use yet', hint: 'If Add Database has stopped, click to resume it.' },
   kept: {
     note: 'app destroyed',

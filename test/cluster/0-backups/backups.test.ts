@@ -141,7 +141,7 @@ describe('a bucket', () => {
       assert.rejects(open({ secretAccessKey: 'wrong' }), /signature.*Check the address, the key/),
       assert.rejects(open({ url: bucket.url.replace('http:', 'https:') }), /can't use https:/),
       assert.rejects(open(s3.bucket('mistyped')), /bucket does not exist/),
-      assert.rejects(open({ passphrase: 'another passphrase' }), /have another passphrase/),
+      assert.rejects(open({ passphrase: 'another passphrase' }), /use a different passphrase/),
     ]);
   });
 

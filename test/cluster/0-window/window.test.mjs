@@ -282,7 +282,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.runWithoutNotifications(page, 'Deis: Deploy App…');
     await ui.question(page, 'What do you want to deploy?');
     await ui.pick(page, 'An image…');
-    await ui.inputMessage(page, 'The name as in docker pull');
+    await ui.inputMessage(page, 'Enter the name as you would for docker pull');
     await ui.answer(page, PRIVATE_IMAGE.name);
     await ui.question(page, 'As which app?');
     await ui.pick(page, /shop, new release/);

@@ -49,7 +49,7 @@ DROP TABLE t;
       ['\\connect a\n\\connect b\n', /several databases/],
       [Buffer.from('\ufeffPGDMP', 'utf16le'), /saved as text/],
       [`${KEPT}\\! date\n`, /psql command \\!/],
-      [`${KEPT}\0\0`, /zero bytes/],
+      [`${KEPT}\0\0`, /NUL bytes/],
       [`${KEPT}DELETE FROM t`, /incomplete/],
       [`SELECT '${'x'.repeat(17e6)}';`, /longer than 16 MB/],
     ] as const)

@@ -70,7 +70,7 @@ export async function addDatabase(agent: Agent, job: Job, input: Input<'addDatab
     if (existing === undefined && all.length >= MAX_DATABASES)
       throw new AgentError(
         'invalidInput',
-        `The cluster has ${MAX_DATABASES} databases, the most allowed. Destroy one first.`,
+        `The cluster has ${MAX_DATABASES} databases, which is the limit. Destroy one first.`,
       );
 
     // The app claims the database first, so that a second attempt does not take it for that of a destroyed app.

@@ -53,7 +53,7 @@ const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
     starting(extension('pg_stat_statements|pg_buffercache|pgstattuple|pg_repack|pgaudit|adminpack')),
     'Extensions for monitoring and maintenance, such as pg_stat_statements, were left out, because they need a superuser.',
   ],
-  [starting('SELECT \\* FROM pg_catalog.pg_restore_\\w+_stats'), "The planner's statistics were computed anew."],
+  [starting('SELECT \\* FROM pg_catalog.pg_restore_\\w+_stats'), "The planner's statistics were recomputed."],
 ];
 /** pg_dump puts it before the rows, which only a superuser could then load. */
 const FORCED_POLICIES = starting('ALTER TABLE ONLY .*\\sFORCE ROW LEVEL SECURITY;$');

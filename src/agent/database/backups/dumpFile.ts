@@ -89,7 +89,7 @@ export async function* readSql(file: Bytes, signal: AbortSignal): AsyncGenerator
     const text = held + chunk.toString('latin1', start);
     [start, held] = [0, isFromWindows && text.endsWith('\r') ? '\r' : ''];
     // psql would silently drop the rest of that line.
-    if (text.includes('\0')) throw badDump('The file is damaged: it contains zero bytes. Copy it again.');
+    if (text.includes('\0')) throw badDump('The file is damaged: it contains NUL bytes. Copy it again.');
     yield isFromWindows ? text.replaceAll(/\r(?=\n|$)/g, '') : text;
   }
   yield '\n';

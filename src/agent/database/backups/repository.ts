@@ -131,12 +131,12 @@ export class Repository {
     if (code === EXIT.wrongPassword)
       return new AgentError(
         'loginRejected',
-        `The backups at ${url} have another passphrase. Use the one that you saved when they were set up.`,
+        `The backups at ${url} use a different passphrase. Use the one that you saved when they were set up.`,
       );
     if (code === EXIT.locked)
       return new AgentError(
         'busy',
-        `Another or an interrupted backup has locked ${url}. Check that the key may delete objects, and try again in 30 minutes.`,
+        `A running or interrupted backup has locked ${url}. Check that the key may delete objects, and try again in 30 minutes.`,
       );
     const [ofDump] = lines.flatMap((line) => /pg_dump: error: (.*)/.exec(line)?.[1] ?? []);
     if (ofDump !== undefined) return new AgentError('failed', `pg_dump failed: ${ofDump}`);

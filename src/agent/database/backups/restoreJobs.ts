@@ -70,7 +70,7 @@ const lacksRoom = (agent: Agent, dumpBytes = 0): boolean =>
 const noRoom = (): AgentError =>
   new AgentError(
     'diskFull',
-    "The nodes' disks have no room for the restored data beside the present data. Free some space first.",
+    "The nodes' disks have no room for both the restored data and the current data. Free some space first.",
   );
 
 type Dump = Exclude<Input<'restoreDatabase'>['source'], { kind: 'undo' }>;

@@ -9,7 +9,8 @@ const NAME = 'deis.backups';
 
 export async function readSettings(): Promise<BackupsRecord> {
   const { backups } = await readState();
-  if (backups === undefined) throw new AgentError('notFound', 'The cluster has no bucket. Run Set Up Backups first.');
+  if (backups === undefined)
+    throw new AgentError('notFound', 'The cluster has no backup bucket. Run Set Up Backups first.');
   return backups;
 }
 

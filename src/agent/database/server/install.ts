@@ -51,11 +51,11 @@ export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> 
     throw refuse(`only ${megabytes(freeBytes)} of its disk are free. Make room for ${megabytes(NEEDED_BYTES)}.`);
   for (const port of Object.values(DATABASE_PORTS))
     if (await isTaken('0.0.0.0', port))
-      throw refuse(`another program uses port ${port}. Give that program another port.`);
+      throw refuse(`another program uses port ${port}. Move that program to a different port.`);
   // Like the proxy's address, this one is taken only by a program that listens on all addresses.
   if (await isTaken('127.0.2.54', DATABASE_PROXY.port))
     throw refuse(
-      `another program uses port ${DATABASE_PROXY.port} on all addresses. Make it listen on certain addresses only.`,
+      `another program uses port ${DATABASE_PROXY.port} on all addresses. Make it listen only on specific addresses.`,
     );
   const absent = await findAbsent(DATABASE_PACKAGES);
   for (const { name, unit, blocker } of DEBIAN_UNITS)

@@ -126,7 +126,7 @@ class OwnCopy {
     // PostgreSQL tells no position while it recovers from a crash.
     if (this.#stalled.longerThan(state === 'running' ? MINUTE : 5 * MINUTE, keys).length === 0) return;
     this.#stalled.longerThan(0, []);
-    log("This node's copy of the database can't catch up. Copying it anew.");
+    log("This node's copy of the database can't catch up. Rebuilding it from the primary.");
     // The old data is deleted only if enough other nodes have all of it.
     if ((primary?.standbys.length ?? 0) >= failureTolerance(server.nodes)) {
       await tellPatroni(server, own.address, '/reinitialize', {});

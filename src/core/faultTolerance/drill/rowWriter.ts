@@ -39,7 +39,7 @@ export class RowWriter {
     while (!this.isWriting) {
       if (stopwatch.elapsedMs > FIRST_ROW_MS)
         throw new ClusterError(
-          'The database took no writes, so the drill did not start. Check its row in the Clusters view.',
+          'The database accepted no writes, so the drill did not start. Check its row in the Clusters view.',
           { code: 'unitFailed', remedy: 'refresh' },
         );
       await provider.clock.sleep(PAUSE_MS, signal);

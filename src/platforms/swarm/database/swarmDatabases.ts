@@ -22,7 +22,7 @@ export const swarmDatabases: Databases = {
   describeSetup: (nodes) => [
     `Each of the ${nodes} nodes keeps a copy of the data. Any ${failureTolerance(nodes)} of them may fail: no acknowledged commit is lost, and writes resume within about a minute.`,
     "Every node installs PostgreSQL 17, Patroni, etcd and restic from Debian's packages. That is a download of about 100 MB, and 400 MB on disk.",
-    'The database takes about 100 MB of memory on each node, and about 4 MB for each connection. Apps get that much less.',
+    'The database takes about 100 MB of memory on each node, and about 4 MB for each connection. That memory is no longer available to apps.',
   ],
   read,
 

@@ -13,7 +13,7 @@ function adviceFor(provider: string, software: object, used: Partial<NodeSample>
     provider,
     software,
     state: 'healthy',
-    cost: { hourly: 0, monthly: 0, soFar: 0 },
+    cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
     nodes: [],
     units: [],
     missingUnits: [],

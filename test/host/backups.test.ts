@@ -118,7 +118,7 @@ describe('The commands for backups and sizes', () => {
     const ago = (minutes: number) => ({ url: PLACE.url, lastAt: Date.now() - minutes * 60_000 });
     assert.deepEqual(
       [says(), says(ago(20)), says({ ...ago(70), problem: 'No.' }), says(ago(180))],
-      ['copies are not a backup', '20 min ago', 'failing · 70 min ago', 'overdue · 3 h ago'],
+      ["copies don't count", '20 min ago', 'failing · 70 min ago', 'overdue · 3 h ago'],
     );
   });
 

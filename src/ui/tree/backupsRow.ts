@@ -13,10 +13,11 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
     return new Row({
       ...facts,
       label: 'No backups',
-      description: 'copies are not a backup',
+      description: "copies don't count",
       icon: PROBLEM_ICON,
       context: 'backups',
-      tooltip: 'A row that is deleted by mistake is deleted on every node. Click to set up hourly backups to a bucket.',
+      tooltip:
+        'Copies are not a backup: a row that is deleted by mistake is deleted on every node. Click to set up hourly backups to a bucket.',
       command: { command: 'deis.database.setUpBackups', title: 'Set Up Backups', arguments: [target] },
     });
   const { url, lastAt, problem } = backups;

@@ -185,7 +185,7 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     await ui.notification(page, 'are backed up');
     await ui.runWithoutNotifications(page, 'Deis: Show Backups');
     await ui.question(page, 'Backups in the bucket');
-    assert.equal((await ui.pickLabels(page)).length, 2);
+    assert.equal(await page.getByRole('option', { name: /^guestbook/ }).count(), 2);
     await page.keyboard.press('Escape');
   });
 

@@ -70,17 +70,11 @@ export async function startAuthorityFront(
 /** Gives an HTTPS address for the HTTP address `url`, with the rig's certificate. */
 export async function serveWithTls(t: TestContext, url: string): Promise<string> {
   const { hostname, port, pathname } = new URL(url);
-  const ended = new AbortController();
   const server = tls.createServer(identity(), (client) =>
-    pipeline(
-      client,
-      net.connect({ host: hostname, port: Number(port), signal: ended.signal }),
-      client,
-      () => undefined,
-    ),
+    pipeline(client, net.connect(Number(port), hostname), client, () => undefined),
   );
-  await once(server.listen({ host: ADDRESS, port: 0, signal: ended.signal }), 'listening');
-  t.after(() => ended.abort());
+  await once(server.listen(0, ADDRESS), 'listening');
+  t.after(() => server.close());
   return `https://${HOST}:${(server.address() as AddressInfo).port}${pathname}`;
 }
 

@@ -1,4 +1,4 @@
-/** The data is larger than a node's memory, and than the part of the log that the primary keeps for its standbys. It needs 15 GB of disk. */
+/** The data is larger than the part of the log that the primary keeps for its standbys. It needs 15 GB of disk. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { databaseCluster, deletingData, waitForDatabase } from '../rig/database';

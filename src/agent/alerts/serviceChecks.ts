@@ -73,7 +73,7 @@ function checkJobs({ apps, cron, alerts }: State, isDisturbed: boolean): Check[]
     if (missed !== undefined && missed.lastAt > (last?.endedAt ?? 0)) {
       const problem = {
         cause: `${job} missed its run at ${formatUtc(missed.lastAt)}.`,
-        advice: 'Use Run Now to start it manually.',
+        advice: 'Run Now starts the job manually.',
       };
       const isSuspended = isDisturbed || run !== undefined || missed.lastAt < plannedUntil;
       return [{ ...about, problem, isSuspended, extraDelayMs: NEXT_RUN_MS }];

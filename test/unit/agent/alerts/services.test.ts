@@ -75,7 +75,7 @@ describe('Alerts about what runs on the nodes', () => {
       }
       const [began = assert.fail(), ended] = cluster.received;
       assert.equal(began.text.split(cause).length, 2, began.text);
-      assert.match(began.text, /^Cluster shop: .* more may fail\. (?:Run|Use) [A-Z]/);
+      assert.match(began.text, /^Cluster shop: .* more may fail\. Run [A-Z]/);
       assert.equal(ended?.status, 'resolved');
       assert.ok(!JSON.stringify(cluster.received).includes(SECRET));
     });

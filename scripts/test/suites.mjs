@@ -106,7 +106,7 @@ export const SUITES = [
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
 
     { name: 'backup-lab', minutes: 2, files: '0-backups',
-      covers: 'src/agent/database/backups' },
+      covers: 'src/agent/database/backups src/agent/database/dumps src/agent/database/restores' },
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',
       covers: 'src/providers/local src/platforms/swarm/setup scripts/cluster test/cluster/rig' },
     { name: 'router', minutes: 2.5, mayRetry: true, files: '0-router',
@@ -145,7 +145,7 @@ export const SUITES = [
     { name: 'app-databases', minutes: 5, files: 'appDatabases',
       covers: DATABASE },
     { name: 'backups', minutes: 3.5, files: 'backups',
-      covers: 'src/agent/database/backups src/core/database' },
+      covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',
       covers: 'src/ui/database src/ui/alerts' },
     { name: 'certificates', minutes: 5, mayRetry: true, files: 'certificates',

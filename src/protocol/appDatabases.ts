@@ -19,6 +19,12 @@ export function databaseUrlOf(
   return `postgres://${databaseNameOf(app)}:${password}@${host}:${port}/${databaseNameOf(app)}`;
 }
 
+/** Names a database in requests and in the bucket. */
+export const DatabaseId = AppName;
+
+/** The app that a database belongs to. */
+export const appOfDatabase = (id: string): string => id.replace(/\..*/, '');
+
 export const DatabaseLogin = v.object({ app: AppName, password: v.pipe(v.string(), v.hexadecimal()) });
 
 /** `AppDatabase` in core describes the states. */

@@ -2,10 +2,11 @@
 import * as v from 'valibot';
 import { bucketProblem } from '../core/model/backups';
 import type { Streams } from './declaration';
-import { AppName, Nothing } from './schemas';
+import { DatabaseId } from './appDatabases';
+import { Nothing } from './schemas';
 
 const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));
-const Bucket = v.pipe(
+export const Bucket = v.pipe(
   v.object({
     url: v.string(),
     accessKeyId: v.string(),
@@ -33,18 +34,6 @@ export const BackupsRecord = v.looseObject({
 });
 export type BackupsRecord = v.InferOutput<typeof BackupsRecord>;
 
-const Source = v.variant('kind', [
-  /** The file follows the request. */
-  v.object({ kind: v.literal('file'), bytes: v.number() }),
-  v.object({
-    kind: v.literal('backup'),
-    id: v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/)),
-    bucket: v.optional(Bucket),
-  }),
-  /** The data that the last restore has replaced. */
-  v.object({ kind: v.literal('undo') }),
-]);
-
 /** Where `bucket` is optional, the default is the cluster's own. `loginRejected` means a wrong passphrase. */
 export const BACKUP_STREAMS = {
   /** The settings are stored only after a first backup. */
@@ -63,11 +52,5 @@ export const BACKUP_STREAMS = {
     }),
   },
   /** Sends a dump in pg_dump's custom format, as `output` events in base64. */
-  dumpDatabase: { to: 'preferPrimary', input: v.object({ app: AppName }), result: Nothing },
-  /** `notes` say what was left out. */
-  restoreDatabase: {
-    to: 'primary',
-    input: v.object({ app: AppName, source: Source }),
-    result: v.object({ notes: v.array(v.string()) }),
-  },
+  dumpDatabase: { to: 'preferPrimary', input: v.object({ app: DatabaseId }), result: Nothing },
 } as const satisfies Streams;

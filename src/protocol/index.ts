@@ -29,6 +29,7 @@ import { Address, AppName, Nothing, OfApp, ruled, text, whole } from './schemas'
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeep';
 import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS, AppDatabases } from './appDatabases';
 import { BACKUP_STREAMS, BackupStatus } from './backups';
+import { RESTORE_STREAMS } from './restores';
 import { ALERT_CALLS, AlertStatus } from './alerts';
 import { JobStatus } from './jobs';
 
@@ -403,6 +404,7 @@ export const STREAMS = {
   },
   ...APP_DATABASE_STREAMS,
   ...BACKUP_STREAMS,
+  ...RESTORE_STREAMS,
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: {
     to: 'anyNode',

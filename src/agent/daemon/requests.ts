@@ -48,7 +48,8 @@ import {
   readDatabaseLogin,
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
-import { dumpDatabase, listBackups, restoreDatabase } from '../database/backups/restoreStreams';
+import { dumpDatabase, listBackups } from '../database/backups/backupStreams';
+import { restoreDatabase } from '../database/restores/restoreStreams';
 import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 import { requestRun } from '../jobs/scheduler';

@@ -34,7 +34,7 @@ import { HealthWatch } from '../health/healthWatch';
 import { Incidents } from '../cluster/incidents';
 import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
-import { tidyAfterRestores } from '../database/backups/restoreStreams';
+import { tidyAfterRestores } from '../database/restores/restoreStreams';
 import { backUpWhenDue } from '../database/backups/schedule';
 import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';

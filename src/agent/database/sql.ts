@@ -29,6 +29,8 @@ export const quoteText = (text: string): string => `E'${text.replaceAll(/['\\]/g
 
 export interface SqlOptions {
   readonly database?: string;
+  /** The folder with the socket of a scratch server. The default is the node's own server. */
+  readonly sockets?: string | undefined;
   readonly signal?: AbortSignal;
   readonly timeoutMs?: number;
 }
@@ -40,7 +42,7 @@ export async function runSql(script: string, options: SqlOptions = {}): Promise<
   const { database = 'postgres', timeoutMs = 25 * SECOND, signal = new AbortController().signal } = options;
   const late = new AgentError('failed', 'PostgreSQL did not answer in time. Check the nodes, then try again.');
   const lines: string[] = [];
-  const env = { ...SUPERUSER_ENV, PGDATABASE: database };
+  const env = { ...SUPERUSER_ENV, PGHOST: options.sockets ?? POSTGRES_SOCKETS, PGDATABASE: database };
   const code = await within({ ms: timeoutMs, late, signal }, (limited) =>
     runProgram(PSQL, { stdin: [script], env, signal: limited, onLine: (line) => void lines.push(line) }),
   );

@@ -1,21 +1,18 @@
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, createReadStream } from 'node:fs';
-import { open, rename, rm, stat } from 'node:fs/promises';
-import { counted } from '../apps/upload';
+import { appendFileSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
 import type { OperatorParts } from '../operations/operatorParts';
-import { refuse } from '../model/appRules';
-import { bucketProblem, parseBucketUrl, type Backup, type Bucket } from '../model/backups';
-import { invalidInput, messageOf } from '../model/errors';
+import type { Backup, Bucket } from '../model/backups';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import { backupPassphraseSecret } from '../model/secretKeys';
-import type { Backups, StoredData } from '../ports/backups';
+import type { Backups } from '../ports/backups';
 import type { Run } from '../ports/step';
-
-export type RestoreSource = StoredData | { readonly kind: 'file'; readonly path: string };
+import { cannot, checked } from './backupInput';
+import { createRestoreOperations, type RestoreOperations } from './restoreOperations';
 
 /** `Backups` says what the calls of the same names do. */
-export interface BackupOperations {
+export interface BackupOperations extends RestoreOperations {
   /** Undefined if this computer does not have it. */
   readPassphrase(clusterId: string): Promise<string | undefined>;
   /** The cluster's present passphrase, or a new one. */
@@ -24,31 +21,6 @@ export interface BackupOperations {
   list(clusterId: string, context: OperationContext, bucket?: Bucket): Promise<readonly Backup[]>;
   /** Saves a new dump, and resolves with its size. An existing file is replaced only by a complete dump. */
   download(clusterId: string, app: string, file: string, context: OperationContext): Promise<number>;
-  restore(clusterId: string, app: string, source: RestoreSource, context: OperationContext): Promise<readonly string[]>;
-}
-
-function checked(bucket: Bucket): Bucket {
-  refuse(bucketProblem(bucket));
-  return { ...bucket, url: parseBucketUrl(bucket.url) ?? '' };
-}
-
-const cannot =
-  (verb: string, file: string) =>
-  (error: unknown): never => {
-    throw invalidInput(`Can't ${verb} ${file}: ${messageOf(error)}`);
-  };
-
-async function prepare(source: RestoreSource, context: OperationContext): Promise<Parameters<Backups['restore']>[2]> {
-  if (source.kind === 'undo') return source;
-  if (source.kind === 'backup') return { ...source, bucket: source.bucket && checked(source.bucket) };
-  const found = await stat(source.path).catch(cannot('read', source.path));
-  if (!found.isFile())
-    refuse(
-      `${source.path} is not a file. Convert a dump in the directory format with pg_restore --file=dump.sql FOLDER.`,
-    );
-  const onSent = (sent: number): void =>
-    context.report(`${formatSize(sent)} of ${formatSize(found.size)}`, (0.9 * sent) / found.size);
-  return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
 }
 
 export function createBackupOperations({ deps, runner }: OperatorParts): BackupOperations {
@@ -63,6 +35,7 @@ export function createBackupOperations({ deps, runner }: OperatorParts): BackupO
   const readPassphrase = (id: string): Promise<string | undefined> => deps.secrets.get(backupPassphraseSecret(id));
 
   return {
+    ...createRestoreOperations({ deps, runner }),
     readPassphrase,
     suggestPassphrase: async (id) =>
       (await readPassphrase(id)) ??
@@ -98,8 +71,5 @@ export function createBackupOperations({ deps, runner }: OperatorParts): BackupO
         await rm(part, { force: true });
       }
     },
-
-    restore: (id, app, source, context) =>
-      change(id, context, async (backups, run) => await backups.restore(run, app, await prepare(source, context))),
   };
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { RestoreSource } from '../../core/database/backupOperations';
+import type { RestoreSource } from '../../core/database/restoreOperations';
 import { UNDO_HOURS, type Backup } from '../../core/model/backups';
 import { invalidInput } from '../../core/model/errors';
 import { formatAge, formatSize } from '../../core/model/format';

@@ -1,10 +1,13 @@
-import { spawn } from 'node:child_process';
+import childProcess from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { Bucket } from '../../../src/core/model/backups';
 import { run } from '../../base/program';
 import { INTERNET, stage } from './stage';
+
+/** The tests without a cluster later replace `spawn`. */
+const spawnProgram = childProcess.spawn;
 
 const KEY = { accessKeyId: 'test:ada', secretAccessKey: 'analytical/engine+1843' };
 
@@ -25,9 +28,13 @@ export interface S3Server {
 
 /** A real S3 server that the rig's nodes can reach. It has one empty bucket, `backups`. */
 export async function startS3Server(root: string): Promise<S3Server> {
-  const server = spawn('chroot', [root, '/usr/bin/python3', '-', INTERNET, KEY.accessKeyId, KEY.secretAccessKey], {
-    env: { PATH: '/usr/sbin:/usr/bin' },
-  });
+  const server = spawnProgram(
+    'chroot',
+    [root, '/usr/bin/python3', '-', INTERNET, KEY.accessKeyId, KEY.secretAccessKey],
+    {
+      env: { PATH: '/usr/sbin:/usr/bin' },
+    },
+  );
   server.stdin.end(readFileSync('test/cluster/rig/s3Server.py'));
   const failure = text(server.stderr).then((log) => Promise.reject(new Error(`Swift has ended: ${log}`)));
   const port = Number(String(await Promise.race([once(server.stdout, 'data'), failure])));

@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { adaptSql } from '../../../src/agent/database/backups/adaptSql';
-import { readSql } from '../../../src/agent/database/backups/dumpFile';
+import { adaptSql } from '../../../src/agent/database/dumps/adaptSql';
+import { readSql } from '../../../src/agent/database/dumps/dumpFile';
 import { isBackupDue } from '../../../src/agent/database/backups/schedule';
 import { parseBucketUrl } from '../../../src/core/model/backups';
 

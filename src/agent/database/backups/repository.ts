@@ -6,7 +6,7 @@ import { readJson } from '../../system/http';
 import { outputOf, type RunOptions } from '../../system/program';
 import { MINUTE, within } from '../../system/timing';
 import { SUPERUSER_ENV } from '../sql';
-import { PG_DUMP, runInBackground } from './programs';
+import { PG_DUMP, runInBackground } from '../programs';
 
 /** Tells our snapshots from others that the user keeps in the same repository. */
 const TAG = 'deis-database';

@@ -15,6 +15,7 @@ import {
   type StreamName,
 } from '../../../protocol';
 import { BACKUP_STREAMS } from '../../../protocol/backups';
+import { RESTORE_STREAMS } from '../../../protocol/restores';
 import { LIMITS, oldAgentsMessage } from '../../../protocol/rules';
 import {
   AgentFailure,
@@ -78,7 +79,7 @@ async function asDeclared<T>(run: Run, name: keyof Requests, send: () => Promise
     // A new agent checks the versions of all nodes itself. An old one only says that it does not know the request.
     if (feature !== undefined && failedWith(error, 'incompatible'))
       throw new AgentFailure('oldAgents', oldAgentsMessage(feature, 'every node'));
-    if (name in BACKUP_STREAMS && failedWith(error, 'loginRejected'))
+    if ((name in BACKUP_STREAMS || name in RESTORE_STREAMS) && failedWith(error, 'loginRejected'))
       throw new ClusterError(error.message, { code: 'wrongPassphrase' });
     throw error;
   }

@@ -1,5 +1,6 @@
 import type { Backups } from '../../../core/ports/backups';
 import { streamCluster, type StreamOptions } from '../client';
+import { swarmRestores } from './swarmRestores';
 
 export const swarmBackups: Backups = {
   async setUp(run, bucket) {
@@ -12,7 +13,5 @@ export const swarmBackups: Backups = {
     };
     await streamCluster(run, 'dumpDatabase', { app }, { onEvent });
   },
-  restore: async (run, app, source) =>
-    (await streamCluster(run, 'restoreDatabase', { app, source }, source.kind === 'file' ? { open: source.open } : {}))
-      .notes,
+  ...swarmRestores,
 };

@@ -1,10 +1,9 @@
-/** The streams that get data out of a database and back into it. */
-import type { Bucket } from '../../../core/model/backups';
-import { databaseNameOf } from '../../../protocol/appDatabases';
+/** The streams that get data back into a database. */
+import { appOfDatabase, databaseNameOf } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
 import { withLock } from '../../apps/change';
 import { readState } from '../../cluster/records';
-import { AgentError, hasCode } from '../../errors';
+import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
 import type { Input, Result } from '../../../protocol';
 import { Queue, SECOND } from '../../system/timing';
@@ -12,45 +11,13 @@ import { readDatabaseLogin } from '../apps/appDatabases';
 import { isPrimary } from '../primary';
 import { commonRoom, ROOM } from '../server/sizing';
 import { readCopies } from '../server/status';
-import { SUPERUSER_ENV } from '../sql';
-import { PG_DUMP, runInBackground } from './programs';
-import { Repository } from './repository';
+import { openRepository } from '../backups/backupStreams';
 import { dropLeftovers, restore, undoRestore } from './restore';
-import { readSettings } from './settings';
 
 /** The reports of the nodes are some seconds old. */
 const LEAST_FREE_BYTES = ROOM.readOnly + 2 ** 28;
 
 const oneAtATime = new Queue();
-
-async function openRepository(bucket: Bucket | undefined, signal: AbortSignal): Promise<Repository> {
-  const repository = new Repository(bucket ?? (await readSettings()).bucket, signal);
-  await repository.open();
-  return repository;
-}
-
-export async function listBackups(
-  _: Agent,
-  { signal }: Stream,
-  { bucket }: Input<'listBackups'>,
-): Promise<Result<'listBackups'>> {
-  try {
-    return { backups: await (await openRepository(bucket, signal)).list() };
-  } catch (error) {
-    if (bucket !== undefined && hasCode(error, 'notFound')) return { backups: [] };
-    throw error;
-  }
-}
-
-export async function dumpDatabase(agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> {
-  await readDatabaseLogin(agent, app);
-  const onData = async (chunk: Buffer): Promise<void> => {
-    stream.send({ event: 'output', text: chunk.toString('base64') });
-    await stream.drained();
-  };
-  const options = { env: { ...SUPERUSER_ENV, PGDATABASE: databaseNameOf(app) }, signal: stream.signal, onData };
-  await runInBackground(PG_DUMP, options, ([line]) => new AgentError('failed', `The dump failed. ${line}`));
-}
 
 /** A connection that is cut can look like the end of the file. */
 async function* receive({ body }: Stream, bytes: number): AsyncGenerator<Buffer> {
@@ -120,9 +87,11 @@ export async function restoreDatabase(
   };
   const inTurn = (): Promise<string[]> => oneAtATime.run(replace, stream.signal);
   // The lock keeps a release from migrating the data that is about to be replaced.
-  const hasApp = (await readState()).apps.some(({ name }) => name === app);
+  const hasApp = (await readState()).apps.some(({ name }) => name === appOfDatabase(app));
   return {
-    notes: await (hasApp ? withLock(agent, { app, what: 'restore', signal: stream.signal }, inTurn) : inTurn()),
+    notes: await (hasApp
+      ? withLock(agent, { app: appOfDatabase(app), what: 'restore', signal: stream.signal }, inTurn)
+      : inTurn()),
   };
 }
 

@@ -2,22 +2,13 @@
 import * as v from 'valibot';
 import { UNDO_HOURS } from '../../../core/model/backups';
 import { AgentError, messageOf } from '../../errors';
-import { newId } from '../../cluster/records';
 import { MINUTE, sleep } from '../../system/timing';
-import { quoteName, quoteText, readRows, runSql, SOCKET_ENV } from '../sql';
-import { adaptSql, CREATE_HELPER, HELPER_SCHEMA } from './adaptSql';
-import { badDump, readSql } from './dumpFile';
-import { runInBackground, unprivileged } from './programs';
+import { quoteName, quoteText, readRows, runSql } from '../sql';
+import { loadDump, type Loaded, type Login } from '../dumps/load';
 
 /** Each is followed by a time. The app's role owns these databases, but can't reach them through the proxy. */
 const [UNFINISHED, REPLACED] = ['deis_restore_', 'deis_replaced_'];
 const SLOW = { timeoutMs: 5 * MINUTE };
-
-/** `name` is that of the app's role and of its database. */
-export interface Login {
-  readonly name: string;
-  readonly password: string;
-}
 
 /** Newest first. */
 async function listDatabases(prefix: string, owner?: string): Promise<string[]> {
@@ -34,48 +25,6 @@ async function drop(databases: readonly string[]): Promise<void> {
 export async function dropLeftovers(time = Date.now()): Promise<void> {
   const isExpired = (name: string): boolean => time - Number(name.slice(REPLACED.length)) > UNDO_HOURS * 60 * MINUTE;
   await drop([...(await listDatabases(UNFINISHED)), ...(await listDatabases(REPLACED)).filter(isExpired)]);
-}
-
-/** The app's pools may hold every connection that its role is allowed. */
-const freeOneConnection = (role: string): string => `
-SELECT pg_terminate_backend(pid, 5000) FROM (
-  SELECT pid FROM pg_stat_activity JOIN pg_roles ON usesysid = oid
-  WHERE rolname = ${quoteText(role)} AND state = 'idle'
-    AND rolconnlimit BETWEEN 0 AND (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname)
-  ORDER BY state_change LIMIT 1) oldest;`;
-
-function explainPsql(lines: string[]): AgentError {
-  const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
-  const [line, reason] = [/^psql:<stdin>:(\d+):/.exec(first)?.[1], first.replace(/^.*?(?:error|fatal):\s*/i, '')];
-  if (reason.startsWith('DISCARD ALL')) return badDump('The file is incomplete: it has a BEGIN without a COMMIT.');
-  if (reason.includes('too many connections'))
-    return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
-  const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
-  return new AgentError('failed', `The restore failed${place}: ${reason.replace(/ at character \d+$/, '')}.`);
-}
-
-async function load(database: string, login: Login, stdin: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
-  const command = [
-    ...[...unprivileged('psql'), '-Xqw', '--output=/dev/null', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
-    // From here on psql refuses its own commands, such as \! and \copy.
-    ...[`--command=\\restrict ${newId()}`, '--file=-'],
-    // This fails if the file has left a transaction open, which would be rolled back unnoticed.
-    ...['--command=DISCARD ALL', '--command=ANALYZE'],
-    // The last commit waits until all earlier ones are on the disks.
-    '--command=SET synchronous_commit = on; CREATE TEMPORARY TABLE done ()',
-  ];
-  const env = {
-    ...{
-      ...SOCKET_ENV,
-      PGDATABASE: database,
-      PGUSER: login.name,
-      PGPASSWORD: login.password,
-      PGCLIENTENCODING: 'UTF8',
-    },
-    PGOPTIONS:
-      '-c synchronous_commit=off -c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error',
-  };
-  await runInBackground(command, { stdin, env, signal }, explainPsql);
 }
 
 /** The rename keeps new sessions out while it waits for the old ones to end. So a crash here can't leave the app locked out. */
@@ -117,25 +66,17 @@ COMMIT;`;
 
 /** Resolves with notes on what was left out. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export async function restore(login: Login, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<string[]> {
-  const [database, notes] = [`${UNFINISHED}${Date.now()}`, new Set<string>()];
+  const database = `${UNFINISHED}${Date.now()}`;
+  let loaded: Loaded;
   try {
-    await runSql(
-      `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} TEMPLATE template0;
-REVOKE ALL ON DATABASE ${database} FROM PUBLIC;
--- Building a large index needs more than a query of the app may use. The switch removes this setting.
-ALTER DATABASE ${database} SET temp_file_limit = -1;`,
-      SLOW,
-    );
-    await runSql(CREATE_HELPER + freeOneConnection(login.name), { database });
-    await load(database, login, adaptSql(readSql(dump, signal), notes), signal);
-    await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, { database, signal });
+    loaded = await loadDump({ database, login }, dump, signal);
   } catch (error) {
     await drop([database]).catch(() => undefined);
     const code = error instanceof AgentError ? error.code : 'failed';
     throw new AgentError(code, `${messageOf(error)} The app's data was not changed.`);
   }
   await switchTo(database, login.name);
-  return [...notes];
+  return [...loaded.notes];
 }
 
 /** Exchanges the app's data with the data that the last restore has replaced. */

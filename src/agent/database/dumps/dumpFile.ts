@@ -4,7 +4,7 @@ import { createGunzip } from 'node:zlib';
 import { encodingOf } from '../../../core/parse/decodeText';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
-import { runInBackground, unprivileged } from './programs';
+import { runInBackground, unprivileged } from '../programs';
 
 type Bytes = AsyncIterable<Buffer>;
 

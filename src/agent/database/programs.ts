@@ -1,5 +1,5 @@
-import { POSTGRES_PROGRAMS } from '../../../protocol/databaseServer';
-import { runProgram, type RunOptions } from '../../system/program';
+import { POSTGRES_PROGRAMS } from '../../protocol/databaseServer';
+import { runProgram, type RunOptions } from '../system/program';
 
 /** Children inherit the agent's high priority. A backup or a restore must give way to the database instead. */
 const IN_BACKGROUND = ['nice', '-n', '10', 'choom', '-n', '500', '--'];

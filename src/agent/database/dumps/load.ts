@@ -1,0 +1,91 @@
+/** Loads a dump into a new database, with the rights of the app that will own it. */
+import { newId } from '../../cluster/records';
+import { AgentError } from '../../errors';
+import { MINUTE } from '../../system/timing';
+import { runInBackground, unprivileged } from '../programs';
+import { quoteName, quoteText, runSql, SOCKET_ENV } from '../sql';
+import { adaptSql, CREATE_HELPER, HELPER_SCHEMA } from './adaptSql';
+import { badDump, readSql } from './dumpFile';
+
+/** `name` is that of the app's role and of its database. */
+export interface Login {
+  readonly name: string;
+  readonly password: string;
+}
+
+export interface Target {
+  /** The name of the new database. */
+  readonly database: string;
+  readonly login: Login;
+  /** The folder with the socket of a scratch server. The default is the node's own server. */
+  readonly sockets?: string | undefined;
+}
+
+export interface Loaded {
+  /** What was left out on purpose. */
+  readonly notes: readonly string[];
+}
+
+/** The app's pools may hold every connection that its role is allowed. */
+const freeOneConnection = (role: string): string => `
+SELECT pg_terminate_backend(pid, 5000) FROM (
+  SELECT pid FROM pg_stat_activity JOIN pg_roles ON usesysid = oid
+  WHERE rolname = ${quoteText(role)} AND state = 'idle'
+    AND rolconnlimit BETWEEN 0 AND (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname)
+  ORDER BY state_change LIMIT 1) oldest;`;
+
+function explainPsql(lines: string[]): AgentError {
+  const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
+  const [line, reason] = [/^psql:<stdin>:(\d+):/.exec(first)?.[1], first.replace(/^.*?(?:error|fatal):\s*/i, '')];
+  if (reason.startsWith('DISCARD ALL')) return badDump('The file is incomplete: it has a BEGIN without a COMMIT.');
+  if (reason.includes('too many connections'))
+    return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
+  const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
+  return new AgentError('failed', `The restore failed${place}: ${reason.replace(/ at character \d+$/, '')}.`);
+}
+
+async function runPsql(
+  { database, login, sockets }: Target,
+  stdin: AsyncIterable<Buffer>,
+  signal: AbortSignal,
+): Promise<void> {
+  const command = [
+    ...[...unprivileged('psql'), '-Xqw', '--output=/dev/null', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
+    // From here on psql refuses its own commands, such as \! and \copy.
+    ...[`--command=\\restrict ${newId()}`, '--file=-'],
+    // This fails if the file has left a transaction open, which would be rolled back unnoticed.
+    ...['--command=DISCARD ALL', '--command=ANALYZE'],
+    // The last commit waits until all earlier ones are on the disks.
+    '--command=SET synchronous_commit = on; CREATE TEMPORARY TABLE done ()',
+  ];
+  const env = {
+    ...{
+      ...SOCKET_ENV,
+      ...(sockets !== undefined && { PGHOST: sockets }),
+      PGDATABASE: database,
+      PGUSER: login.name,
+      PGPASSWORD: login.password,
+      PGCLIENTENCODING: 'UTF8',
+    },
+    PGOPTIONS:
+      '-c synchronous_commit=off -c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error',
+  };
+  await runInBackground(command, { stdin, env, signal }, explainPsql);
+}
+
+/** If it fails, the caller drops the database. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
+export async function loadDump(target: Target, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<Loaded> {
+  const { database, login, sockets } = target;
+  const notes = new Set<string>();
+  await runSql(
+    `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} TEMPLATE template0;
+REVOKE ALL ON DATABASE ${database} FROM PUBLIC;
+-- Building a large index needs more than a query of the app may use. The switch removes this setting.
+ALTER DATABASE ${database} SET temp_file_limit = -1;`,
+    { sockets, timeoutMs: 5 * MINUTE },
+  );
+  await runSql(CREATE_HELPER + freeOneConnection(login.name), { database, sockets });
+  await runPsql(target, adaptSql(readSql(dump, signal), notes), signal);
+  await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, { database, sockets, signal });
+  return { notes: [...notes] };
+}

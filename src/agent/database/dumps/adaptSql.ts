@@ -4,6 +4,8 @@
  */
 import { quoteText } from '../sql';
 import { badDump } from './dumpFile';
+import type { DumpedRows } from './dumpedRows';
+import { NAME, starting } from './names';
 import { splitSql, type Piece } from './splitSql';
 
 /** Creates pgvector with the superuser's rights. It exists only during a restore. */
@@ -13,9 +15,6 @@ GRANT USAGE ON SCHEMA ${HELPER_SCHEMA} TO PUBLIC;
 CREATE PROCEDURE ${HELPER_SCHEMA}.create_vector(place text) LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
   AS $$ BEGIN EXECUTE format('CREATE EXTENSION IF NOT EXISTS vector SCHEMA %s', place::regnamespace); END $$;`;
 
-const NAME = String.raw`(?:(?:"[^"]*")+|[\w$\x80-\xff]+)`;
-/** A space stands for any white space. */
-const starting = (...forms: string[]): RegExp => new RegExp(`^(?:${forms.join('|').replaceAll(' ', '\\s+')})`, 'is');
 const extension = (names: string): string => `CREATE EXTENSION (?:IF NOT EXISTS )?"?(?:${names})\\b`;
 
 /** Owners, rights and places of the old server, and what every new database has. */
@@ -64,7 +63,11 @@ const SCHEMA_WITH_OWNER = starting(`(CREATE SCHEMA (?:IF NOT EXISTS )?${NAME}) A
 const lineBreaksOf = (text: string): string => text.replaceAll(/[^\n]+/g, '');
 
 /** Adds to `notes` what the user may miss. */
-export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string>): AsyncGenerator<Buffer> {
+export async function* adaptSql(
+  script: AsyncIterable<string>,
+  notes: Set<string>,
+  rows?: DumpedRows,
+): AsyncGenerator<Buffer> {
   const seen = { dumps: 0, ends: 0, hasCreated: false, databases: new Set<string>() };
   const postponed: string[] = [];
 
@@ -99,6 +102,7 @@ export async function* adaptSql(script: AsyncIterable<string>, notes: Set<string
   }
 
   function adapt({ kind, text }: Piece): string {
+    rows?.see({ kind, text });
     if (kind === 'gap' && text.trimEnd() === '-- PostgreSQL database dump') seen.dumps += 1;
     if (kind === 'gap' && text.trimEnd() === '-- PostgreSQL database dump complete') seen.ends += 1;
     return kind === 'statement' ? adaptStatement(text) : kind === 'command' ? adaptCommand(text) : text;

@@ -5,6 +5,8 @@ import { MINUTE } from '../../system/timing';
 import { runInBackground, unprivileged } from '../programs';
 import { quoteName, quoteText, runSql, SOCKET_ENV } from '../sql';
 import { adaptSql, CREATE_HELPER, HELPER_SCHEMA } from './adaptSql';
+import { listTables } from './countRows';
+import { DumpedRows } from './dumpedRows';
 import { badDump, readSql } from './dumpFile';
 
 /** `name` is that of the app's role and of its database. */
@@ -24,6 +26,12 @@ export interface Target {
 export interface Loaded {
   /** What was left out on purpose. */
   readonly notes: readonly string[];
+  /** A sentence for each object without rows that could not be created, with its cause. */
+  readonly missing: readonly string[];
+  /** The rows in the dump, with the keys of `countRows`. A table has no entry if its number can't be known. */
+  readonly dumpedRows: ReadonlyMap<string, number>;
+  /** The value of search_path that the database needs, if not the default. It is a list of names, quoted as in SQL. */
+  readonly searchPath?: string;
 }
 
 /** The app's pools may hold every connection that its role is allowed. */
@@ -76,7 +84,7 @@ async function runPsql(
 /** If it fails, the caller drops the database. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export async function loadDump(target: Target, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<Loaded> {
   const { database, login, sockets } = target;
-  const notes = new Set<string>();
+  const [notes, rows] = [new Set<string>(), new DumpedRows()];
   await runSql(
     `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} TEMPLATE template0;
 REVOKE ALL ON DATABASE ${database} FROM PUBLIC;
@@ -85,7 +93,8 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     { sockets, timeoutMs: 5 * MINUTE },
   );
   await runSql(CREATE_HELPER + freeOneConnection(login.name), { database, sockets });
-  await runPsql(target, adaptSql(readSql(dump, signal), notes), signal);
+  await runPsql(target, adaptSql(readSql(dump, signal), notes, rows), signal);
   await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, { database, sockets, signal });
-  return { notes: [...notes] };
+  const tables = await listTables({ database, sockets, signal });
+  return { notes: [...notes], missing: [], dumpedRows: rows.of(tables.map(({ name }) => name)) };
 }

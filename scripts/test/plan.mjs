@@ -1,7 +1,7 @@
 /**
  * Turns the words of the command line into a plan: {steps, notes, closingNotes}. A step is one process of part.mjs:
- * {name, part, suites, needs, options, isShared, isInBackground}. Shared steps run side by side at the start, the others one at a
- * time. A step in the background gets only the processor time that all others leave.
+ * {name, part, suites, needs, options, isShared, isInBackground, isDuringOutages}. Shared steps run side by side at the start. A step in
+ * the background gets only the processor time that all others leave. A step during the outages runs beside them. The rest run alone.
  */
 import path from 'node:path';
 import { globSync } from '../shared/files.mjs';
@@ -75,17 +75,19 @@ export function makeStep(name, suites, options) {
   return { name, part: suites[0].part, suites, needs, options, isShared: false };
 }
 
-/** All suites of `cluster` are one step, because they share a rig. It comes before the other long steps. */
+/** The suites of `cluster` that take turns are one step, because they share a rig. It comes before the other long steps. */
 function toSteps(suites) {
   const stepOf = (name, members) => makeStep(name, members, { suites: members.map((suite) => suite.name) });
-  const inRig = suites.filter(({ part }) => part === 'cluster');
+  const patient = suites.some(({ name }) => name === 'outages') ? suites.filter(({ isPatient }) => isPatient) : [];
+  const inRig = suites.filter((suite) => suite.part === 'cluster' && !patient.includes(suite));
   const others = suites
-    .filter(({ part }) => part !== 'cluster')
+    .filter((suite) => !inRig.includes(suite))
     .map((suite) => {
       // The checks have no timing that load could spoil, and a cluster leaves a core idle while it waits out an outage.
       const isInBackground = inRig.length > 0 && CHECKS.includes(suite.part);
-      const isShared = !isInBackground && ['quick', 'always'].includes(suite.runs);
-      return { ...stepOf(suite.name, [suite]), isShared, isInBackground };
+      const isDuringOutages = patient.includes(suite);
+      const isShared = !isInBackground && !isDuringOutages && ['quick', 'always'].includes(suite.runs);
+      return { ...stepOf(suite.name, [suite]), isShared, isInBackground, isDuringOutages };
     });
   return [
     ...others.filter(({ isShared }) => isShared),

@@ -7,10 +7,11 @@
  *   minutes   about how long it takes alone on two cores. The end of a run names the figures that are far off.
  *   files     its test files and folders. A file belongs to the suite with the longest path that matches it.
  *   covers    the sources whose change should make it run
- *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go: further images of the rig.
+ *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go, programs: further images of the rig.
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
  *             a race that loses data must fail the run.
+ *   isPatient a busy machine only makes it slower, so in a run with the outages it runs while they wait for the product's timers
  *   isDrill   `npm test -- drills` runs it
  */
 
@@ -25,7 +26,7 @@ const CODE = 'src practice scripts test';
 // prettier-ignore
 export const SUITES = [
   ...inPart('lint', {}, [{ name: 'lint', runs: 'always', minutes: 4, covers: `${CODE} eslint.config.mjs knip.json .dependency-cruiser.mjs` }]),
-  ...inPart('unit', {}, [{ name: 'unit', runs: 'quick', minutes: 2.5, files: 'test/unit', covers: 'src scripts docs package.json' }]),
+  ...inPart('unit', {}, [{ name: 'unit', runs: 'quick', minutes: 2.5, isPatient: true, files: 'test/unit', covers: 'src scripts docs package.json' }]),
   ...inPart('types', {}, [{ name: 'types', runs: 'always', minutes: 1, covers: `${CODE} tsconfig.json` }]),
 
   ...inPart('ui', { folder: 'test/ui', needs: 'browser', mayRetry: true }, [
@@ -57,9 +58,9 @@ export const SUITES = [
   ...inPart('format', {}, [{ name: 'format', runs: 'always', minutes: 1, covers: `${CODE} docs README.md CHANGELOG.md CONTRIBUTING.md` }]),
 
   ...inPart('integration', { folder: 'test/integration', mayRetry: true }, [
-    { name: 'compat', runs: 'always', minutes: 1, mayRetry: false, files: 'compat',
+    { name: 'compat', runs: 'always', minutes: 1, isPatient: true, mayRetry: false, files: 'compat',
       covers: 'src/core src/providers/practice practice/src/state test/fixtures/compat' },
-    { name: 'create', runs: 'quick', minutes: 0.5, files: 'core/create',
+    { name: 'create', runs: 'quick', minutes: 0.5, isPatient: true, files: 'core/create',
       covers: 'src/core src/platforms/deis' },
     { name: 'engine', minutes: 3, files: 'core',
       covers: 'src/core src/engine.ts src/platforms/deis' },
@@ -104,9 +105,9 @@ export const SUITES = [
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/0-upgrade' },
     { name: 'swarm-story', runs: 'always', minutes: 3.5, needs: 'browser', files: '0-window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
-
-    { name: 'backup-lab', minutes: 2, files: '0-backups',
+    { name: 'backup-lab', runs: 'always', minutes: 2, isPatient: true, files: '0-backups',
       covers: 'src/agent/database/backups src/agent/database/dumps src/agent/database/restores' },
+
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',
       covers: 'src/providers/local src/platforms/swarm/setup scripts/cluster test/cluster/rig' },
     { name: 'router', minutes: 2.5, mayRetry: true, files: '0-router',
@@ -135,7 +136,7 @@ export const SUITES = [
       covers: 'src/agent/https src/agent/routing' },
     { name: 'watch', minutes: 4, mayRetry: true, isDrill: true, files: '3-watch',
       covers: 'src/core/watch src/platforms/swarm/watch' },
-    { name: 'members', minutes: 6, mayRetry: true, isDrill: true, files: '4-members',
+    { name: 'members', minutes: 3.5, mayRetry: true, isDrill: true, files: '4-members',
       covers: MEMBERS },
     { name: 'servers', minutes: 5.5, needs: 'servers', mayRetry: true, files: '5-servers',
       covers: SERVERS },
@@ -160,7 +161,7 @@ export const SUITES = [
       covers: SERVERS },
     { name: 'large-database', minutes: 12, files: 'largeDatabase',
       covers: 'src/agent/database' },
-    { name: 'quorum-alerts', minutes: 4, mayRetry: true, files: 'lostQuorumAlerts',
+    { name: 'quorum-alerts', minutes: 3.5, mayRetry: true, files: 'lostQuorumAlerts',
       covers: ALERTS },
     { name: 'new-cluster', minutes: 8, files: 'newCluster',
       covers: 'src/agent/database/backups src/core/database src/core/lifecycle/access' },
@@ -168,7 +169,7 @@ export const SUITES = [
       covers: `${SERVERS} ${UPGRADE}` },
     { name: 'releases', minutes: 4, mayRetry: true, files: 'releases',
       covers: 'src/agent/apps src/agent/images' },
-    { name: 'scheduled-jobs', minutes: 8, files: 'scheduledJobs',
+    { name: 'scheduled-jobs', minutes: 5.5, files: 'scheduledJobs',
       covers: 'src/agent/jobs' },
     { name: 'security-updates', minutes: 4, mayRetry: true, files: 'securityUpdates',
       covers: 'src/agent/upkeep' },
@@ -197,7 +198,7 @@ export const SUITES = [
 function inPart(part, { folder, ...common }, rows) {
   const split = (words = '') => words.split(' ').filter((word) => word !== '');
   return rows.map((row) => ({
-    ...{ part, runs: 'rotates', mayRetry: false, isDrill: false, ...common, ...row },
+    ...{ part, runs: 'rotates', mayRetry: false, isPatient: false, isDrill: false, ...common, ...row },
     files: split(row.files).map((file) => (folder === undefined ? file : `${folder}/${file}`)),
     covers: split(row.covers),
     needs: [...split(common.needs), ...split(row.needs)],

@@ -28,6 +28,7 @@ interface Plan {
     options: object;
     isShared: boolean;
     isInBackground?: boolean;
+    isDuringOutages?: boolean;
   }[];
   readonly notes: readonly string[];
 }
@@ -100,7 +101,12 @@ describe('The table of suites', () => {
   });
 
   it('names what a test on real nodes needs beyond the usual images', () => {
-    const signs = { servers: /rig\/servers'|firewallLayers/, go: /go\.mod|golang/, browser: /ui\/recipes/ };
+    const signs = {
+      servers: /rig\/servers'|firewallLayers/,
+      go: /go\.mod|golang/,
+      programs: /fixtures\/programs/,
+      browser: /ui\/recipes/,
+    };
 
     for (const file of TEST_FILES.filter((each) => each.startsWith('test/cluster/')))
       for (const [need, sign] of Object.entries(signs))
@@ -250,6 +256,7 @@ describe('The plan of a run', () => {
       'outages',
       'upgrade',
       'swarm-story',
+      'backup-lab',
     ])
       assert.ok(planned.includes(name), name);
     for (const { name } of ROTATING) assert.notEqual(planned.includes(name), leftOut.includes(name), name);
@@ -262,7 +269,7 @@ describe('The plan of a run', () => {
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);
   });
 
-  it('runs only the checks beside real machines, and all of test/cluster in one rig', () => {
+  it('runs only the checks and the patient suites beside real machines, and all clusters in one rig', () => {
     const { steps } = makePlan(['all']);
 
     assert.ok(
@@ -272,7 +279,12 @@ describe('The plan of a run', () => {
       steps.flatMap(({ part, isInBackground }) => (isInBackground ? part : [])),
       ['lint', 'types', 'format'],
     );
-    assert.equal(steps.filter(({ part }) => part === 'cluster').length, 1);
+    assert.deepEqual(
+      steps.flatMap(({ name, isDuringOutages }) => (isDuringOutages ? name : [])),
+      ['unit', 'compat', 'create', 'backup-lab'],
+    );
+    assert.equal(steps.filter(({ part, isDuringOutages }) => part === 'cluster' && !isDuringOutages).length, 1);
+    assert.ok(makePlan(['suite', 'unit', 'backup-lab', 'router']).steps.every((step) => !step.isDuringOutages));
   });
 
   it('takes a word after a part as a selection of files, even the name of a suite', () => {

@@ -50,3 +50,10 @@ export function choose(
   // VS Code takes texts and items alike, but its types have an overload for each.
   return vscode.window.showQuickPick(items as readonly vscode.QuickPickItem[], { ...options, ignoreFocusOut: true });
 }
+
+/** Like `choose`, with a check box for each item. */
+export const chooseSeveral = <T extends vscode.QuickPickItem>(
+  items: readonly T[],
+  options: Options,
+): Thenable<T[] | undefined> =>
+  vscode.window.showQuickPick(items, { ...options, ignoreFocusOut: true, canPickMany: true });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
+import { encodeRequest, STREAM_COMMAND } from '../../../src/protocol';
 import { databaseCluster, makeBackupDue, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
@@ -37,6 +38,47 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
     assert.equal(await rows(), original);
   });
 
+  const loadText = async (sql: string): Promise<string> => {
+    const path = `${folder}/text.sql`;
+    writeFileSync(path, sql);
+    const loaded = await backups.loadRestore(id, app, { source: { kind: 'file', path }, title: 'a text' }, context);
+    assert.ok('id' in loaded);
+    return loaded.id;
+  };
+  const review = (kept: string) => operator.ask(id, 'databases', 'reviewRestore', { app, id: kept }, context);
+  const finish = (kept: string, basis: string) =>
+    operator.ask(id, 'databases', 'finishRestore', { app, id: kept, basis }, context);
+  const listKept = async () => (await operator.ask(id, 'databases', 'listKeptData', { app }, context)).kept;
+
+  await t.test('a loaded dump locks nothing, and a release makes its review out of date', async () => {
+    const empty = await loadText('CREATE TABLE entries (body text);');
+    const { before, after, basis } = await review(empty);
+    assert.deepEqual([before?.rows, after.rows, await rows()], [300_000, 0, original]);
+    await operator.apps.setConfig(id, app, { MOTTO: 'meanwhile' }, context);
+    assert.deepEqual([await finish(empty, basis), await rows()], [{ isSwitched: false }, original]);
+    await operator.ask(id, 'databases', 'deleteKeptData', { ids: [empty] }, context);
+    await assert.rejects(review(empty), /has no kept data/);
+  });
+
+  await t.test("a program's restores, and those of release 0.3.0, delete only the data that they name", async () => {
+    const path = `${folder}/empty.sql`;
+    writeFileSync(path, 'CREATE TABLE entries (body text);');
+    const deleteKept = (await listKept()).map((kept) => kept.id);
+    const notes = await backups.restore(id, app, { kind: 'file', path }, context, { deleteKept });
+    assert.match(notes.join(), /has no rows, and the data that it replaced has 300,000 rows/);
+    const sql = "CREATE TABLE entries AS SELECT 'one' AS body;";
+    const request = encodeRequest('restoreDatabase', { app, source: { kind: 'file', bytes: sql.length } });
+    const send = ['sh', '-c', `printf %s "$0" | ${STREAM_COMMAND.join(' ')}`, request + sql];
+    assert.match(await cluster.onNode(primary, ...send), /"event":"done","result":\{"notes":\[\]\}/);
+    const kept = await listKept();
+    assert.deepEqual(
+      kept.map(({ contents }) => contents?.rows),
+      [0, 300_000],
+    );
+    await backups.restore(id, app, { kind: 'undo', id: kept[1]?.id }, context);
+    assert.deepEqual([await rows(), (await listKept()).length], [original, 2]);
+  });
+
   await t.test('a large file that fails early is refused with its cause', async () => {
     const path = `${folder}/bad.sql`;
     writeFileSync(path, `CREATE EXTENSION postgis;\n${'SELECT 1;\n'.repeat(2e6)}`);
@@ -62,7 +104,9 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
     assert.deepEqual([await rows(), (await status())?.problem], [original, undefined]);
   });
 
-  await t.test('a restore whose primary dies loses nothing, and the next primary takes the backups', async () => {
+  await t.test('a restore whose primary dies loses nothing, and the next primary goes on', async () => {
+    const waiting = await loadText("CREATE TABLE entries AS SELECT 'waited' AS body;");
+    const { basis } = await review(waiting);
     const path = `${folder}/slow.sql`;
     writeFileSync(path, 'CREATE TABLE entries (body text); SELECT pg_sleep(300);');
     const failing = assert.rejects(backups.restore(id, app, { kind: 'file', path }, context));
@@ -77,6 +121,10 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
     assert.equal((await list()).length, 3);
     const LEFT = "SELECT datname FROM pg_database WHERE datname ~ '^deis_restore'";
     await eventually(async () => assert.equal(await sqlOn(cluster, next.primary, LEFT), ''), 120_000, 2_000);
+    await eventually(async () => assert.deepEqual(await finish(waiting, basis), { isSwitched: true }), 120_000, 2_000);
+    assert.match(await psql('TABLE entries'), /waited/);
+    await backups.restore(id, app, { kind: 'undo' }, context);
+    assert.equal(await rows(), original);
   });
 
   await t.test('a bucket that is gone shows as a problem, and no log has a secret', async () => {

@@ -71,9 +71,11 @@ async function beginRestore(way) {
   await ui.pick(page, way);
 }
 
+/** Resolves with the text of the dialog. */
 async function finishRestore() {
-  await ui.answerDialog(page, 'Restore');
+  const asked = await ui.answerDialog(page, 'Restore');
   await ui.notification(page, 'The database of guestbook is restored');
+  return asked;
 }
 
 describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
@@ -146,14 +148,16 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
   storyStep('Restore Database brings the backup back, and can be undone', async () => {
     await sign('second');
     await beginRestore('From a Backup…');
-    await ui.question(page, 'Which backup do you want to restore into guestbook?');
+    await ui.question(page, 'Which backup do you want to restore into guestbook on deis?');
     await picture('list');
     await ui.pick(page, /^guestbook/);
     await ui.dialog(page).waitFor();
     await picture('confirm');
-    await finishRestore();
+    assert.match(await finishRestore(), /guestbook on deis with the backup of guestbook on deis[^]*2 rows → 1 row/);
     await assertEntries('first');
-    await beginRestore('Undo the Last Restore');
+    await beginRestore('Undo or Finish a Restore…');
+    await ui.question(page, 'Which data should guestbook on deis get?');
+    await ui.pick(page, /in use until.*2 rows/);
     await finishRestore();
     await assertEntries('first', 'second');
   });
@@ -169,7 +173,6 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
 
     await beginRestore('From a File…');
     await chooseFile('Choose a Dump', half);
-    await ui.answerDialog(page, 'Restore');
     await ui.notification(page, "The app's data was not changed");
     await picture('half');
     await assertEntries('first', 'second', 'third');
@@ -178,6 +181,35 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     await chooseFile('Choose a Dump', whole);
     await finishRestore();
     await assertEntries('first', 'second');
+  });
+
+  storyStep('a dump that loses rows and a constraint is shown in full, can wait, and can be deleted', async () => {
+    const file = path.join(home, 'lossy.sql');
+    const tables = Array.from({ length: 9 }, (_, index) => `CREATE TABLE public.extra${index} (n int);`);
+    const expired = `CREATE TABLE public.sessions AS SELECT '2001-01-01'::date AS expires;
+ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now());`;
+    fs.writeFileSync(file, [...tables, expired].join('\n'));
+    await beginRestore('From a File…');
+    await chooseFile('Choose a Dump', file);
+    await ui.dialog(page).waitFor();
+    await picture('lossy');
+    assert.match(await ui.answerDialog(page, 'Show Details'), /2 rows → no table[^]*could not be created[^]*is_valid/);
+    await ui.question(page, 'Replace the data of guestbook on deis?');
+    await ui.webview(page).getByText('extra8').waitFor();
+    await picture('details');
+    await ui.pick(page, /Decide Later/);
+    await ui.notification(page, 'is kept for 24 hours');
+    await assertEntries('first', 'second');
+
+    await ui.chooseFromContextMenu(page, databaseRow(), 'Show Data Kept by Restores');
+    await ui.question(page, 'have kept on deis');
+    const box = page.locator('.quick-input-widget');
+    await box.getByText(/guestbook · loaded/).click();
+    await picture('kept');
+    await box.getByRole('button', { name: 'OK' }).click();
+    await ui.dialog(page).waitFor();
+    await picture('delete');
+    assert.match(await ui.answerDialog(page, 'Delete'), /delete 1 kept database on deis[^]*loaded/);
   });
 
   storyStep('Back Up Databases Now adds a backup to those that Show Backups lists', async () => {

@@ -1,91 +1,83 @@
-/** A restore fills a new database beside the app's own. One transaction then exchanges their names. */
-import * as v from 'valibot';
-import { UNDO_HOURS } from '../../../core/model/backups';
+/** A restore fills a new database beside the app's own, and then switches to it. */
 import { AgentError, messageOf } from '../../errors';
-import { MINUTE, sleep } from '../../system/timing';
-import { quoteName, quoteText, readRows, runSql } from '../sql';
-import { loadDump, type Loaded, type Login } from '../dumps/load';
+import { loadDump, type Login } from '../dumps/load';
+import { runSql } from '../sql';
+import { findKept, newKeptId, SLOW, withUnfinished } from './keptData';
+import { readReport, storeReportScript } from './loadReport';
+import { atPaceOfStandbys } from './pace';
+import { storePathScript } from './searchPath';
+import { switchTo } from './switchTo';
 
-/** Each is followed by a time. The app's role owns these databases, but can't reach them through the proxy. */
-const [UNFINISHED, REPLACED] = ['deis_restore_', 'deis_replaced_'];
-const SLOW = { timeoutMs: 5 * MINUTE };
+const NAMED_OBJECTS = 3;
+const MOST_CHARACTERS = 400;
 
-/** Newest first. */
-async function listDatabases(prefix: string, owner?: string): Promise<string[]> {
-  const owned = owner === undefined ? '' : `AND pg_get_userbyid(datdba) = ${quoteText(owner)}`;
-  const select = `SELECT datname FROM pg_database WHERE datname ~ '^${prefix}[0-9]+$' ${owned} ORDER BY 1 DESC`;
-  return (await readRows(v.object({ datname: v.string() }), select)).map(({ datname }) => datname);
+export interface Choices {
+  /** Goes on although objects without rows could not be created. */
+  readonly allowMissing?: boolean;
+  /** What is loaded, for the list of kept data. */
+  readonly title?: string;
 }
 
-async function drop(databases: readonly string[]): Promise<void> {
-  for (const database of databases) await runSql(`DROP DATABASE IF EXISTS ${database} WITH (FORCE)`, SLOW);
+function requireComplete(missing: readonly string[]): void {
+  if (missing.length === 0) return;
+  const named = missing
+    .slice(0, NAMED_OBJECTS)
+    .map((each) => (each.length > MOST_CHARACTERS ? `${each.slice(0, MOST_CHARACTERS)}…` : each));
+  const more = missing.length > NAMED_OBJECTS ? ` ${missing.length - NAMED_OBJECTS} more are missing.` : '';
+  throw new AgentError(
+    'failed',
+    `The rows can be restored, but not all other objects. ${named.join(' ')}${more} To restore without them, run Restore Database in the newest extension, or pass "allowMissing": true.`,
+  );
 }
 
-/** Call it only while no restore runs. */
-export async function dropLeftovers(time = Date.now()): Promise<void> {
-  const isExpired = (name: string): boolean => time - Number(name.slice(REPLACED.length)) > UNDO_HOURS * 60 * MINUTE;
-  await drop([...(await listDatabases(UNFINISHED)), ...(await listDatabases(REPLACED)).filter(isExpired)]);
+function unchanged(error: unknown): never {
+  throw new AgentError(
+    error instanceof AgentError ? error.code : 'failed',
+    `${messageOf(error)} The app's data was not changed.`,
+  );
 }
 
-/** The rename keeps new sessions out while it waits for the old ones to end. So a crash here can't leave the app locked out. */
-async function switchTo(database: string, name: string): Promise<void> {
-  const replaced = `${REPLACED}${Date.now()}`;
-  const oid = (of: string): string => `(SELECT oid FROM pg_database WHERE datname = ${quoteText(of)})`;
-  const [old = '0'] = await runSql(oid(name));
-  const ended = new AbortController();
-  const endSessions = async (): Promise<void> => {
-    for (;;) {
-      await runSql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datid = ${Number(old)}`);
-      await sleep(200, ended.signal);
-    }
-  };
-  const ending = endSessions().catch(() => undefined);
-  const exchange = `BEGIN;
-ALTER DATABASE ${quoteName(name)} RENAME TO ${replaced};
-ALTER DATABASE ${database} RENAME TO ${quoteName(name)};
--- What was set with ALTER DATABASE stays with the name.
-DELETE FROM pg_db_role_setting WHERE setdatabase = ${oid(name)};
-UPDATE pg_db_role_setting SET setdatabase = ${oid(name)} WHERE setdatabase = ${oid(replaced)};
-COMMIT;`;
-  try {
-    await runSql(exchange, SLOW);
-  } catch (error) {
-    throw new AgentError(
-      'failed',
-      `The switch to the restored data was not confirmed (${messageOf(error)}). The app has either all of the old data or all of the new. Check which, then try again.`,
+/** Loads a dump as kept data, and resolves with its id. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
+export const load = (
+  login: Login,
+  dump: AsyncIterable<Buffer>,
+  signal: AbortSignal,
+  { allowMissing = false, title }: Choices = {},
+): Promise<string> =>
+  withUnfinished(async (database) => {
+    const loaded = await loadDump({ database, login }, atPaceOfStandbys(dump, signal), signal);
+    if (!allowMissing) requireComplete(loaded.missing);
+    const id = await newKeptId('loaded', login.name);
+    await runSql(
+      `BEGIN;
+ALTER DATABASE ${database} RENAME TO ${id};
+ALTER DATABASE ${id} RESET ALL;
+${loaded.searchPath === undefined ? '' : storePathScript(id, loaded.searchPath)}
+${storeReportScript(id, { title, notes: [...loaded.notes], missing: [...loaded.missing] })}
+COMMIT;`,
+      SLOW,
     );
-  } finally {
-    ended.abort();
-    await ending;
+    return id;
+  }).catch(unchanged);
+
+/** Switches to kept data, and resolves with notes on what it lacks. Without `id`, that is the data that was replaced last. */
+export async function restoreKept(
+  name: string,
+  id?: string,
+  { allowMissing = false }: Choices = {},
+): Promise<string[]> {
+  const kept = await findKept(name, id);
+  const { notes, missing } = await readReport(kept);
+  try {
+    if (!allowMissing) requireComplete(missing);
+  } catch (error) {
+    unchanged(error);
   }
-  // If this fails, they expire later.
-  await listDatabases(REPLACED, name)
-    .then((all) => drop(all.filter((each) => each !== replaced)))
-    .catch(() => undefined);
+  await switchTo(name, kept.id);
+  return [...notes, ...missing];
 }
 
-/** Resolves with notes on what was left out. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
+/** Loads and switches. Resolves with notes on what was left out. */
 export async function restore(login: Login, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<string[]> {
-  const database = `${UNFINISHED}${Date.now()}`;
-  let loaded: Loaded;
-  try {
-    loaded = await loadDump({ database, login }, dump, signal);
-  } catch (error) {
-    await drop([database]).catch(() => undefined);
-    const code = error instanceof AgentError ? error.code : 'failed';
-    throw new AgentError(code, `${messageOf(error)} The app's data was not changed.`);
-  }
-  await switchTo(database, login.name);
-  return [...loaded.notes];
-}
-
-/** Exchanges the app's data with the data that the last restore has replaced. */
-export async function undoRestore(name: string): Promise<void> {
-  const [replaced] = await listDatabases(REPLACED, name);
-  if (replaced === undefined)
-    throw new AgentError(
-      'notFound',
-      `There is nothing to undo: the database was not restored in the last ${UNDO_HOURS} hours.`,
-    );
-  await switchTo(replaced, name);
+  return await restoreKept(login.name, await load(login, dump, signal));
 }

@@ -1,23 +1,31 @@
 /** The streams that get data back into a database. */
+import { formatSize } from '../../../core/model/format';
+import { describeRows, type KeptData } from '../../../core/model/restores';
+import type { Input, Result } from '../../../protocol';
 import { appOfDatabase, databaseNameOf } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
 import { withLock } from '../../apps/change';
 import { readState } from '../../cluster/records';
-import { AgentError } from '../../errors';
+import { AgentError, hasCode, messageOf } from '../../errors';
 import type { Stream } from '../../stream';
-import type { Input, Result } from '../../../protocol';
-import { Queue, SECOND } from '../../system/timing';
+import { now, Queue, SECOND } from '../../system/timing';
 import { readDatabaseLogin } from '../apps/appDatabases';
-import { isPrimary } from '../primary';
-import { commonRoom, ROOM } from '../server/sizing';
-import { readCopies } from '../server/status';
 import { openRepository } from '../backups/backupStreams';
-import { dropLeftovers, restore, undoRestore } from './restore';
+import { isPrimary } from '../primary';
+import { runSql } from '../sql';
+import { dropKept, dropLeftovers, listKept, oidOf } from './keptData';
+import { readReport } from './loadReport';
+import { load, restoreKept, type Choices } from './restore';
+import { readContents, review } from './review';
+import { KeptDataInTheWay, whileDisksHaveRoom } from './room';
+import { switchTo } from './switchTo';
 
-/** The reports of the nodes are some seconds old. */
-const LEAST_FREE_BYTES = ROOM.readOnly + 2 ** 28;
+const DOWNLOAD = 'To mend the dump or take rows from it, run Show Backups and download this backup.';
+/** For all kept data of an app together. */
+const COUNT_MS = 5 * SECOND;
+const MOST_READ = 30;
 
-const oneAtATime = new Queue();
+const loads = new Queue();
 
 /** A connection that is cut can look like the end of the file. */
 async function* receive({ body }: Stream, bytes: number): AsyncGenerator<Buffer> {
@@ -30,17 +38,19 @@ async function* receive({ body }: Stream, bytes: number): AsyncGenerator<Buffer>
     throw new AgentError('interrupted', 'The upload was interrupted, or the file changed during it.');
 }
 
-/** PostgreSQL may store a dump's data in less space, so only a clear lack of room counts. */
-const lacksRoom = (agent: Agent, dumpBytes = 0): boolean =>
-  commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])) < LEAST_FREE_BYTES + dumpBytes / 3;
+async function* withProgress({ send }: Stream, chunks: AsyncIterable<Buffer>, bytes: number): AsyncGenerator<Buffer> {
+  let [read, sentAt] = [0, now()];
+  for await (const chunk of chunks) {
+    read += chunk.length;
+    if (now() - sentAt > SECOND || read === bytes) {
+      send({ event: 'step', step: 'pull', text: `${formatSize(read)} of ${formatSize(bytes)}` });
+      sentAt = now();
+    }
+    yield chunk;
+  }
+}
 
-const noRoom = (): AgentError =>
-  new AgentError(
-    'diskFull',
-    "The nodes' disks have no room for both the restored data and the current data. Free some space first.",
-  );
-
-type Dump = Exclude<Input<'restoreDatabase'>['source'], { kind: 'undo' }>;
+type Dump = Input<'loadRestore'>['source'];
 
 async function openDump(stream: Stream, source: Dump): Promise<{ bytes: number; chunks: AsyncIterable<Buffer> }> {
   if (source.kind === 'file') return { bytes: source.bytes, chunks: receive(stream, source.bytes) };
@@ -48,55 +58,136 @@ async function openDump(stream: Stream, source: Dump): Promise<{ bytes: number; 
   const [backup] = await repository.list(source.id);
   if (backup === undefined)
     throw new AgentError('notFound', `The bucket has no backup ${source.id}. It may have expired.`);
-  return { bytes: backup.bytes, chunks: repository.readDump(backup) };
+  return { bytes: backup.bytes, chunks: withProgress(stream, repository.readDump(backup), backup.bytes) };
 }
 
-/** Stops `work` before it fills the disks so far that the apps can't write. */
-async function whileDisksHaveRoom<T>(
+/** Resolves with the id of the loaded data. */
+async function loadInTurn(
   agent: Agent,
   stream: Stream,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const ended = new AbortController();
-  const check = (): void => {
-    if (stream.signal.aborted) ended.abort(stream.signal.reason);
-    if (lacksRoom(agent)) ended.abort(noRoom());
-  };
-  stream.signal.addEventListener('abort', check);
-  const timer = setInterval(check, SECOND);
+  { app, source, deleteKept = [], ...choices }: Choices & { app: string; source: Dump; deleteKept?: readonly string[] },
+): Promise<string> {
+  const login = { name: databaseNameOf(app), password: (await readDatabaseLogin(agent, app)).password };
+  if (loads.length > 0) stream.send({ event: 'step', step: 'start', text: 'Waiting for another restore' });
+  return await loads.run(async () => {
+    const { bytes, chunks } = await openDump(stream, source);
+    await dropKept(deleteKept);
+    try {
+      const limits = { bytes, signal: stream.signal };
+      return await whileDisksHaveRoom(agent, limits, (signal) => load(login, chunks, signal, choices));
+    } catch (error) {
+      const isFaultOfDump = hasCode(error, 'failed') || hasCode(error, 'invalidInput');
+      throw source.kind === 'backup' && isFaultOfDump
+        ? new AgentError('failed', `${messageOf(error)} ${DOWNLOAD}`)
+        : error;
+    }
+  }, stream.signal);
+}
+
+const findApp = async (database: string) =>
+  (await readState()).apps.find(({ name }) => name === appOfDatabase(database));
+
+/** The lock keeps a release from migrating the data that is about to be replaced. It is never held while the user is asked. */
+async function withAppLocked<T>(agent: Agent, { signal }: Stream, app: string, work: () => Promise<T>): Promise<T> {
+  await readDatabaseLogin(agent, app);
+  return (await findApp(app)) === undefined
+    ? await work()
+    : await withLock(agent, { app: appOfDatabase(app), what: 'restore', signal }, work);
+}
+
+/** A caller that is not asked learns at least this. */
+async function warnIfEmpty(name: string, id: string, signal: AbortSignal): Promise<string[]> {
+  const after = await readContents(id, signal, SECOND);
+  const before = after?.rows === 0 && after.accuracy === 'exact' ? await readContents(name, signal) : undefined;
+  return before === undefined || before.rows === 0
+    ? []
+    : [`The restored data has no rows, and the data that it replaced has ${describeRows(before)}. You can undo this.`];
+}
+
+async function restoreAtOnce(
+  agent: Agent,
+  stream: Stream,
+  { source, ...input }: Input<'restoreAtOnce'>,
+): Promise<Result<'restoreAtOnce'>> {
+  const name = databaseNameOf(input.app);
+  return await withAppLocked(agent, stream, input.app, async () => {
+    if (source.kind === 'undo') return { notes: await restoreKept(name, source.id, input) };
+    const id = await loadInTurn(agent, stream, { ...input, source });
+    try {
+      const warnings = await warnIfEmpty(name, id, stream.signal);
+      return { notes: [...warnings, ...(await restoreKept(name, id, input))] };
+    } catch (error) {
+      // If the switch has taken effect after all, no database has this name. If the drop fails, the data expires.
+      await dropKept([id]).catch(() => undefined);
+      throw error;
+    }
+  });
+}
+
+const restoreDatabase = (agent: Agent, stream: Stream, input: Input<'restoreDatabase'>) =>
+  restoreAtOnce(agent, stream, { ...input, allowMissing: false, deleteKept: [] });
+
+async function loadRestore(agent: Agent, stream: Stream, input: Input<'loadRestore'>): Promise<Result<'loadRestore'>> {
   try {
-    check();
-    return await work(ended.signal);
-  } finally {
-    clearInterval(timer);
-    ended.abort();
+    const work = (): Promise<string> => loadInTurn(agent, stream, { ...input, allowMissing: true });
+    return { id: await withAppLocked(agent, stream, input.app, work) };
+  } catch (error) {
+    if (!(error instanceof KeptDataInTheWay)) throw error;
+    return error.shortage;
   }
 }
 
-export async function restoreDatabase(
+const readBasis = async (app: string): Promise<string> =>
+  [...(await runSql(oidOf(databaseNameOf(app)))), (await findApp(app))?.releases[0]?.id].join();
+
+async function reviewRestore(
   agent: Agent,
-  stream: Stream,
-  { app, source }: Input<'restoreDatabase'>,
-): Promise<Result<'restoreDatabase'>> {
-  const login = { name: databaseNameOf(app), password: (await readDatabaseLogin(agent, app)).password };
-  const replace = async (): Promise<string[]> => {
-    if (source.kind === 'undo') return await undoRestore(login.name).then(() => []);
-    const { bytes, chunks } = await openDump(stream, source);
-    if (lacksRoom(agent, bytes)) throw noRoom();
-    return await whileDisksHaveRoom(agent, stream, (signal) => restore(login, chunks, signal));
-  };
-  const inTurn = (): Promise<string[]> => oneAtATime.run(replace, stream.signal);
-  // The lock keeps a release from migrating the data that is about to be replaced.
-  const hasApp = (await readState()).apps.some(({ name }) => name === appOfDatabase(app));
-  return {
-    notes: await (hasApp
-      ? withLock(agent, { app: appOfDatabase(app), what: 'restore', signal: stream.signal }, inTurn)
-      : inTurn()),
-  };
+  { signal }: Stream,
+  { app, id }: Input<'reviewRestore'>,
+): Promise<Result<'reviewRestore'>> {
+  await readDatabaseLogin(agent, app);
+  return { basis: await readBasis(app), ...(await review(databaseNameOf(app), id, signal)) };
 }
 
-/** Removes what a restore left when its node died, and replaced data that has expired. */
+const finishRestore = (agent: Agent, stream: Stream, { app, id, basis }: Input<'finishRestore'>) =>
+  withAppLocked(agent, stream, app, async () => {
+    if (basis !== (await readBasis(app))) return { isSwitched: false };
+    stream.signal.throwIfAborted();
+    await switchTo(databaseNameOf(app), id);
+    return { isSwitched: true };
+  });
+
+async function listKeptData(
+  agent: Agent,
+  { signal }: Stream,
+  { app }: Input<'listKeptData'>,
+): Promise<Result<'listKeptData'>> {
+  await readDatabaseLogin(agent, app);
+  const all = await listKept(databaseNameOf(app));
+  const kept: KeptData[] = [];
+  for (const each of all) {
+    const { id, kind, keptAt, bytes } = each;
+    const countMs = COUNT_MS / Math.min(all.length, MOST_READ);
+    const contents = kept.length < MOST_READ ? await readContents(id, signal, countMs) : undefined;
+    kept.push({ id, app, kind, keptAt, bytes, title: (await readReport(each)).title, contents });
+  }
+  return { kept };
+}
+
+const deleteKeptData = (_agent: Agent, _stream: Stream, { ids }: Input<'deleteKeptData'>): Promise<void> =>
+  dropKept(ids);
+
+export const RESTORE_HANDLERS = {
+  restoreDatabase,
+  restoreAtOnce,
+  loadRestore,
+  reviewRestore,
+  finishRestore,
+  listKeptData,
+  deleteKeptData,
+};
+
+/** Removes what a restore left when its node died, and kept data that has expired. */
 export async function tidyAfterRestores({ view, address }: Agent): Promise<void> {
-  if (view.known.state.databaseServer?.isSetUp === true && (await isPrimary(address)))
-    await oneAtATime.run(() => dropLeftovers());
+  if (view.known.state.databaseServer?.isSetUp === true && (await isPrimary(address))) await dropLeftovers();
 }

@@ -15,10 +15,10 @@ const hasValue = (text: string): boolean => /[=:]/.test(text);
  */
 export async function askForConfigLines(
   rules: AppRules,
-  app: string,
+  title: string,
 ): Promise<string | Readonly<Record<string, string>> | undefined> {
   const box = vscode.window.createInputBox();
-  box.title = `Configure ${app}`;
+  box.title = title;
   box.prompt = breakLinks(PROMPT);
   box.placeholder = 'DATABASE_URL';
   box.ignoreFocusOut = true;
@@ -63,10 +63,10 @@ function readAnswer(rules: AppRules, text: string): ParsedConfig | { readonly na
   return problem === undefined ? { name } : { problem };
 }
 
-export const askForValue = (rules: AppRules, app: string, name: string): Thenable<string | undefined> =>
+export const askForValue = (rules: AppRules, title: string, name: string): Thenable<string | undefined> =>
   showInputBox({
-    title: `Configure ${app}`,
-    prompt: `Value of ${name}. All processes of ${app} restart with it.`,
+    title,
+    prompt: `Value of ${name}. All processes of the app restart with it.`,
     password: true,
     ignoreFocusOut: true,
     validateInput: rules.configValueProblem,

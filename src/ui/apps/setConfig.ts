@@ -63,13 +63,14 @@ async function askForValues({ core, cluster, app }: FoundApp, given?: string): P
   const rules = core.apps.rulesOf(cluster.id);
   const name = given ?? (await chooseName(await readNames(), app));
   if (name === undefined) return undefined;
-  if (name === NEW) return await askForNewValues(rules, app);
+  const title = `Configure ${app} on ${cluster.name}`;
+  if (name === NEW) return await askForNewValues(rules, title);
   const change = { label: 'Change Value…', isRemoval: false };
   const remove = { label: `Remove ${name}`, isRemoval: true };
-  const action = await choose([change, remove], { title: `${name} of ${app}` });
+  const action = await choose([change, remove], { title: `${name} of ${app} on ${cluster.name}` });
   if (action === undefined) return undefined;
   if (action.isRemoval) return { [name]: null };
-  const value = await askForValue(rules, app, name);
+  const value = await askForValue(rules, title, name);
   return value === undefined ? undefined : { [name]: value };
 
   /** Reads the names again, because another program may have added some since the tree was refreshed. */
@@ -94,9 +95,9 @@ async function chooseName(names: readonly string[], app: string): Promise<string
   return (await choose(items, { title: `Configuration of ${app}` }))?.name;
 }
 
-async function askForNewValues(rules: AppRules, app: string): Promise<Values | undefined> {
-  const answer = await askForConfigLines(rules, app);
+async function askForNewValues(rules: AppRules, title: string): Promise<Values | undefined> {
+  const answer = await askForConfigLines(rules, title);
   if (answer === undefined || typeof answer !== 'string') return answer;
-  const value = await askForValue(rules, app, answer);
+  const value = await askForValue(rules, title, answer);
   return value === undefined ? undefined : { [answer]: value };
 }

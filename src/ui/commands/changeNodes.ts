@@ -28,7 +28,7 @@ export const forecastChange = (
 interface Question {
   readonly cluster: ClusterSnapshot;
   readonly forecast: NodeChangeForecast;
-  /** "Replace deis-3?" */
+  /** "Replace deis-3 of deis?" */
   readonly title: string;
   readonly button: string;
   /** What the change does, and its price. */

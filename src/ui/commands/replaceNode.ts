@@ -38,7 +38,11 @@ export const replaceNode: Command = async ({ operator, documents }, call) => {
       forecast.sentence,
     ];
     const question = { operator: engine, documents, cluster, replaced: node.name, sentences };
-    server = await chooseServer({ ...question, title: `Replace ${node.name}`, button: 'Replace Node' });
+    server = await chooseServer({
+      ...question,
+      title: `Replace ${node.name} of ${cluster.name}`,
+      button: 'Replace Node',
+    });
     if (server === undefined) return undefined;
   } else if (call.by === 'user') {
     const forecast = await forecastChange(members, cluster, 'replace', node.name);
@@ -49,7 +53,7 @@ export const replaceNode: Command = async ({ operator, documents }, call) => {
     const sentences = [
       `A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`,
     ];
-    const title = `Replace ${node.name}?`;
+    const title = `Replace ${node.name} of ${cluster.name}?`;
     if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;
   }
   const result = await withProgress(`Replacing ${node.name}`, (context) =>

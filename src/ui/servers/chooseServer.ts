@@ -39,7 +39,7 @@ export interface ServerQuestion {
   readonly cluster: ClusterSnapshot;
   /** Absent: a node is added. */
   readonly replaced?: string;
-  /** "Replace deis-3" */
+  /** "Replace deis-3 of deis" */
   readonly title: string;
   readonly button: string;
   /** What happens besides the plan of the new server. */

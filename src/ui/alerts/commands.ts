@@ -14,7 +14,6 @@ import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import type { TargetOptions } from '../target';
 
-const TITLE = 'Set Up Alerts';
 const FORMAT_HINTS: Readonly<Record<AlertFormat, string>> = {
   slack: 'also for services that accept its webhooks',
   discord: 'the webhook of a channel',
@@ -35,35 +34,39 @@ function readSettings(args: Arguments): AlertSettings {
 }
 
 async function askForUrl(
+  title: string,
   what: 'webhook' | 'heartbeat',
   placeHolder: string,
   prompt: string,
 ): Promise<string | undefined> {
   const validateInput = (text: string): string | undefined =>
     what === 'heartbeat' && text.trim() === '' ? undefined : alertUrlProblem(text.trim(), what);
-  const options = { title: TITLE, password: true, ignoreFocusOut: true };
+  const options = { title, password: true, ignoreFocusOut: true };
   return (await showInputBox({ ...options, placeHolder, prompt, validateInput }))?.trim();
 }
 
-async function askForFormat(): Promise<AlertFormat | undefined> {
+async function askForFormat(title: string): Promise<AlertFormat | undefined> {
   const items = ALERT_FORMATS.map((format) => ({
     format,
     label: FORMAT_TITLES[format],
     description: FORMAT_HINTS[format],
   }));
-  return (await choose(items, { title: TITLE, placeHolder: 'Which format does the webhook expect?' }))?.format;
+  return (await choose(items, { title, placeHolder: 'Which format does the webhook expect?' }))?.format;
 }
 
-async function askForSettings({ alerts }: ClusterSnapshot): Promise<AlertSettings | undefined> {
+async function askForSettings({ name, alerts }: ClusterSnapshot): Promise<AlertSettings | undefined> {
+  const title = `Set Up Alerts for ${name}`;
   const url = await askForUrl(
+    title,
     'webhook',
     'Webhook address',
     'Paste the address of a Slack or Discord webhook, an ntfy topic, or your own service. It is stored only in the cluster.',
   );
   if (url === undefined) return undefined;
-  const format = detectFormat(url) ?? (await askForFormat());
+  const format = detectFormat(url) ?? (await askForFormat(title));
   if (format === undefined) return undefined;
   const heartbeatUrl = await askForUrl(
+    title,
     'heartbeat',
     'Heartbeat address (optional)',
     `The cluster calls this address every five minutes, so that a monitoring service notices if all nodes are down. Leave it empty ${alerts?.hasHeartbeat === true ? 'to stop the current' : 'for no'} heartbeat.`,

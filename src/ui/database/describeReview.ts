@@ -42,24 +42,25 @@ function describeTotals({ before, after }: RestoreReview): string[] {
 const describeChanges = ({ changes }: RestoreReview): string =>
   `Tables: ${TABLE_CHANGES.flatMap((kind) => (changes[kind] === undefined ? [] : `${changes[kind]} ${CHANGES[kind]}`)).join(', ') || 'none'}`;
 
-export const describeMissing = ({ missing }: RestoreReview): string =>
-  `${count(missing.length, 'object')} without rows could not be created`;
+export const INCOMPLETE = 'Some objects without rows could not be restored';
 
-const bullets = (lines: readonly string[], all: number): string[] => [
+const countTables = ({ changes }: RestoreReview): number => Object.values(changes).reduce((sum, each) => sum + each, 0);
+
+const bullets = (lines: readonly string[], rest: string | false): string[] => [
   ...lines.map((line) => `•  ${line}`),
-  ...(all > lines.length ? [`and ${all - lines.length} more`] : []),
+  ...(rest === false ? [] : [`and ${rest} in the details`]),
 ];
 
 /** The paragraphs of a dialog, which must stay small with thousands of tables. */
 export function summarize(review: RestoreReview): string[] {
   const { tables, changes, missing } = review;
   const changed = tables.filter(({ change }) => change !== 'same').slice(0, SHOWN_TABLES);
-  const allChanged = Object.values(changes).reduce((sum, each) => sum + each, 0) - (changes.same ?? 0);
-  const objects = bullets(missing.slice(0, SHOWN_OBJECTS).map(oneLine), missing.length);
+  const more = countTables(review) - (changes.same ?? 0) - changed.length;
+  const objects = bullets(missing.slice(0, SHOWN_OBJECTS).map(oneLine), missing.length > SHOWN_OBJECTS && 'more');
   return [
     describeTotals(review),
-    [describeChanges(review), ...bullets(changed.map(describeTable), allChanged)],
-    ...(missing.length === 0 ? [] : [[`${describeMissing(review)}:`, ...objects]]),
+    [describeChanges(review), ...bullets(changed.map(describeTable), more > 0 && `${more} more`)],
+    ...(missing.length === 0 ? [] : [[`${INCOMPLETE}:`, ...objects]]),
   ].map((lines) => lines.join('\n'));
 }
 
@@ -68,15 +69,15 @@ const asText = (lines: readonly string[]): string => lines.join('\n').replaceAll
 
 /** Everything, as markdown. `subject` names the source and the target. */
 export function describeInFull(review: RestoreReview, subject: readonly string[]): string {
-  const { tables, changes, missing, notes } = review;
-  const more = Object.values(changes).reduce((sum, each) => sum + each, 0) - tables.length;
+  const { tables, missing, notes } = review;
+  const more = countTables(review) - tables.length;
   return [
     '# What the restore changes',
     asText([...subject, ...describeTotals(review)]),
     ...(missing.length === 0
       ? []
       : [
-          `## ${describeMissing(review)}`,
+          `## ${INCOMPLETE}`,
           'After the restore, remove the cause and create each of them in **Open psql**.',
           asText([missing.join('\n\n')]),
         ]),

@@ -5,7 +5,7 @@ import type { FoundApp } from '../apps/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeInFull, describeMissing, summarize } from './describeReview';
+import { describeInFull, INCOMPLETE, summarize } from './describeReview';
 import { deleteKept } from './keptData';
 
 export const UNDO_OR_FINISH = 'Undo or Finish a Restore…';
@@ -73,7 +73,7 @@ async function report(question: Question): Promise<void> {
   if (review.missing.length === 0) return void showInfo(restored.join(' '));
   // The cluster no longer has the list.
   await services.documents.show(...documentOf(question));
-  void showWarning([...restored, `${describeMissing(review)}; see the list in the editor.`].join(' '), 'OK');
+  void showWarning([...restored, `${INCOMPLETE}; see the list in the editor.`].join(' '), 'OK');
 }
 
 /** Resolves with the notes of the restore, or with undefined if the user has not agreed. */

@@ -193,7 +193,7 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     await chooseFile('Choose a Dump', file);
     await ui.dialog(page).waitFor();
     await picture('lossy');
-    assert.match(await ui.answerDialog(page, 'Show Details'), /2 rows → no table[^]*could not be created[^]*is_valid/);
+    assert.match(await ui.answerDialog(page, 'Show Details'), /2 rows → no table[^]*could not be restored[^]*is_valid/);
     await ui.question(page, 'Replace the data of guestbook on deis?');
     await ui.webview(page).getByText('extra8').waitFor();
     await picture('details');

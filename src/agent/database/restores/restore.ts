@@ -9,7 +9,6 @@ import { storePathScript } from './searchPath';
 import { switchTo } from './switchTo';
 
 const NAMED_OBJECTS = 3;
-const MOST_CHARACTERS = 400;
 
 export interface Choices {
   /** Goes on although objects without rows could not be created. */
@@ -20,10 +19,8 @@ export interface Choices {
 
 function requireComplete(missing: readonly string[]): void {
   if (missing.length === 0) return;
-  const named = missing
-    .slice(0, NAMED_OBJECTS)
-    .map((each) => (each.length > MOST_CHARACTERS ? `${each.slice(0, MOST_CHARACTERS)}…` : each));
-  const more = missing.length > NAMED_OBJECTS ? ` ${missing.length - NAMED_OBJECTS} more are missing.` : '';
+  const named = missing.slice(0, NAMED_OBJECTS);
+  const more = missing.length > NAMED_OBJECTS ? ' More are missing.' : '';
   throw new AgentError(
     'failed',
     `The rows can be restored, but not all other objects. ${named.join(' ')}${more} To restore without them, run Restore Database in the newest extension, or pass "allowMissing": true.`,

@@ -6,7 +6,7 @@ import { appOfDatabase, databaseNameOf } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
 import { withLock } from '../../apps/change';
 import { readState } from '../../cluster/records';
-import { AgentError, hasCode, messageOf } from '../../errors';
+import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
 import { now, Queue, SECOND } from '../../system/timing';
 import { readDatabaseLogin } from '../apps/appDatabases';
@@ -20,7 +20,6 @@ import { readContents, review } from './review';
 import { KeptDataInTheWay, whileDisksHaveRoom } from './room';
 import { switchTo } from './switchTo';
 
-const DOWNLOAD = 'To mend the dump or take rows from it, run Show Backups and download this backup.';
 /** For all kept data of an app together. */
 const COUNT_MS = 5 * SECOND;
 const MOST_READ = 30;
@@ -76,10 +75,12 @@ async function loadInTurn(
       const limits = { bytes, signal: stream.signal };
       return await whileDisksHaveRoom(agent, limits, (signal) => load(login, chunks, signal, choices));
     } catch (error) {
-      const isFaultOfDump = hasCode(error, 'failed') || hasCode(error, 'invalidInput');
-      throw source.kind === 'backup' && isFaultOfDump
-        ? new AgentError('failed', `${messageOf(error)} ${DOWNLOAD}`)
-        : error;
+      const isFaultOfDump = error instanceof AgentError && ['failed', 'invalidInput'].includes(error.code);
+      if (source.kind === 'file' || !isFaultOfDump) throw error;
+      // Show Backups lists only the cluster's own bucket.
+      const first = source.bucket === undefined ? '' : 'run Set Up Backups with this bucket, then ';
+      const advice = `To mend the dump or take rows from it, ${first}download this backup with Show Backups.`;
+      throw new AgentError(error.code, `${error.message} ${advice}`);
     }
   }, stream.signal);
 }

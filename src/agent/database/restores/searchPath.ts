@@ -1,4 +1,5 @@
 /** The app's settings stay through a switch, but its search path must also find what the other data has. */
+import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import { partsOf } from '../dumps/names';
 import { quoteName, quoteText, readRows } from '../sql';
@@ -26,7 +27,7 @@ async function readPath(database: string, role: string): Promise<string[] | unde
 
 /**
  * The statements that follow the switch to `incoming`, when the app's data has the name `replaced`. That data remembers the path that it
- * was used with, and gets it back first at an undo. What a dump needs comes after the user's own schemas.
+ * was used with, and gets it back first at an undo. What a dump needs comes after a path that the user has chosen.
  */
 export async function searchPathScript(name: string, incoming: Kept, replaced: string): Promise<string> {
   const [quoted, role] = [quoteName(name), `(SELECT oid FROM pg_roles WHERE rolname = ${quoteText(name)})`];
@@ -38,8 +39,9 @@ export async function searchPathScript(name: string, incoming: Kept, replaced: s
   ].flatMap(({ subject, path }) => (path === undefined ? [] : { subject, path }));
   const needed = (await readPath(oidOf(incoming.id), '0')) ?? [];
   const changes = levels.flatMap(({ subject, path }) => {
-    const merged = [...new Set(incoming.kind === 'replaced' ? [...needed, ...path] : [...path, ...needed])];
-    return JSON.stringify(merged) === JSON.stringify(path) ? [] : setPath(subject, merged);
+    const isChosen = incoming.kind === 'loaded' && !isDeepStrictEqual(path, DEFAULT_PATH);
+    const merged = [...new Set(isChosen ? [...path, ...needed] : [...needed, ...path])];
+    return isDeepStrictEqual(merged, path) ? [] : setPath(subject, merged);
   });
   return [setPath(`DATABASE ${replaced}`, levels[0]?.path ?? DEFAULT_PATH), ...changes].join('\n');
 }

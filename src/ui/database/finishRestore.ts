@@ -90,9 +90,9 @@ export async function finishRestore(
     );
     const [question, askedAt] = [{ services, found, candidate, review }, Date.now()];
     const answer = await ask(question, preface);
-    if (answer === 'later') return tellHowToFinish(found);
-    if (answer === 'cancel') {
-      if (candidate.kind === 'loaded') await deleteKept(found, [id]);
+    if (answer !== 'restore') {
+      if (answer === 'later') tellHowToFinish(found);
+      else if (candidate.kind === 'loaded') await deleteKept(found, [id]);
       return undefined;
     }
     if (Date.now() - askedAt > FRESH_MS) {
@@ -107,7 +107,7 @@ export async function finishRestore(
   }
 }
 
-export const tellHowToFinish = (found: FoundApp): undefined =>
+export const tellHowToFinish = (found: FoundApp): void =>
   void showInfo(
     `Data that is loaded for ${targetOf(found)} but not in use is kept for ${UNDO_HOURS} hours. To go on, run Restore Database, and choose ${UNDO_OR_FINISH}`,
   );

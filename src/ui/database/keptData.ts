@@ -43,12 +43,15 @@ const readKept = async ({ core, cluster, app }: FoundApp): Promise<readonly Kept
     )
   ).kept;
 
-const tellNone = ({ cluster, app }: FoundApp): undefined =>
+const tellNone = ({ cluster, app }: FoundApp): void =>
   void showInfo(`No data of ${app} on ${cluster.name} is kept from a restore in the last ${UNDO_HOURS} hours.`);
 
 export async function chooseKept(found: FoundApp): Promise<KeptData | undefined> {
   const kept = await readKept(found);
-  if (kept.length === 0) return tellNone(found);
+  if (kept.length === 0) {
+    tellNone(found);
+    return undefined;
+  }
   return (await choose(kept.map(itemOf), { title: `Which data should ${found.app} on ${found.cluster.name} get?` }))
     ?.kept;
 }
@@ -88,7 +91,7 @@ export const showKeptData: Command = async (services, call) => {
   if (found === undefined) return undefined;
   const kept = await readKept(found);
   if (call.by === 'program') return kept;
-  if (kept.length === 0) return tellNone(found);
-  await askToDelete(found, kept, `Data that restores of ${found.app} have kept on ${found.cluster.name}`);
+  if (kept.length === 0) tellNone(found);
+  else await askToDelete(found, kept, `Data that restores of ${found.app} have kept on ${found.cluster.name}`);
   return undefined;
 };

@@ -242,8 +242,8 @@ describe('the pace', () => {
     const WRITE = `SELECT pg_logical_emit_message(false, '', repeat('x', ${2 * MB}), true) IS NULL;
       SELECT pg_current_wal_lsn() - flush_lsn FROM pg_stat_replication WHERE application_name = 'fast'`;
     let most = 0;
-    for await (const _ of atPaceOfStandbys(Readable.from(Array(chunks).fill(Buffer.alloc(1))), DEADLINE)) {
-      most = Math.max(most, Number((await runSql(WRITE))[1]));
+    for await (const sql of atPaceOfStandbys(Readable.from(Array(chunks).fill(Buffer.from(WRITE))), DEADLINE)) {
+      most = Math.max(most, Number((await runSql(String(sql)))[1]));
       onChunk();
     }
     return most;

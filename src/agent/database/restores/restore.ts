@@ -1,5 +1,6 @@
 /** A restore fills a new database beside the app's own, and then switches to it. */
 import { AgentError, messageOf } from '../../errors';
+import { readSql } from '../dumps/dumpFile';
 import { loadDump, type Login } from '../dumps/load';
 import { runSql } from '../sql';
 import { findKept, newKeptId, SLOW, withUnfinished } from './keptData';
@@ -34,6 +35,11 @@ function unchanged(error: unknown): never {
   );
 }
 
+/** The pause must come after the unpacking, because the compressed bytes in a pipe can stand for hundreds of megabytes. */
+async function* unpack(dump: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer> {
+  for await (const text of readSql(dump, signal)) yield Buffer.from(text, 'latin1');
+}
+
 /** Loads a dump as kept data, and resolves with its id. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export const load = (
   login: Login,
@@ -42,7 +48,7 @@ export const load = (
   { allowMissing = false, title }: Choices = {},
 ): Promise<string> =>
   withUnfinished(async (database) => {
-    const loaded = await loadDump({ database, login }, atPaceOfStandbys(dump, signal), signal);
+    const loaded = await loadDump({ database, login }, atPaceOfStandbys(unpack(dump, signal), signal), signal);
     if (!allowMissing) requireComplete(loaded.missing);
     const id = await newKeptId('loaded', login.name);
     await runSql(

@@ -42,7 +42,10 @@ function compare(old: TableRows, restored: TableRows): Pick<RestoreReview, 'tabl
 
 /** Data that can't be read may be the very reason for the restore. */
 const tryToRead = (database: string, signal: AbortSignal, countMs?: number): Promise<TableRows | undefined> =>
-  readTableRows(database, signal, countMs).catch(() => void signal.throwIfAborted());
+  readTableRows(database, signal, countMs).catch(() => {
+    signal.throwIfAborted();
+    return undefined;
+  });
 
 export async function readContents(
   database: string,

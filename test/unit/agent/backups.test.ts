@@ -3,8 +3,9 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { adaptSql } from '../../../src/agent/database/dumps/adaptSql';
+import { Adapter } from '../../../src/agent/database/dumps/adaptSql';
 import { readSql } from '../../../src/agent/database/dumps/dumpFile';
+import { splitSql } from '../../../src/agent/database/dumps/splitSql';
 import { isBackupDue } from '../../../src/agent/database/backups/schedule';
 import { parseBucketUrl } from '../../../src/core/model/backups';
 
@@ -13,7 +14,7 @@ function adapt(file: string | Buffer, chunkBytes = 65_536): Promise<string> {
   const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
     bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
   );
-  return text(adaptSql(readSql(Readable.from(chunks), new AbortController().signal), new Set()));
+  return text(new Adapter().adapt(splitSql(readSql(Readable.from(chunks), new AbortController().signal))));
 }
 
 describe('A dump file', () => {
@@ -36,13 +37,17 @@ DROP TABLE t;
     const file = `\\restrict key\nDROP TABLE t;\n${KEPT}alter table t\n  owner to "an ""owner";\nGRANT x;`;
     const fromWindows = `\ufeff${file.replaceAll('\n', '\r\n')}`;
     for (const form of [file, fromWindows, Buffer.from(fromWindows, 'utf16le'), gzipSync(file)])
-      for (const chunkBytes of [1, 3, 7, 65_536]) assert.equal(await adapt(form, chunkBytes), `\n\n${KEPT}\n\n\n`);
+      for (const chunkBytes of [1, 3, 7, 65_536])
+        assert.equal(
+          (await adapt(form, chunkBytes)).replaceAll(/CALL deis_restore\.\w+\(.*?\);/g, ''),
+          `\n\n${KEPT}\n\n\n`,
+        );
   });
 
   it('is refused with its cause', async () => {
     for (const [file, message] of [
       ['', /creates no tables/],
-      ['INSERT INTO t VALUES (1);', /creates no tables/],
+      ['INSERT INTO t VALUES (1);', /creates no tables.*cat schema\.sql data\.sql/],
       ['PK\x03\x04', /not with gzip/],
       ['-- MySQL dump 10.13\n', /not from PostgreSQL/],
       ['--\n-- PostgreSQL database cluster dump\n', /pg_dumpall/],

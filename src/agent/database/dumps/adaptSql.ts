@@ -2,18 +2,17 @@
  * Fits a dump from another server to an empty database that the app owns. It is a convenience, not a defence: what passes here still runs
  * with the app's rights only, in a psql that refuses its own commands.
  */
-import { quoteText } from '../sql';
+import { takeApart } from './createTable';
 import { badDump } from './dumpFile';
-import type { DumpedRows } from './dumpedRows';
-import { NAME, starting } from './names';
-import { splitSql, type Piece } from './splitSql';
-
-/** Creates pgvector with the superuser's rights. It exists only during a restore. */
-export const HELPER_SCHEMA = 'deis_restore';
-export const CREATE_HELPER = `CREATE SCHEMA ${HELPER_SCHEMA};
-GRANT USAGE ON SCHEMA ${HELPER_SCHEMA} TO PUBLIC;
-CREATE PROCEDURE ${HELPER_SCHEMA}.create_vector(place text) LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
-  AS $$ BEGIN EXECUTE format('CREATE EXTENSION IF NOT EXISTS vector SCHEMA %s', place::regnamespace); END $$;`;
+import { DumpedRows } from './dumpedRows';
+import { Extensions } from './extensions';
+import { call } from './helper';
+import { bytesOfParts, FULL_NAME, literal, NAME, starting } from './names';
+import { RowGuards } from './rowGuards';
+import { EMPTYING, SearchPath } from './searchPath';
+import { fitCollation, prepareCollations } from './sorting';
+import { BYTE_ORDER_MARK, type Piece } from './splitSql';
+import { POLICY_OF_API, Supabase } from './supabase';
 
 const extension = (names: string): string => `CREATE EXTENSION (?:IF NOT EXISTS )?"?(?:${names})\\b`;
 
@@ -49,71 +48,201 @@ const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
     'Publications and subscriptions were left out.',
   ],
   [
-    starting(extension('pg_stat_statements|pg_buffercache|pgstattuple|pg_repack|pgaudit|adminpack')),
+    starting(
+      extension(
+        'pg_stat_statements|pg_buffercache|pgstattuple|pg_repack|pgaudit|adminpack|pg_stat_monitor|pg_prewarm|amcheck|hypopg|index_advisor',
+      ),
+    ),
     'Extensions for monitoring and maintenance, such as pg_stat_statements, were left out, because they need a superuser.',
+  ],
+  [
+    starting(
+      extension('pg_graphql|supabase_vault|pgsodium|pgjwt|pg_net|neon|neon_utils|rds_tools|aws_commons|aiven_extras'),
+    ),
+    "Extensions of the former host's platform, such as pg_graphql or neon, were left out, because they don't exist here.",
+  ],
+  [
+    POLICY_OF_API,
+    "Policies for Supabase's roles, such as anon and authenticated, were left out. The app connects as the owner of the tables, and must check access itself.",
   ],
   [starting('SELECT \\* FROM pg_catalog.pg_restore_\\w+_stats'), "The planner's statistics were recomputed."],
 ];
 /** pg_dump puts it before the rows, which only a superuser could then load. */
 const FORCED_POLICIES = starting('ALTER TABLE ONLY .*\\sFORCE ROW LEVEL SECURITY;$');
-const VECTOR = starting(`${extension('vector')}(?:.*\\sSCHEMA (${NAME}))?`);
-const SCHEMA_WITH_OWNER = starting(`(CREATE SCHEMA (?:IF NOT EXISTS )?${NAME}) AUTHORIZATION ${NAME}`);
+const CREATING_SCHEMA = starting(`CREATE SCHEMA (?:IF NOT EXISTS )?(${NAME})(?: AUTHORIZATION ${NAME})?\\s*;$`);
+const SETTING = starting(
+  '(?:SET|RESET|BEGIN|START|COMMIT|END|ROLLBACK|ABORT)\\b',
+  String.raw`SELECT pg_catalog\.set_config\(`,
+);
+const ROWS = starting(`(?:COPY|INSERT INTO) (${FULL_NAME})`);
+const TABLE_KIND = '(?:(?:GLOBAL|LOCAL|TEMP|TEMPORARY|UNLOGGED) )*(?:TABLE|SEQUENCE|SCHEMA)';
+const CREATING_TABLE = starting(`CREATE ${TABLE_KIND} (?:IF NOT EXISTS )?(${FULL_NAME})`);
+/** No row is lost if one of these fails. */
+const WITHOUT_ROWS = starting(
+  `CREATE (?!\\s|${TABLE_KIND}\\s)`,
+  'ALTER (?!\\s|(?:TABLE|SEQUENCE|SCHEMA)\\s)',
+  `ALTER TABLE (?:IF EXISTS )?(?:ONLY )?${FULL_NAME} (?:${[
+    'ADD (?:CONSTRAINT|CHECK|UNIQUE|PRIMARY KEY|FOREIGN KEY|EXCLUDE)',
+    `ALTER (?:COLUMN )?${NAME} SET (?:DEFAULT|STATISTICS|STORAGE|COMPRESSION)`,
+    'CLUSTER ON|REPLICA IDENTITY|(?:DIS|EN)ABLE (?:ALWAYS |REPLICA )?(?:TRIGGER|RULE)',
+  ].join('|')})\\b`,
+  '(?:COMMENT|REFRESH|SECURITY LABEL) ',
+);
+/** A procedure can't run it, and nobody else uses the database yet. */
+const CONCURRENTLY = /(?<=^CREATE\s+(?:UNIQUE\s+)?INDEX\s+)CONCURRENTLY\s/i;
 
-/** So that an error names the line of the user's file. */
-const lineBreaksOf = (text: string): string => text.replaceAll(/[^\n]+/g, '');
+const JOIN_FILES =
+  'If the schema is in another file, as with Supabase, join the two with the schema first, and restore the result: "cat schema.sql data.sql > all.sql", or on Windows "cmd /c copy /b schema.sql+data.sql all.sql".';
 
-/** Adds to `notes` what the user may miss. */
-export async function* adaptSql(
-  script: AsyncIterable<string>,
-  notes: Set<string>,
-  rows?: DumpedRows,
-): AsyncGenerator<Buffer> {
-  const seen = { dumps: 0, ends: 0, hasCreated: false, databases: new Set<string>() };
-  const postponed: string[] = [];
+function countLineBreaks(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count += 1;
+  return count;
+}
 
-  function adaptCommand(text: string): string {
+/** One for each dump. Its fields are complete when `adapt` has ended. */
+export class Adapter {
+  /** What the user may miss. */
+  readonly notes = new Set<string>();
+  readonly rows = new DumpedRows();
+  readonly path = new SearchPath();
+  private readonly extensions = new Extensions(this.path, this.notes);
+  private readonly supabase = new Supabase(this.notes);
+  private readonly guards = new RowGuards();
+  private readonly seen = { dumps: 0, ends: 0, hasCreated: false, hasDumpedTables: false, hasRows: false };
+  private readonly collations = new Set<string>();
+  private readonly databases = new Set<string>();
+  /** Whether the latest pg_dump in the file has created nothing so far. */
+  private isDataOnly = false;
+  private hasSeparateData = false;
+  private line = 1;
+
+  async *adapt(script: AsyncIterable<readonly Piece[]>): AsyncGenerator<Buffer> {
+    for await (const pieces of script)
+      yield Buffer.from(pieces.map((piece) => this.adaptPiece(piece)).join(''), 'latin1');
+    const { dumps, ends, hasCreated, hasDumpedTables, hasRows } = this.seen;
+    if (ends < dumps)
+      throw badDump(
+        'The file is incomplete: it lacks the closing line "PostgreSQL database dump complete". Copy it again, or dump again.',
+      );
+    if (dumps === 0 && !hasCreated) throw badDump('The file creates no tables. Choose a dump of a whole database.');
+    if (this.guards.isInTransaction) throw badDump('The file is incomplete: it has a BEGIN without a COMMIT.');
+    if (hasDumpedTables && !hasRows)
+      this.notes.add(`The file has tables, but no rows. ${JOIN_FILES.replace('schema is', 'data is')}`);
+    // Neither --schema-only nor --data-only fills materialized views.
+    const refresh = this.hasSeparateData ? call('refresh_later') : '';
+    const ending = this.extensions.prepareBodies() + call('silence_triggers', false) + refresh;
+    yield Buffer.from(ending + call('finish', ...this.path.lists.map(literal)), 'latin1');
+  }
+
+  private adaptPiece(piece: Piece): string {
+    const { kind, text } = piece;
+    const line = this.line;
+    const breaks = countLineBreaks(text);
+    this.line += breaks;
+    this.rows.see(piece, breaks);
+    if (kind === 'command') return this.adaptCommand(text);
+    if (kind === 'statement') {
+      const [before, instead] = this.adaptStatement(text, line);
+      // The line breaks stay, so that an error names the line of the user's file.
+      return before + (instead === undefined ? text : '\n'.repeat(breaks) + instead);
+    }
+    const comment = kind === 'gap' ? text.trimEnd() : '';
+    if (comment === '-- PostgreSQL database dump') {
+      this.seen.dumps += 1;
+      this.beginDump();
+    } else if (comment === '-- PostgreSQL database dump complete') {
+      this.seen.ends += 1;
+      this.guards.isInDump = false;
+    }
+    return comment === BYTE_ORDER_MARK ? '' : text;
+  }
+
+  private beginDump(): void {
+    this.guards.isInDump = this.isDataOnly = true;
+  }
+
+  private adaptCommand(text: string): string {
     const [name = '', ...words] = text.trim().split(/\s+/);
-    if (['\\c', '\\connect'].includes(name)) seen.databases.add(words.join());
+    if (['\\c', '\\connect'].includes(name)) this.databases.add(words.join());
     else if (!/^\\(?:(?:un)?restrict|encoding|echo|timing|set\s+ON_ERROR_STOP)\s/.test(text))
       throw badDump(
         `The file has the psql command ${name.slice(0, 20)}, and a restore runs only SQL. Remove that line.`,
       );
-    if (seen.databases.size > 1) throw badDump('The file holds several databases. Dump one of them with pg_dump.');
+    if (this.databases.size > 1) throw badDump('The file holds several databases. Dump one of them with pg_dump.');
     return '\n';
   }
 
-  function adaptStatement(text: string): string {
-    if (OF_OLD_SERVER.test(text) || (!seen.hasCreated && CLEANING.test(text))) return lineBreaksOf(text);
+  /** The SQL to run first, and what replaces the statement, if anything does. */
+  private adaptStatement(text: string, line: number): [before: string, instead?: string | undefined] {
+    const table = ROWS.exec(text)?.[1];
+    if (table !== undefined) return [this.prepareRows(text, table)];
+    // Supabase's schema file has lost pg_dump's comments.
+    if (EMPTYING.test(text)) this.beginDump();
+    if (this.path.takes(text) || this.guards.takes(text) || OF_OLD_SERVER.test(text)) return ['', ''];
+    if (!this.seen.hasCreated && CLEANING.test(text)) return ['', ''];
     const [, note] = LEFT_OUT.find(([pattern]) => pattern.test(text)) ?? [];
     if (note !== undefined) {
-      notes.add(note);
-      return lineBreaksOf(text);
+      this.notes.add(note);
+      return ['', ''];
     }
-    if (FORCED_POLICIES.test(text)) {
-      postponed.push(text);
-      return lineBreaksOf(text);
+    if (SETTING.test(text)) return [''];
+    if (FORCED_POLICIES.test(text)) return ['', call('postpone', line, literal(text), "'last'")];
+    if (!/^(?:CREATE|ALTER|DO)\s/i.test(text)) {
+      const before = this.guards.beforeOther() + this.path.prepare() + this.supabase.prepareSequence(text);
+      return [before, WITHOUT_ROWS.test(text) ? call('attempt', line, literal(text)) : undefined];
     }
-    seen.hasCreated ||= /^(?:CREATE|DO)\s/i.test(text);
-    if (!seen.hasCreated && /^(?:COPY|INSERT)\s/i.test(text))
-      throw badDump('The file has rows, but creates no tables. Dump again without --data-only.');
-    const vector = VECTOR.exec(text);
-    if (vector === null) return text.replace(SCHEMA_WITH_OWNER, '$1');
-    return `CALL ${HELPER_SCHEMA}.create_vector(${quoteText(vector[1] ?? 'public')});${lineBreaksOf(text)}`;
+    this.seen.hasCreated ||= !/^ALTER/i.test(text);
+    this.isDataOnly &&= /^ALTER/i.test(text);
+    const before = this.guards.beforeOther(true);
+    const [more, instead] = this.adaptDefinition(text, line);
+    return [before + more, instead];
   }
 
-  function adapt({ kind, text }: Piece): string {
-    rows?.see({ kind, text });
-    if (kind === 'gap' && text.trimEnd() === '-- PostgreSQL database dump') seen.dumps += 1;
-    if (kind === 'gap' && text.trimEnd() === '-- PostgreSQL database dump complete') seen.ends += 1;
-    return kind === 'statement' ? adaptStatement(text) : kind === 'command' ? adaptCommand(text) : text;
+  private adaptDefinition(text: string, line: number): [before: string, instead?: string | undefined] {
+    const extension = this.extensions.replace(text);
+    if (extension !== undefined) return ['', call('attempt', line, literal(extension))];
+    const before =
+      this.supabase.prepare(text) + this.extensions.prepare(text) + prepareCollations(text, this.collations);
+    const schema = CREATING_SCHEMA.exec(text)?.[1];
+    if (schema !== undefined) {
+      this.path.addSchema(bytesOfParts(schema).join());
+      return [before, `CREATE SCHEMA IF NOT EXISTS ${schema};`];
+    }
+    if (WITHOUT_ROWS.test(text))
+      return [
+        before + this.path.prepare(),
+        call('attempt', line, literal(fitCollation(text).replace(CONCURRENTLY, ''))),
+      ];
+
+    const name = CREATING_TABLE.exec(text)?.[1];
+    if (name === undefined || !this.guards.isInDump) return [before + this.path.prepare()];
+    this.seen.hasDumpedTables = true;
+    // PostgreSQL looks into the functions of a generated column when it creates the table.
+    const ready =
+      before + (text.includes(' GENERATED ALWAYS AS (') ? this.prepareFunctions(name) : this.path.prepare());
+    const { bare, parts = [], hasVirtualColumns = false } = takeApart(text) ?? {};
+    if (hasVirtualColumns)
+      this.notes.add('Virtual generated columns are stored now, because PostgreSQL 17 has no others.');
+    if (bare === undefined) return [ready];
+    return [
+      ready,
+      call('create_table', line, literal(text), literal(bare), `ARRAY[${parts.map(literal).join()}]::text[]`),
+    ];
   }
 
-  for await (const pieces of splitSql(script)) yield Buffer.from(pieces.map(adapt).join(''), 'latin1');
-  yield Buffer.from(postponed.join('\n'), 'latin1');
-  if (seen.ends < seen.dumps)
-    throw badDump(
-      'The file is incomplete: it lacks the closing line "PostgreSQL database dump complete". Copy it again, or dump again.',
-    );
-  if (seen.dumps === 0 && !seen.hasCreated)
-    throw badDump('The file creates no tables. Choose a dump of a whole database.');
+  private prepareFunctions(table: string): string {
+    return this.extensions.prepareBodies() + this.path.prepare(bytesOfParts(table)[0]);
+  }
+
+  private prepareRows(text: string, table: string): string {
+    if (!this.seen.hasCreated)
+      throw badDump(
+        `The file has rows, but creates no tables before them. ${JOIN_FILES} Otherwise dump again without --data-only.`,
+      );
+    this.seen.hasRows = true;
+    this.hasSeparateData ||= this.guards.isInDump && this.isDataOnly;
+    const platform = this.guards.isInDump || this.guards.isReplica ? this.supabase.prepareRows(text) : '';
+    return platform + this.prepareFunctions(table) + this.guards.beforeRows();
+  }
 }

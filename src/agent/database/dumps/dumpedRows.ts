@@ -13,12 +13,9 @@ export class DumpedRows {
   private readonly rows = new Map<string, number>();
   private table: string | undefined;
 
-  see({ kind, text }: Piece): void {
-    if (kind === 'rows') {
-      let lines = 0;
-      for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) lines += 1;
-      this.add(lines);
-    } else if (kind === 'statement') {
+  see({ kind, text }: Piece, lineBreaks: number): void {
+    if (kind === 'rows') this.add(lineBreaks);
+    else if (kind === 'statement') {
       const [, verb = '', name = ''] = FILLING.exec(text) ?? [];
       const [schema = '', table] = partsOf(name);
       this.table = table === undefined ? undefined : tableName(schema, table);

@@ -2,12 +2,16 @@
 import { newId } from '../../cluster/records';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
+import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { runInBackground, unprivileged } from '../programs';
 import { quoteName, quoteText, runSql, SOCKET_ENV } from '../sql';
-import { adaptSql, CREATE_HELPER, HELPER_SCHEMA } from './adaptSql';
+import { Adapter } from './adaptSql';
 import { listTables } from './countRows';
-import { DumpedRows } from './dumpedRows';
-import { badDump, readSql } from './dumpFile';
+import { readSql } from './dumpFile';
+import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
+import { readEarlierFailure, readMissing } from './missing';
+import { chooseCollation, CREATING_DATABASE } from './sorting';
+import { splitSql, type Piece } from './splitSql';
 
 /** `name` is that of the app's role and of its database. */
 export interface Login {
@@ -45,7 +49,6 @@ SELECT pg_terminate_backend(pid, 5000) FROM (
 function explainPsql(lines: string[]): AgentError {
   const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
   const [line, reason] = [/^psql:<stdin>:(\d+):/.exec(first)?.[1], first.replace(/^.*?(?:error|fatal):\s*/i, '')];
-  if (reason.startsWith('DISCARD ALL')) return badDump('The file is incomplete: it has a BEGIN without a COMMIT.');
   if (reason.includes('too many connections'))
     return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
   const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
@@ -62,7 +65,7 @@ async function runPsql(
     // From here on psql refuses its own commands, such as \! and \copy.
     ...[`--command=\\restrict ${newId()}`, '--file=-'],
     // This fails if the file has left a transaction open, which would be rolled back unnoticed.
-    ...['--command=DISCARD ALL', '--command=ANALYZE'],
+    '--command=DISCARD ALL',
     // The last commit waits until all earlier ones are on the disks.
     '--command=SET synchronous_commit = on; CREATE TEMPORARY TABLE done ()',
   ];
@@ -75,26 +78,77 @@ async function runPsql(
       PGPASSWORD: login.password,
       PGCLIENTENCODING: 'UTF8',
     },
-    PGOPTIONS:
-      '-c synchronous_commit=off -c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error',
+    PGOPTIONS: [
+      '-c synchronous_commit=off -c client_min_messages=error',
+      ...['statement', 'lock', 'transaction', 'idle_session', 'idle_in_transaction_session'].map(
+        (limit) => `-c ${limit}_timeout=0`,
+      ),
+    ].join(' '),
   };
   await runInBackground(command, { stdin, env, signal }, explainPsql);
 }
 
+/** pg_dump's CREATE DATABASE follows only some settings and comments. */
+const MOST_HEADER_BYTES = 2 ** 20;
+
+/** The dump's CREATE DATABASE, which is needed before anything can be loaded, and the whole script. */
+async function peekAtHeader(
+  script: AsyncGenerator<Piece[]>,
+): Promise<{ creation: string; whole: AsyncIterable<Piece[]> }> {
+  const batches: Piece[][] = [];
+  let [first, bytes]: [Piece | undefined, number] = [undefined, 0];
+  while (first === undefined && bytes < MOST_HEADER_BYTES) {
+    const next = await script.next();
+    if (next.done === true) break;
+    batches.push(next.value);
+    first = next.value.find(({ kind, text }) => kind === 'statement' && /^CREATE\s+(?!ROLE|USER)\w/i.test(text));
+    bytes += next.value.reduce((sum, { text }) => sum + text.length, 0);
+  }
+  async function* whole(): AsyncGenerator<Piece[]> {
+    yield* batches.splice(0);
+    yield* script;
+  }
+  return { creation: first !== undefined && CREATING_DATABASE.test(first.text) ? first.text : '', whole: whole() };
+}
+
+/** An upload may stall without noticing `signal`. */
+const unlessAborted = <T>(work: Promise<T>, signal: AbortSignal): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const giveUp = (): void => reject(signal.reason as Error);
+    if (signal.aborted) giveUp();
+    signal.addEventListener('abort', giveUp);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', giveUp));
+  });
+
 /** If it fails, the caller drops the database. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export async function loadDump(target: Target, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<Loaded> {
   const { database, login, sockets } = target;
-  const [notes, rows] = [new Set<string>(), new DumpedRows()];
+  const adapter = new Adapter();
+  const { creation, whole } = await unlessAborted(peekAtHeader(splitSql(readSql(dump, signal))), signal);
+  const collation = await chooseCollation(creation, login.name, adapter.notes, { sockets, signal });
   await runSql(
-    `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} TEMPLATE template0;
+    `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} ${databaseOptions(collation)};
 REVOKE ALL ON DATABASE ${database} FROM PUBLIC;
 -- Building a large index needs more than a query of the app may use. The switch removes this setting.
 ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     { sockets, timeoutMs: 5 * MINUTE },
   );
-  await runSql(CREATE_HELPER + freeOneConnection(login.name), { database, sockets });
-  await runPsql(target, adaptSql(readSql(dump, signal), notes, rows), signal);
-  await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, { database, sockets, signal });
-  const tables = await listTables({ database, sockets, signal });
-  return { notes: [...notes], missing: [], dumpedRows: rows.of(tables.map(({ name }) => name)) };
+  const place = { database, sockets, signal, timeoutMs: 5 * MINUTE };
+  await runSql(ADD_LOCALE_NAMES + CREATE_HELPER + freeOneConnection(login.name), place);
+  try {
+    await runPsql(target, adapter.adapt(whole), signal);
+  } catch (error) {
+    if (!(error instanceof AgentError) || !error.message.includes('does not exist')) throw error;
+    throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(() => '')));
+  }
+  const missing = await readMissing(place, adapter.notes);
+  await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, place);
+  const tables = (await listTables(place)).map(({ name }) => name);
+  const searchPath = adapter.path.result;
+  return {
+    notes: [...adapter.notes],
+    missing,
+    dumpedRows: adapter.rows.of(tables),
+    ...(searchPath !== undefined && { searchPath }),
+  };
 }

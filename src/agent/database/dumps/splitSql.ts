@@ -1,6 +1,7 @@
 /** Splits a psql script as it arrives, so that text in strings and rows is never taken for a statement. */
 import { megabytes } from '../../system/files';
 import { badDump } from './dumpFile';
+import { starting } from './names';
 
 /** A statement is held in memory. The rows of COPY are not, so they have no limit. */
 const MOST_STATEMENT_BYTES = 2 ** 24;
@@ -11,8 +12,19 @@ export interface Piece {
   readonly text: string;
 }
 
+/** Files that were joined may have one between them. */
+export const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 const END_OF_ROWS = '\n\\.\n';
 const OPENING = /[;'"]|--|\/\*|(?<![\w$\x80-\xff])(?:e'|\$(?!\d)[\w\x80-\xff]*\$)/gi;
+const openingOr = (pattern: RegExp): RegExp => new RegExp(`${OPENING.source}|${pattern.source}`, 'gi');
+/** The statements that have semicolons of their own, and what encloses these. */
+const WITH_INNER_STATEMENTS = [
+  [starting('CREATE (?:OR REPLACE )?RULE '), openingOr(/[()]/)],
+  [
+    starting('CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) '),
+    openingOr(/(?<![\w$.\x80-\xff])(?:BEGIN\s+ATOMIC|CASE|END)(?![\w$\x80-\xff])/),
+  ],
+] as const;
 
 function find(pattern: RegExp, text: string, from: number): { token: string; end: number } | undefined {
   pattern.lastIndex = from;
@@ -37,15 +49,38 @@ function findClosing(opening: string, text: string, from: number): number | unde
 }
 
 function findSemicolon(text: string): number | undefined {
+  const [, tokens = OPENING] = WITH_INNER_STATEMENTS.find(([start]) => start.test(text)) ?? [];
+  let depth = 0;
   for (let from: number | undefined = 0; from !== undefined;) {
-    const found = find(OPENING, text, from);
-    if (found === undefined || found.token === ';') return found?.end;
-    from = findClosing(found.token, text, found.end);
+    const found = find(tokens, text, from);
+    if (found === undefined || (found.token === ';' && depth === 0)) return found?.end;
+    const step = /^(?:\(|BEGIN|CASE)/i.test(found.token) ? 1 : /^(?:\)|END)/i.test(found.token) ? -1 : 0;
+    depth = Math.max(0, depth + step);
+    from = step !== 0 || found.token === ';' ? found.end : findClosing(found.token, text, found.end);
   }
   return undefined;
 }
 
+/** A statement of the same length with spaces for its comments and within its strings. `fill` replaces the characters of quoted names. */
+export function blankOut(text: string, fill?: string): string {
+  const parts: string[] = [];
+  let from = 0;
+  for (let found = find(OPENING, text, 0); found !== undefined; found = find(OPENING, text, from)) {
+    const { token } = found;
+    const start = found.end - token.length;
+    const end = token === ';' ? found.end : (findClosing(token, text, found.end) ?? text.length);
+    const inner = ['--', '/*'].includes(token)
+      ? ' '.repeat(end - start)
+      : `'${' '.repeat(Math.max(0, end - start - 2))}'`;
+    const name = fill?.repeat(end - start) ?? text.slice(start, end);
+    parts.push(text.slice(from, start), token === ';' ? token : token === '"' ? name : inner);
+    from = end;
+  }
+  return parts.join('') + text.slice(from);
+}
+
 function findPiece(text: string): [kind: Piece['kind'], end: number | undefined] {
+  if (text.startsWith(BYTE_ORDER_MARK)) return ['gap', BYTE_ORDER_MARK.length];
   const [start] = /^(?:[ \t\r\n\f]+|--|\/\*|\\)/.exec(text) ?? [];
   if (start === undefined) return ['statement', findSemicolon(text)];
   if (start === '\\') return ['command', findClosing('--', text, 1)];
@@ -77,7 +112,9 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
     yield [...takeComplete()];
     scanned = state.rest.length;
     if (scanned > MOST_STATEMENT_BYTES)
-      throw badDump(`A statement is longer than ${megabytes(MOST_STATEMENT_BYTES)}. Dump again without --inserts.`);
+      throw badDump(
+        `A statement is longer than ${megabytes(MOST_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
+      );
   }
   yield [...takeComplete()];
   if (state.rest !== '')

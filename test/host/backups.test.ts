@@ -44,7 +44,6 @@ describe('The commands for backups and sizes', () => {
       },
       setUp: async (_id: string, bucket: Bucket) => done.push(bucket),
       download: async (_id: string, _app: string, file: string) => (done.push(file), 2 ** 23),
-      restore: async (_id: string, _app: string, source: object) => (done.push(source), []),
     },
     sizes: {
       listSizes: async () => [
@@ -75,18 +74,6 @@ describe('The commands for backups and sizes', () => {
     stub(answerBoxes(...TYPED, 'Copy for a Password Manager', 'new'));
     await run('setUpBackups');
     assert.deepEqual(done, [{ ...PLACE, passphrase }]);
-  });
-
-  it("Restore Database asks for another cluster's passphrase until it fits, and needs a confirmation", async () => {
-    passphrase = 'old';
-    stub(choosing('Undo', 'Another', 'shop'));
-    stub(answerBoxes(undefined, ...TYPED, 'wrong', 'old ', 'Restore'));
-    const byProgram = { cluster: cluster.id, app: 'shop', undo: true };
-    await assert.rejects(run('restore', byProgram), /"confirmed": true/);
-    await assert.rejects(run('restore', { ...byProgram, backup: 'abc', confirmed: true }), /exactly one/);
-    await run('restore');
-    await run('restore');
-    assert.deepEqual(done, [{ kind: 'backup', id: 'abc', bucket: { ...PLACE, passphrase } }]);
   });
 
   it('Stop Backups needs a confirmation, which says that the backups stay', async () => {

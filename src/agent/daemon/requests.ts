@@ -49,7 +49,7 @@ import {
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
 import { dumpDatabase, listBackups } from '../database/backups/backupStreams';
-import { restoreDatabase } from '../database/restores/restoreStreams';
+import { RESTORE_HANDLERS } from '../database/restores/restoreStreams';
 import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 import { requestRun } from '../jobs/scheduler';
@@ -121,7 +121,7 @@ const HANDLERS: Handlers = {
   stopBackups,
   listBackups,
   dumpDatabase,
-  restoreDatabase,
+  ...RESTORE_HANDLERS,
 
   deployArchive,
   deployImage,

@@ -16,6 +16,7 @@ import { saveText } from '../saveText';
 import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
 import { findDatabase, WITH_DATABASES } from './findDatabase';
+import { showKeptData } from './keptData';
 import { chooseBackup, restoreDatabase } from './restoreDatabase';
 
 const CLUSTERS: TargetOptions = {
@@ -126,4 +127,5 @@ export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.stopBackups': stop,
   'deis.database.download': download,
   'deis.database.restore': restoreDatabase,
+  'deis.database.listKeptData': showKeptData,
 };

@@ -1,5 +1,6 @@
 /** A role with one database of the same name. Both scripts can be repeated after an interruption. */
 import { APPS_ROLE } from '../../../protocol/databaseServer';
+import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { quoteName, quoteText } from '../sql';
 
 /** The limit is on the role, because the owner of a database can change the limit of that database. */
@@ -7,9 +8,11 @@ export function createRoleScript(name: string, password: string, connections: nu
   const [role, text] = [quoteName(name), quoteText(name)];
   return `
 SELECT format('CREATE ROLE %I IN ROLE ${APPS_ROLE}', ${text}) WHERE ${text} NOT IN (SELECT rolname FROM pg_roles) \\gexec
-SELECT format('CREATE DATABASE %1$I OWNER %1$I', ${text}) WHERE ${text} NOT IN (SELECT datname FROM pg_database) \\gexec
+SELECT format('CREATE DATABASE %1$I OWNER %1$I ', ${text}) || ${quoteText(databaseOptions())} WHERE ${text} NOT IN (SELECT datname FROM pg_database) \\gexec
 REVOKE ALL ON DATABASE ${role} FROM PUBLIC;
-ALTER ROLE ${role} LOGIN PASSWORD ${quoteText(password)} CONNECTION LIMIT ${connections};`;
+ALTER ROLE ${role} LOGIN PASSWORD ${quoteText(password)} CONNECTION LIMIT ${connections};
+\\connect ${role}
+${ADD_LOCALE_NAMES}`;
 }
 
 /** The role also owns the databases that a restore has left. PostgreSQL refuses to drop one that its owner has made a template. */

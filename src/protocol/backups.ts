@@ -1,7 +1,7 @@
 /** The part of the protocol for backups. `core/model/backups.ts` describes the fields. */
 import * as v from 'valibot';
 import { bucketProblem } from '../core/model/backups';
-import type { Streams } from './declaration';
+import type { Calls, Streams } from './declaration';
 import { DatabaseId } from './appDatabases';
 import { Nothing } from './schemas';
 
@@ -20,7 +20,39 @@ export const Bucket = v.pipe(
   ),
 );
 
-export const BackupStatus = v.object({ url: v.string(), lastAt: v.number(), problem: v.optional(v.string()) });
+const RestoreTest = v.object({
+  outcome: v.picklist(['passed', 'incomplete', 'failed', 'skipped']),
+  testedAt: v.number(),
+  backup: v.optional(v.string()),
+  tables: v.optional(v.number()),
+  rows: v.optional(v.number()),
+  detail: v.optional(v.string()),
+});
+
+const OfDatabase = v.object({
+  app: v.string(),
+  lastAt: v.optional(v.number()),
+  problem: v.optional(v.string()),
+  restoreTest: v.optional(RestoreTest),
+});
+
+export const BackupStatus = v.object({
+  url: v.string(),
+  lastAt: v.number(),
+  problem: v.optional(v.string()),
+  expiryProblem: v.optional(v.string()),
+  databases: v.optional(v.array(OfDatabase)),
+});
+
+const History = v.looseObject({
+  ...OfDatabase.entries,
+  /** That of the database's record. A new database of the same name starts a new history. */
+  lifetime: v.optional(v.string()),
+  triedAt: v.optional(v.number()),
+  /** When the backup first had to give way or found the bucket locked, if none has succeeded since. */
+  postponedAt: v.optional(v.number()),
+});
+export type History = v.InferOutput<typeof History>;
 
 export const BackupsRecord = v.looseObject({
   kind: v.literal('backups'),
@@ -31,8 +63,31 @@ export const BackupsRecord = v.looseObject({
   /** The start of the last attempt, and of the last one that deleted expired data from the bucket. */
   triedAt: v.number(),
   prunedAt: v.number(),
+  /** Absent until an agent of version 3 has taken a backup. */
+  databases: v.optional(v.array(History)),
+  /** Why expired backups stay, and since when. */
+  expiry: v.optional(v.looseObject({ problem: v.string(), firstAt: v.number() })),
+  /** The node that has claimed the restore test. */
+  tester: v.optional(v.looseObject({ address: v.string(), renewedAt: v.number() })),
 });
 export type BackupsRecord = v.InferOutput<typeof BackupsRecord>;
+
+export const BACKUP_CALLS = {
+  /** Without `passphrase`, the cluster takes no backups. Without quorum `isCurrent` is false: it is the last that the node knows. */
+  backupPassphrase: {
+    to: 'anyNode',
+    timeoutMs: 15_000,
+    input: Nothing,
+    result: v.object({ passphrase: v.optional(v.string()), isCurrent: v.boolean() }),
+  },
+  /** The node that should get `testRestore`. */
+  findRestoreTester: {
+    to: 'anyNode',
+    feature: 'Testing a restore',
+    input: Nothing,
+    result: v.object({ address: v.string() }),
+  },
+} as const satisfies Calls;
 
 /** Where `bucket` is optional, the default is the cluster's own. `loginRejected` means a wrong passphrase. */
 export const BACKUP_STREAMS = {
@@ -51,6 +106,24 @@ export const BACKUP_STREAMS = {
       ),
     }),
   },
-  /** Sends a dump in pg_dump's custom format, as `output` events in base64. */
+  /** Sends a dump in pg_dump's custom format, as `output` events in base64. `busy` means that it has given way to a migration. */
   dumpDatabase: { to: 'preferPrimary', input: v.object({ app: DatabaseId }), result: Nothing },
+  /** Sends a stored dump in the same way. With `app`, it must be one of that database. */
+  downloadBackup: {
+    to: 'preferPrimary',
+    feature: 'Downloading a stored backup',
+    input: v.object({
+      id: v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/)),
+      app: v.optional(DatabaseId),
+      bucket: v.optional(Bucket),
+    }),
+    result: Nothing,
+  },
+  /** Restores each database's newest backup into a scratch server on this node. `output` events tell the progress. */
+  testRestore: {
+    to: 'anyNode',
+    feature: 'Testing a restore',
+    input: Nothing,
+    result: v.object({ tests: v.array(v.object({ app: v.string(), ...RestoreTest.entries })) }),
+  },
 } as const satisfies Streams;

@@ -18,12 +18,41 @@ export interface Bucket {
   readonly passphrase: string;
 }
 
+/** The cluster has restored a database's newest backup into a scratch server. */
+export interface RestoreTest {
+  /** `incomplete`: all rows came back, but an index, a constraint or another object did not. `skipped`: the disk had no room. */
+  readonly outcome: 'passed' | 'incomplete' | 'failed' | 'skipped';
+  readonly testedAt: number;
+  /** The id of the backup. */
+  readonly backup?: string | undefined;
+  /** What came back. */
+  readonly tables?: number | undefined;
+  readonly rows?: number | undefined;
+  /** The cause of any other outcome than `passed`. */
+  readonly detail?: string | undefined;
+}
+
+export type TestedDatabase = RestoreTest & { readonly app: string };
+
+export interface DatabaseBackups {
+  readonly app: string;
+  /** The start of its last backup. */
+  readonly lastAt?: number | undefined;
+  /** Why its last attempt failed or was postponed. */
+  readonly problem?: string | undefined;
+  readonly restoreTest?: RestoreTest | undefined;
+}
+
 export interface BackupStatus {
   readonly url: string;
-  /** The start of the last backup that included every database. */
+  /** Every database has a backup that began at this time or later. */
   readonly lastAt: number;
   /** Why the last attempt failed. */
   readonly problem?: string | undefined;
+  /** Why no expired backup has been deleted for a day or more. */
+  readonly expiryProblem?: string | undefined;
+  /** Absent with the agents of release 0.3.0. */
+  readonly databases?: readonly DatabaseBackups[] | undefined;
 }
 
 /** One backup of one database. */
@@ -40,12 +69,21 @@ export interface Backup {
 const BUCKET_IN_HOST =
   /^(.+)\.(s3\b[\w.-]*\.(?:amazonaws\.com|backblazeb2\.com|wasabisys\.com|scw\.cloud)|[\w-]+\.(?:digitaloceanspaces|your-objectstorage|linodeobjects|vultrobjects)\.com)$/;
 
+const AMAZON = 's3.amazonaws.com';
+/** The AWS CLI expects a bucket after s3://, and restic a host. A bucket's name may have dots, so only a port or a known service tells. */
+const S3_WITH_HOST =
+  /^s3:\/\/[^/]+(?::\d+|\.(?:amazonaws|backblazeb2|wasabisys|digitaloceanspaces|your-objectstorage|linodeobjects|vultrobjects|cloudflarestorage)\.com|\.scw\.cloud)(?:\/|$)/i;
+
+/** A sentence to append to an error about this address, or an empty text. */
+export const adviseOnService = (url: string): string =>
+  url.startsWith(`https://${AMAZON}/`)
+    ? ' An address such as s3://NAME means Amazon S3. For another service, enter https://HOST/BUCKET.'
+    : '';
+
 /** Takes an address as a control panel, the AWS CLI or restic shows it. Undefined if it names no bucket. */
 export function parseBucketUrl(text: string): string | undefined {
-  const bare = text
-    .trim()
-    .replace(/^s3:\/\//i, 's3.amazonaws.com/')
-    .replace(/^s3:/i, '');
+  const given = text.trim();
+  const bare = given.replace(/^s3:\/\//i, S3_WITH_HOST.test(given) ? '' : `${AMAZON}/`).replace(/^s3:/i, '');
   const whole = bare.includes('://') ? bare : `https://${bare}`;
   if (
     whole.length > MOST_CHARACTERS ||
@@ -53,7 +91,9 @@ export function parseBucketUrl(text: string): string | undefined {
     !URL.canParse(whole)
   )
     return undefined;
-  const { protocol, host, pathname } = new URL(whole);
+  const { protocol, host: shown, pathname } = new URL(whole);
+  // The CDN of Spaces only serves public files.
+  const host = shown.replace(/\.cdn(?=\.digitaloceanspaces\.com$)/, '');
   const [, bucket = '', service = host] = BUCKET_IN_HOST.exec(host) ?? [];
   const path = [bucket, ...pathname.split('/')].filter((part) => part !== '');
   return path.length === 0 ? undefined : `${protocol}//${service}/${path.join('/')}`;
@@ -90,4 +130,14 @@ export function findBackupTrouble(
 ): 'failing' | 'overdue' | undefined {
   if (problem !== undefined) return 'failing';
   return now - lastAt > OVERDUE_MS ? 'overdue' : undefined;
+}
+
+export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, detail = '' }: TestedDatabase): string {
+  const restored = `${rows.toLocaleString('en')} row${rows === 1 ? '' : 's'} in ${tables} table${tables === 1 ? '' : 's'}`;
+  return {
+    passed: `The backup of ${app} was restored with ${restored}.`,
+    incomplete: `The backup of ${app} was restored with all ${restored}, but without some other objects. ${detail}`,
+    failed: `The backup of ${app} could not be restored. ${detail}`,
+    skipped: `The backup of ${app} was not tested. ${detail}`,
+  }[outcome];
 }

@@ -35,7 +35,7 @@ describe('a bucket', () => {
     await repository.backUp('shop', shop.name, namesake);
     const blocker = connect('BEGIN; LOCK notes');
     await sessionAppears("query = 'LOCK notes;'");
-    const WAITING = "application_name = 'pg_dump' AND wait_event_type = 'Lock'";
+    const WAITING = "application_name ^@ 'pg_dump' AND wait_event_type = 'Lock'";
     const failing = assert.rejects(repository.backUp('shop', shop.name, ours), /pg_dump failed/);
     await sessionAppears(WAITING);
     await runSql(`SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE ${WAITING}`);
@@ -56,10 +56,11 @@ describe('a bucket', () => {
   it("expires only the cluster's own snapshots of the same database", async () => {
     Object.assign(KEPT_BACKUPS, { newest: 1, days: 0 });
     await repository.unlock();
-    for (const app of ['blog', 'shop', 'shop']) await repository.backUp(app, shop.name, ours);
+    for (const app of ['shop.cache', 'shop', 'shop']) await repository.backUp(app, shop.name, ours);
     const [newest, , ...older] = await repository.list();
     await repository.expire(ours);
     await repository.prune();
     assert.deepEqual(await repository.list(), [newest, ...older]);
+    assert.equal(older[0]?.app, 'shop.cache');
   });
 });

@@ -26,7 +26,7 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
   let saved = { contents: '', visits: 0, at: 0 };
 
   return {
-    promise: 'backups are taken unasked, and the last one restores every table from the bucket',
+    promise: 'backups are taken and tested unasked, and the last one restores every table from the bucket',
 
     async after({ since }) {
       await inShop(`INSERT INTO archive.marks VALUES (${since})`);
@@ -44,6 +44,13 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
 
     async atEnd() {
       assert.match(saved.contents, /archive\.empty.*archive\.marks.*public\.lines.*>2857<.*public\.orders.*>20000</s);
+      // The test began soon after the setup. It is still running only if the last outage has interrupted it.
+      await eventually(async () => {
+        const tested = (await cluster.look()).database?.backups?.databases ?? [];
+        const testOf = (name: string) => tested.find(({ app }) => app === name)?.restoreTest;
+        assert.deepEqual([testOf(SHOP)?.outcome, testOf(SITE)?.outcome], ['passed', 'passed'], JSON.stringify(tested));
+        assert.ok((testOf(SHOP)?.rows ?? 0) >= 22_857);
+      }, 180_000);
       const backups = await operator.backups.list(id, context);
       assert.ok(backups.some(({ app }) => app === SITE));
       const newest = backups.find(({ app }) => app === SHOP) ?? assert.fail('The bucket has no backup of the shop.');

@@ -7,7 +7,7 @@ import { AgentError, hasCode } from '../../errors';
 import type { Stream } from '../../stream';
 import { readDatabaseLogin } from '../apps/appDatabases';
 import { PG_DUMP, runInBackground } from '../programs';
-import { SUPERUSER_ENV } from '../sql';
+import { dumpGivingWay, explainDump } from './giveWay';
 import { Repository } from './repository';
 import { readSettings } from './settings';
 
@@ -30,12 +30,29 @@ export async function listBackups(
   }
 }
 
+async function sendChunk(stream: Stream, chunk: Buffer): Promise<void> {
+  stream.send({ event: 'output', text: chunk.toString('base64') });
+  await stream.drained();
+}
+
 export async function dumpDatabase(agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> {
   await readDatabaseLogin(agent, app);
-  const onData = async (chunk: Buffer): Promise<void> => {
-    stream.send({ event: 'output', text: chunk.toString('base64') });
-    await stream.drained();
-  };
-  const options = { env: { ...SUPERUSER_ENV, PGDATABASE: databaseNameOf(app) }, signal: stream.signal, onData };
-  await runInBackground(PG_DUMP, options, ([line]) => new AgentError('failed', `The dump failed. ${line}`));
+  const explain = (lines: string[]): AgentError =>
+    explainDump(lines) ?? new AgentError('failed', `The dump failed. ${lines[0]}`);
+  await dumpGivingWay(databaseNameOf(app), stream.signal, (options) =>
+    runInBackground(PG_DUMP, { ...options, onData: (chunk) => sendChunk(stream, chunk) }, explain),
+  );
+}
+
+export async function downloadBackup(
+  _: Agent,
+  stream: Stream,
+  { id, app, bucket }: Input<'downloadBackup'>,
+): Promise<void> {
+  const repository = await openRepository(bucket, stream.signal);
+  const [backup] = await repository.list(id);
+  if (backup === undefined) throw new AgentError('notFound', `The bucket has no backup ${id}. It may have expired.`);
+  if (app !== undefined && app !== backup.app)
+    throw new AgentError('invalidInput', `The backup ${id} is of ${backup.app}, not of ${app}. Choose another one.`);
+  for await (const chunk of repository.readDump(backup)) await sendChunk(stream, chunk);
 }

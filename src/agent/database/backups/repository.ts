@@ -1,23 +1,26 @@
 /** A restic repository in the user's bucket. Each snapshot holds the dump of one database, as /APP.dump. */
 import * as v from 'valibot';
-import { KEPT_BACKUPS, newPassphraseProblem, type Backup, type Bucket } from '../../../core/model/backups';
+import {
+  adviseOnService,
+  KEPT_BACKUPS,
+  newPassphraseProblem,
+  type Backup,
+  type Bucket,
+} from '../../../core/model/backups';
 import { AgentError, hasCode } from '../../errors';
-import { readJson } from '../../system/http';
+import { readAll, readJson } from '../../system/http';
 import { outputOf, type RunOptions } from '../../system/program';
 import { MINUTE, within } from '../../system/timing';
-import { SUPERUSER_ENV } from '../sql';
 import { PG_DUMP, runInBackground } from '../programs';
+import type { Author } from './author';
+import { dumpGivingWay, explainDump } from './giveWay';
 
 /** Tells our snapshots from others that the user keeps in the same repository. */
 const TAG = 'deis-database';
 const EXIT = { noRepository: 10, locked: 11, wrongPassword: 12 } as const;
 const RETRY = /returned error, retrying after \S+ (.*)/;
-
-/** Clusters may share a repository. `cluster` is shown to the user, and `tag` is unique even among clusters of one name. */
-export interface Author {
-  readonly cluster: string;
-  readonly tag: string;
-}
+/** For work that the next backup repeats anyway. */
+const BRIEF_WAIT = '--retry-lock=5s';
 
 const Snapshot = v.object({
   id: v.string(),
@@ -31,6 +34,8 @@ export class Repository {
   constructor(
     private readonly bucket: Bucket,
     private readonly signal: AbortSignal,
+    /** A folder for restic's cache. */
+    private readonly cache?: string,
   ) {}
 
   /**
@@ -55,31 +60,47 @@ export class Repository {
     await this.#run(['unlock']);
   }
 
-  /** With a pipe, restic would keep half a dump as a good snapshot. The dump is not compressed, so that restic finds what it already has. */
-  async backUp(app: string, database: string, { cluster, tag }: Author): Promise<void> {
-    const labels = [`--host=${cluster}`, `--tag=${TAG},${tag}`, `--stdin-filename=${app}.dump`];
-    await this.#run(['backup', ...labels, '--stdin-from-command', '--', ...PG_DUMP, '--compress=0'], {
-      env: { ...SUPERUSER_ENV, PGDATABASE: database },
-    });
+  async listLocks(): Promise<string[]> {
+    return String(await readAll(this.#read(['list', 'locks']))).match(/\w+/g) ?? [];
+  }
+
+  /**
+   * With a pipe, restic would keep half a dump as a good snapshot. The dump is not compressed, so that restic finds what it already has.
+   * Without --force, it would read all snapshots to find a parent, which is of no use for a stream.
+   * @throws AgentError busy if the same call may succeed a little later
+   */
+  async backUp(app: string, database: string, { cluster, tag }: Author, lifetime?: string): Promise<void> {
+    const tags = [TAG, tag, ...(lifetime === undefined ? [] : [`lifetime-${lifetime}`])];
+    const labels = [`--host=${cluster}`, `--tag=${tags.join()}`, `--stdin-filename=${app}.dump`];
+    const words = ['backup', '--retry-lock=1m', '--force', ...labels, '--stdin-from-command', '--', ...PG_DUMP];
+    await dumpGivingWay(database, this.signal, (options) => this.#run([...words, '--compress=0'], options));
   }
 
   async expire({ tag }: Author): Promise<void> {
     const policy = [`--keep-last=${KEPT_BACKUPS.newest}`, `--keep-daily=${KEPT_BACKUPS.days}`];
-    await this.#run(['forget', `--tag=${TAG},${tag}`, '--group-by=paths', ...policy]);
+    await this.#run(['forget', BRIEF_WAIT, `--tag=${TAG},${tag}`, '--group-by=paths,tags', ...policy]);
   }
 
   /** Deletes the data that no snapshot uses. */
   async prune(): Promise<void> {
-    await this.#run(['prune']);
+    await this.#run(['prune', BRIEF_WAIT]);
   }
 
   /** Newest first. */
-  async list(...ids: string[]): Promise<Backup[]> {
-    const found = await readJson(this.#read(['snapshots', '--json', `--tag=${TAG}`, ...ids]));
+  list(...ids: string[]): Promise<Backup[]> {
+    return this.#list([`--tag=${TAG}`, ...ids]);
+  }
+
+  async findNewest(app: string, { tag }: Author): Promise<Backup | undefined> {
+    return (await this.#list([`--tag=${TAG},${tag}`, `--path=/${app}.dump`]))[0];
+  }
+
+  async #list(filters: readonly string[]): Promise<Backup[]> {
+    const found = await readJson(this.#read(['snapshots', '--json', ...filters]));
     return v
       .parse(v.array(Snapshot), found ?? [])
       .flatMap(({ id, time, hostname, paths, summary }) => {
-        const app = /^\/([\w-]+)\.dump$/.exec(paths[0] ?? '')?.[1];
+        const app = /^\/([\w.-]+)\.dump$/.exec(paths[0] ?? '')?.[1];
         const bytes = summary?.total_bytes_processed ?? 0;
         return app === undefined ? [] : { id, app, cluster: hostname, takenAt: Date.parse(time), bytes };
       })
@@ -118,7 +139,8 @@ export class Repository {
       // These save memory, which is also where Debian keeps /tmp.
       ...{ GOMAXPROCS: '1', GOGC: '20', TMPDIR: '/var/tmp' },
     };
-    const command = ['restic', '--quiet', '--no-cache', '--retry-lock=1m', '--option=s3.connections=2', ...words];
+    const cache = this.cache === undefined ? '--no-cache' : `--cache-dir=${this.cache}`;
+    const command = ['restic', '--quiet', cache, '--option=s3.connections=2', ...words];
     return runInBackground(command, { signal: this.signal, ...options, env }, (lines, code) =>
       this.#explain(lines, code),
     );
@@ -127,7 +149,7 @@ export class Repository {
   #explain(lines: readonly string[], code: number): AgentError {
     const { url } = this.bucket;
     if (code === EXIT.noRepository)
-      return new AgentError('notFound', `There are no backups at ${url}. Check the address.`);
+      return new AgentError('notFound', `There are no backups at ${url}. Check the address.${adviseOnService(url)}`);
     if (code === EXIT.wrongPassword)
       return new AgentError(
         'loginRejected',
@@ -138,15 +160,14 @@ export class Repository {
         'busy',
         `A running or interrupted backup has locked ${url}. Check that the key may delete objects, and try again in 30 minutes.`,
       );
-    const [ofDump] = lines.flatMap((line) => /pg_dump: error: (.*)/.exec(line)?.[1] ?? []);
-    if (ofDump !== undefined) return new AgentError('failed', `pg_dump failed: ${ofDump}`);
-    return this.#unusable(lines.find((line) => line.startsWith('Fatal: '))?.slice(7) ?? lines.at(-1) ?? '');
+    const fatal = lines.find((line) => line.startsWith('Fatal: '))?.slice(7);
+    return explainDump(lines) ?? this.#unusable(fatal ?? lines.at(-1) ?? '');
   }
 
   #unusable(reason: string): AgentError {
     return new AgentError(
       'failed',
-      `The cluster can't use ${this.bucket.url}: ${reason.slice(0, 400).replace(/\.$/, '')}. Check the address, the key and its permissions.`,
+      `The cluster can't use ${this.bucket.url}: ${reason.slice(0, 400).replace(/\.$/, '')}. Check the address, the key and its permissions.${adviseOnService(this.bucket.url)}`,
     );
   }
 }

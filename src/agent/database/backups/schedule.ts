@@ -1,87 +1,211 @@
 /** The hourly backup. Every agent runs this loop, and the primary's acts. The times are in Swarm, so a new primary continues from them. */
-import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { databaseNameOf } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
-import type { BackupsRecord } from '../../../protocol/backups';
-import { readState } from '../../cluster/records';
-import { AgentError, messageOf } from '../../errors';
+import type { BackupsRecord, History } from '../../../protocol/backups';
+import { readState, type State } from '../../cluster/records';
+import { AgentError, hasCode, messageOf } from '../../errors';
 import type { Stream } from '../../stream';
 import type { Input } from '../../../protocol';
-import { MINUTE, Queue, within } from '../../system/timing';
+import { log, MINUTE, Queue, within } from '../../system/timing';
 import { listAppDatabases, readStoredNames } from '../apps/appDatabases';
 import { isPrimary } from '../primary';
-import { Repository, type Author } from './repository';
-import { readSettings, removeSettings, storeSettings, updateSettings } from './settings';
+import { authorOf, lifetimeOf, type Author } from './author';
+import { CACHE, limitCache, removeCache } from './cache';
+import { GaveWay } from './giveWay';
+import { Repository } from './repository';
+import { DAY, hasPassed, HOUR, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 
-const HOUR = 60 * MINUTE;
-const RETRY_MS = 10 * MINUTE;
+const RETRY_MS = { failed: 10 * MINUTE, postponed: 2 * MINUTE } as const;
+/** A backup that has to wait for longer than this counts as failed. restic keeps a stale lock for half of it. */
+const PATIENCE_MS = HOUR;
 const LONGEST_HOURS = 6;
+/** While a user waits, a dump that has given way starts again at once. It then waits for the migration. */
+const TRIES_FOR_USER = 3;
 
 const oneAtATime = new Queue();
 
-/** A time far in the future is from a wrong clock, and must not stop the backups. */
-export const isBackupDue = ({ lastAt, triedAt }: Pick<BackupsRecord, 'lastAt' | 'triedAt'>, time: number): boolean =>
-  Math.abs(time - lastAt) >= HOUR && Math.abs(time - triedAt) >= RETRY_MS;
+type Times = Pick<History, 'lastAt' | 'triedAt' | 'problem' | 'postponedAt'>;
 
-/** One database that fails does not keep the others from being saved. */
-async function backUpAll(repository: Repository, cluster: string): Promise<Author> {
-  const [state, stored] = await Promise.all([readState(), readStoredNames()]);
-  const author = {
-    cluster,
-    tag: createHash('sha256').update(`${cluster} ${state.cluster?.secret}`).digest('hex').slice(0, 16),
-  };
-  const failures: string[] = [];
-  await repository.unlock();
-  for (const { app } of listAppDatabases({ ...state, databases: [] }, stored))
-    await repository
-      .backUp(app, databaseNameOf(app), author)
-      .catch((error: unknown) => failures.push(`The backup of ${app} failed. ${messageOf(error)}`));
-  if (failures.length > 0) throw new AgentError('failed', failures.slice(0, 3).join(' '));
-  return author;
-}
+const isPostponed = ({ postponedAt }: Times, time: number): boolean => !hasPassed(PATIENCE_MS, postponedAt, time);
 
-async function backUpAndExpire(signal: AbortSignal): Promise<void> {
-  const [{ bucket, cluster, prunedAt }, startedAt] = [await readSettings(), Date.now()];
-  const late = new AgentError('failed', `The backup did not finish within ${LONGEST_HOURS} hours.`);
-  await updateSettings({ triedAt: startedAt });
-  await within({ ms: LONGEST_HOURS * HOUR, late, signal }, async (limited) => {
-    const repository = new Repository(bucket, limited);
-    await repository.open();
-    const author = await backUpAll(repository, cluster);
-    await updateSettings({ lastAt: startedAt, problem: undefined });
-    try {
-      await repository.expire(author);
-      if (Math.abs(startedAt - prunedAt) < 24 * HOUR) return;
-      await repository.prune();
-    } catch (error) {
-      throw new AgentError('failed', `The backup was taken, but expired backups were not deleted. ${messageOf(error)}`);
-    }
-    await updateSettings({ prunedAt: startedAt });
-  }).catch(async (error: unknown) => {
-    if (!signal.aborted) await updateSettings({ problem: messageOf(error) });
-    throw error;
+/** For one database, and for the record as a whole. */
+export const isBackupDue = (times: Times, time: number): boolean =>
+  (times.problem !== undefined || hasPassed(HOUR, times.lastAt, time)) &&
+  hasPassed(RETRY_MS[isPostponed(times, time) ? 'postponed' : 'failed'], times.triedAt, time);
+
+/** The databases that exist now. */
+async function readHistories(state: State, known: readonly History[] = []): Promise<History[]> {
+  return listAppDatabases({ ...state, databases: [] }, await readStoredNames()).map(({ app }) => {
+    const lifetime = lifetimeOf(state, app);
+    return known.find((each) => each.app === app && each.lifetime === lifetime) ?? { app, lifetime };
   });
 }
 
+const describeFailures = (failed: readonly Pick<History, 'app' | 'problem'>[]): string | undefined =>
+  failed
+    .slice(0, 3)
+    .map(({ app, problem }) => `The backup of ${app} failed. ${problem}`)
+    .join(' ') || undefined;
+
+/** The record's own `lastAt` and `problem` stand for all databases. */
+const summarize = (record: BackupsRecord, databases: History[]): Partial<BackupsRecord> => ({
+  databases,
+  lastAt: Math.min(record.triedAt, ...databases.map(({ lastAt = record.lastAt }) => lastAt)),
+  problem: describeFailures(databases.filter((each) => each.problem !== undefined && !isPostponed(each, Date.now()))),
+});
+
+function inTime<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const late = new AgentError('failed', `It did not finish within ${LONGEST_HOURS} hours.`);
+  return within({ ms: LONGEST_HOURS * HOUR, late, signal }, work);
+}
+
+interface Round {
+  readonly settings: Pick<BackupsRecord, 'bucket'>;
+  readonly author: Author;
+  readonly signal: AbortSignal;
+  readonly isForUser: boolean;
+}
+
+const repositoryOf = ({ settings }: Round, signal: AbortSignal): Repository =>
+  new Repository(settings.bucket, signal, CACHE);
+
+async function backUpOne(round: Round, { app, lifetime }: History): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    try {
+      await inTime(round.signal, (limited) =>
+        repositoryOf(round, limited).backUp(app, databaseNameOf(app), round.author, lifetime),
+      );
+      return;
+    } catch (error) {
+      if (!(error instanceof GaveWay && round.isForUser && tries < TRIES_FOR_USER)) throw error;
+    }
+  }
+}
+
+/** Its failure is not that of a backup. */
+async function expire(round: Round, settings: BackupsRecord): Promise<void> {
+  const startedAt = Date.now();
+  const prunes = hasPassed(DAY, settings.prunedAt);
+  try {
+    await inTime(round.signal, async (limited) => {
+      const repository = repositoryOf(round, limited);
+      await repository.expire(round.author);
+      if (prunes) await repository.prune();
+    });
+  } catch (error) {
+    round.signal.throwIfAborted();
+    const problem = `Expired backups were not deleted. ${messageOf(error)}`;
+    log(`backups: ${problem}`);
+    await updateSettings(settings, ({ expiry }) => ({ expiry: { problem, firstAt: expiry?.firstAt ?? startedAt } }));
+    return;
+  }
+  await updateSettings(settings, () => ({ expiry: undefined, ...(prunes && { prunedAt: startedAt }) }));
+}
+
+/** Resolves with the databases that have failed. It rejects only if none can be saved. */
+async function backUpEach(round: Round, settings: BackupsRecord, state: State): Promise<History[]> {
+  const startedAt = Date.now();
+  await updateSettings(settings, () => ({ triedAt: startedAt }));
+  const histories = await readHistories(state, settings.databases);
+  // A database that has failed may take hours to fail again, so it comes last.
+  const due = histories
+    .filter((each) => round.isForUser || isBackupDue(each, startedAt))
+    .sort((a, b) => Number(a.problem !== undefined) - Number(b.problem !== undefined));
+  await updateSettings(settings, ({ databases = [] }) => ({
+    databases: histories.map((each) => ({
+      // Another node may have stored a restore test meanwhile.
+      ...(databases.find(({ app, lifetime }) => app === each.app && lifetime === each.lifetime) ?? each),
+      ...(due.includes(each) && { triedAt: startedAt }),
+    })),
+  }));
+  const change = (edit: (history: History) => History | []) =>
+    updateSettings(settings, (record) => summarize(record, (record.databases ?? []).flatMap(edit)));
+  const repository = repositoryOf(round, round.signal);
+  const prepare = () => repository.open().then(() => repository.unlock());
+
+  await prepare();
+  if (due.length === 0) await change((each) => each);
+  const failed: History[] = [];
+  for (const history of due) {
+    let outcome: Partial<History> = { lastAt: startedAt, problem: undefined, postponedAt: undefined };
+    try {
+      await backUpOne(round, history);
+    } catch (error) {
+      round.signal.throwIfAborted();
+      const postponedAt = history.postponedAt ?? (hasCode(error, 'busy') && !history.problem ? Date.now() : undefined);
+      outcome = { problem: messageOf(error), postponedAt };
+    }
+    const hasFailed = outcome.problem !== undefined;
+    const isGone = hasFailed && !(await readStoredNames()).includes(databaseNameOf(history.app));
+    const stored = await change((each) => (each.app !== history.app ? each : isGone ? [] : { ...each, ...outcome }));
+    if (stored === undefined) throw new AgentError('interrupted', 'The backups have been stopped or moved meanwhile.');
+    if (hasFailed && !isGone) failed.push({ ...history, ...outcome });
+    // If the bucket is the cause, restic would spend 15 minutes on each further database.
+    if (hasFailed) await prepare();
+  }
+  if (failed.length < due.length) await expire(round, settings);
+  return failed;
+}
+
+async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise<void> {
+  const [settings, state] = await Promise.all([readSettings(), readState()]);
+  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser };
+  const failed = await backUpEach(round, settings, state)
+    .catch(async (error: unknown) => {
+      if (!signal.aborted) await updateSettings(settings, () => ({ problem: messageOf(error) }));
+      throw error;
+    })
+    .finally(limitCache);
+  const problem = describeFailures(failed);
+  if (problem !== undefined) throw new AgentError('failed', problem);
+}
+
+/** A destroyed database must leave the record soon, and so must its problems. Agents of version 2 kept no histories. */
+const hasWork = (state: State, backups: BackupsRecord, time: number): boolean =>
+  isBackupDue(backups, time) ||
+  (backups.databases?.some((each) => isBackupDue(each, time) || each.lifetime !== lifetimeOf(state, each.app)) ?? true);
+
 export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
-  const { backups } = view.known.state;
-  if (backups === undefined || oneAtATime.length > 0 || !isBackupDue(backups, Date.now())) return;
-  if (await isPrimary(address)) await oneAtATime.run(() => backUpAndExpire(new AbortController().signal));
+  const { state } = view.known;
+  if (oneAtATime.length > 0) return;
+  if (state.backups === undefined) {
+    if (existsSync(CACHE)) await oneAtATime.run(removeCache);
+  } else if (hasWork(state, state.backups, Date.now()) && (await isPrimary(address))) {
+    await oneAtATime.run(() => backUpAndExpire(new AbortController().signal, false));
+  }
 }
 
 export async function backUpNow({ view }: Agent, { signal }: Stream): Promise<void> {
-  await oneAtATime.run(() => backUpAndExpire(signal), signal).finally(() => view.refresh());
+  await oneAtATime.run(() => backUpAndExpire(signal, true), signal).finally(() => view.refresh());
+}
+
+async function backUpFirst(settings: Input<'setUpBackups'>, signal: AbortSignal): Promise<void> {
+  const [state, startedAt] = [await readState(), Date.now()];
+  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser: true };
+  const repository = repositoryOf(round, signal);
+  await removeCache();
+  await repository.openOrCreate();
+  await repository.unlock();
+  const [histories, earlierLocks] = [await readHistories(state), await repository.listLocks()];
+  const failed: History[] = [];
+  for (const history of histories)
+    await backUpOne(round, history).catch((error: unknown) => failed.push({ ...history, problem: messageOf(error) }));
+  const problem = describeFailures(failed);
+  if (problem !== undefined) throw new AgentError('failed', problem);
+  // Expiring takes an exclusive lock. A key that may not delete has left its own locks in the way.
+  await repository.expire(round.author).catch(async (error: unknown) => {
+    if (!hasCode(error, 'busy') || (await repository.listLocks()).some((lock) => !earlierLocks.includes(lock)))
+      throw error;
+  });
+  const times = { lastAt: startedAt, triedAt: startedAt };
+  const databases = histories.map((history) => ({ ...history, ...times }));
+  await storeSettings({ kind: 'backups', ...settings, ...times, prunedAt: startedAt, databases });
 }
 
 export async function setUpBackups({ view }: Agent, { signal }: Stream, input: Input<'setUpBackups'>): Promise<void> {
-  await oneAtATime.run(async () => {
-    const [repository, startedAt] = [new Repository(input.bucket, signal), Date.now()];
-    await repository.openOrCreate();
-    // Expiring takes an exclusive lock, which proves that the key may also delete.
-    await repository.expire(await backUpAll(repository, input.cluster));
-    await storeSettings({ kind: 'backups', ...input, lastAt: startedAt, triedAt: startedAt, prunedAt: startedAt });
-  }, signal);
-  await view.refresh();
+  // Until the view has the settings, the loop would take the cache for a leftover.
+  await oneAtATime.run(() => backUpFirst(input, signal).then(() => view.refresh()), signal);
 }
 
 export async function stopBackups({ view }: Agent): Promise<void> {

@@ -1,6 +1,15 @@
 import type { Backups } from '../../../core/ports/backups';
-import { streamCluster, type StreamOptions } from '../client';
+import type { NodeConnection } from '../../../core/ports/nodeConnection';
+import { withNode } from '../../../core/ssh/nodes';
+import { callCluster, routeStream, runStream, streamCluster, type Progress } from '../client';
 import { swarmRestores } from './swarmRestores';
+
+const onOutput =
+  (use: (text: string) => void) =>
+  (event: Progress): void => {
+    if (event.event === 'output') use(event.text);
+  };
+const decodeTo = (write: (chunk: Buffer) => void) => onOutput((text) => write(Buffer.from(text, 'base64')));
 
 export const swarmBackups: Backups = {
   async setUp(run, bucket) {
@@ -8,10 +17,21 @@ export const swarmBackups: Backups = {
   },
   list: async (run, bucket) => (await streamCluster(run, 'listBackups', { bucket })).backups,
   async dump(run, app, write) {
-    const onEvent: StreamOptions['onEvent'] = (event) => {
-      if (event.event === 'output') write(Buffer.from(event.text, 'base64'));
-    };
-    await streamCluster(run, 'dumpDatabase', { app }, { onEvent });
+    await streamCluster(run, 'dumpDatabase', { app }, { onEvent: decodeTo(write) });
   },
+  async readStored(run, backup, write) {
+    await streamCluster(run, 'downloadBackup', backup, { onEvent: decodeTo(write) });
+  },
+  async testRestore(run) {
+    const { address } = await callCluster(run, 'findRestoreTester', {});
+    const tester = run.journal.data.nodes.find(({ privateAddress }) => privateAddress === address);
+    const options = { signal: run.signal, onEvent: onOutput((text) => run.report(text)) };
+    const send = (node: NodeConnection) => runStream(node, 'testRestore', {}, options);
+    const { tests } = await routeStream(run, 'testRestore', (node) =>
+      tester === undefined ? send(node) : withNode(run, tester.name, send),
+    );
+    return tests;
+  },
+  readPassphrase: (run) => callCluster(run, 'backupPassphrase', {}),
   ...swarmRestores,
 };

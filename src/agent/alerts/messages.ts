@@ -17,6 +17,18 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
   quorum: (name) => `Node ${name} reports that the quorum is back.`,
   database: () => 'The database accepts writes, and has a current copy on every node that is up.',
   backup: () => ({ ended: 'Backups work again.', removed: 'The failing backups have been stopped.' }),
+  expiry: () => ({
+    ended: 'Expired backups are deleted again.',
+    removed: 'The backups that did not expire have been stopped.',
+  }),
+  restoreTest: (name) => ({
+    ended: `The backup of ${name} can be restored again.`,
+    removed: `The database ${name}, whose restore test had failed, is no longer backed up.`,
+  }),
+  restoreGaps: (name) => ({
+    ended: `The backup of ${name} is restored completely again.`,
+    removed: `The database ${name}, whose restore test was incomplete, is no longer backed up.`,
+  }),
   job: (name) => ({
     ended: `The scheduled job ${name} has succeeded again.`,
     removed: `The failed scheduled job ${name} has been changed or removed.`,

@@ -1,10 +1,11 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
-import { findBackupTrouble } from '../../core/model/backups';
+import { findBackupTrouble, type DatabaseBackups } from '../../core/model/backups';
 import { findDatabaseTrouble } from '../../core/model/databases';
 import { capitalize } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import type { AppRecord, State } from '../cluster/records';
 import { readReported, type Reported } from '../cluster/reported';
+import { describeBackups } from '../database/backups/settings';
 import { readDatabaseStatus } from '../database/server/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';
 import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
@@ -60,6 +61,38 @@ function checkBackups({ backups, alerts }: State): Check[] {
   // A cluster that has been off catches up by itself.
   const extraDelayMs = mayBeInterrupted || state === 'overdue' ? BACKUP_RETRY_MS : 0;
   return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
+}
+
+/** A test that was skipped or has not run says nothing about an earlier problem. */
+function checkStoredBackups(state: State): Check[] {
+  const status = describeBackups(state);
+  if (status === undefined) return [];
+  const advice = 'The tooltip of the Backups row has the cause.';
+  const expiry = { cause: 'Expired backups have not been deleted from the bucket for a day.', advice };
+  const retest = { advice: `${advice} Correct it, then run Back Up Databases Now and Test Restore Now.` };
+  const checkTest = ({ app, restoreTest }: DatabaseBackups): Check[] => {
+    const { outcome = 'skipped' } = restoreTest ?? {};
+    const backup = `The newest backup of ${plainName(app)}`;
+    const failed = { ...retest, cause: `${backup} could not be restored in a test.` };
+    const gaps = {
+      ...retest,
+      cause: `${backup} was restored in a test with all rows, but without some other objects.`,
+    };
+    const about = { subject: app, isSuspended: outcome === 'skipped' };
+    return [
+      { ...about, kind: 'restoreTest', problem: outcome === 'failed' ? failed : undefined },
+      {
+        ...about,
+        kind: 'restoreGaps',
+        problem: outcome === 'incomplete' ? gaps : undefined,
+        ...(outcome === 'failed' && { isSuspended: true }),
+      },
+    ];
+  };
+  return [
+    { kind: 'expiry', subject: '', problem: status.expiryProblem === undefined ? undefined : expiry },
+    ...(status.databases ?? []).flatMap(checkTest),
+  ];
 }
 
 /** The message leaves out the job's command, which may contain a secret. */
@@ -121,6 +154,7 @@ export function checkServices(agent: Agent): Check[] {
   return [
     ...checkDatabase(agent, isDisturbed),
     ...checkBackups(state),
+    ...checkStoredBackups(state),
     ...checkReservedIp(state),
     ...state.apps.map((app): Check => ({
       kind: 'app',

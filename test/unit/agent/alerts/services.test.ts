@@ -19,6 +19,9 @@ const store = (records: object): unknown => Object.assign(cluster.state, records
 const report = (fields: Simulation['reports'][number]): unknown => (cluster.reports[2] = fields);
 const endJob = (outcome: string) =>
   store({ cron: [{ id: jobsOf(APP)[0]?.id, last: { outcome, exitCode: 3, startedAt: cluster.time } }] });
+const storeBackups = (fields: object) => store({ backups: { bucket: {}, lastAt: cluster.time, ...fields } });
+const endRestoreTest = (outcome: string) =>
+  storeBackups({ databases: [{ app: 'blog', restoreTest: { outcome, detail: SECRET } }] });
 const failApp = (isBad: boolean) => report({ containers: [{ ...PROCESS, health: isBad ? 'failing' : undefined }] });
 
 function certify(domains: string[], isBad: boolean): void {
@@ -44,8 +47,11 @@ function loseCopy(isBad: boolean): void {
 
 const CASES: Record<string, (isBad: boolean) => unknown> = {
   'The database has 4 of 5 copies': loseCopy,
-  'The last backup has failed': (isBad) =>
-    store({ backups: { lastAt: cluster.time, problem: isBad ? SECRET : undefined } }),
+  'The last backup has failed': (isBad) => storeBackups({ problem: isBad ? SECRET : undefined }),
+  'Expired backups have not been deleted': (isBad) =>
+    storeBackups({ expiry: { problem: SECRET, firstAt: cluster.time - (isBad ? 24 : 23) * 3_600_000 } }),
+  'backup of blog could not be restored': (isBad) => endRestoreTest(isBad ? 'failed' : 'passed'),
+  'with all rows, but without some other objects': (isBad) => endRestoreTest(isBad ? 'incomplete' : 'passed'),
   'The scheduled job cron.1 of blog exited with code 3': (isBad) => endJob(isBad ? 'failed' : 'succeeded'),
   'missed its run at 2026-01-01 00:05 UTC': (isBad) =>
     isBad ? store({ cron: [{ id: jobsOf(APP)[0]?.id, missed: { lastAt: cluster.time } }] }) : endJob('succeeded'),
@@ -81,6 +87,14 @@ describe('Alerts about what runs on the nodes', () => {
       assert.ok(!JSON.stringify(cluster.received).includes(SECRET));
     });
 
+  it('takes a skipped restore test neither for a problem nor for its end', async () => {
+    for (const outcome of ['skipped', 'failed', 'skipped']) {
+      endRestoreTest(outcome);
+      await cluster.pass(2);
+    }
+    assert.deepEqual(cluster.events, ['problem restoreTest blog']);
+  });
+
   it('counts the copies in the message about a dead node, and sends no second one', async () => {
     loseCopy(true);
     await cluster.off(5).pass(10);
@@ -108,7 +122,7 @@ describe('Alerts about what runs on the nodes', () => {
     store({ turn: { address: addressOf(5), purposes: ['reboot'], renewedAt: cluster.time } });
     await cluster.pass(1);
     endJob('interrupted');
-    store({ turn: undefined, backups: { lastAt: cluster.time, problem: SECRET } });
+    store({ turn: undefined, backups: { bucket: {}, lastAt: cluster.time, problem: SECRET } });
     await cluster.restartAgents().pass(11);
     assert.equal(cluster.events.length, 0);
     endJob('interrupted');

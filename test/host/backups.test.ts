@@ -6,6 +6,7 @@ import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
+import { destroyCluster } from '../../src/ui/commands/destroyCluster';
 import { resizeNodes } from '../../src/ui/commands/resizeNodes';
 import { backupCommands } from '../../src/ui/database/backupCommands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
@@ -38,13 +39,20 @@ describe('The commands for backups and sizes', () => {
     ask: async (_id: string, _ability: string, name: string) => done.push(name),
     backups: {
       suggestPassphrase: async () => 'new',
-      async list(_id: string, _context: unknown, bucket: Bucket) {
-        if (bucket.passphrase !== passphrase) throw new ClusterError('Wrong.', { code: 'wrongPassphrase' });
+      findPassphrase: async () => ({ passphrase: 'new', isConfirmed: true, hasChanged: true }),
+      testRestore: async () => [
+        { app: 'blog', outcome: 'passed', tables: 1, rows: 2 },
+        { app: 'shop', outcome: 'incomplete', tables: 3, rows: 1200, detail: 'The index is missing.' },
+      ],
+      async list(_id: string, _context: unknown, bucket?: Bucket) {
+        if (bucket !== undefined && bucket.passphrase !== passphrase)
+          throw new ClusterError('Wrong.', { code: 'wrongPassphrase' });
         return [{ id: 'abc', app: 'shop', cluster: 'old', takenAt: 0, bytes: 1 }];
       },
       setUp: async (_id: string, bucket: Bucket) => done.push(bucket),
-      download: async (_id: string, _app: string, file: string) => (done.push(file), 2 ** 23),
+      download: async (_id: string, source: unknown, file: string) => (done.push(source, file), 2 ** 23),
     },
+    databases: { findDataAtRisk: async () => undefined },
     sizes: {
       listSizes: async () => [
         { size: { ...size, slug: 'present' }, nodes: [] },
@@ -65,6 +73,13 @@ describe('The commands for backups and sizes', () => {
   const target = appTarget(cluster, { name: 'shop' });
   const run = async (name: string, argument: unknown = target) =>
     backupCommands[`deis.database.${name}`]?.(services, readCall(argument));
+
+  const file = vscode.Uri.file('/dumps/shop.dump');
+  function saveAs(...answers: (vscode.Uri | undefined)[]): void {
+    const { showSaveDialog } = vscode.window;
+    Object.assign(vscode.window, { showSaveDialog: async () => answers.shift() });
+    stub({ restore: () => Object.assign(vscode.window, { showSaveDialog }) });
+  }
 
   it('Set Up Backups begins only when the user has saved the passphrase', async () => {
     stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Copy for a Password Manager', 'wrong'));
@@ -87,16 +102,68 @@ describe('The commands for backups and sizes', () => {
   });
 
   it('Download Backup asks where to save the dump, and says that it is not encrypted', async () => {
-    const { showSaveDialog } = vscode.window;
-    const file = vscode.Uri.file('/dumps/shop.dump');
-    const answers = [undefined, file];
-    Object.assign(vscode.window, { showSaveDialog: async () => answers.shift() });
-    stub({ restore: () => Object.assign(vscode.window, { showSaveDialog }) });
+    saveAs(undefined, file);
     const { shown } = stub(answerBoxes());
     await run('download');
     await run('download');
-    assert.deepEqual(done, [file.fsPath]);
+    assert.deepEqual(done, ['shop', file.fsPath]);
     assert.match(shown[0]?.text ?? '', /shop\.dump \(8 MB\)\. The file is not encrypted/);
+  });
+
+  it('a stored backup is downloaded from Show Backups, and by its id', async () => {
+    saveAs(file);
+    stub(choosing('shop'));
+    stub(answerBoxes());
+    await run('listBackups');
+    await run('download', { cluster: cluster.id, backup: 'abc', file: file.fsPath });
+    const byId = { id: 'abc', app: undefined, bucket: undefined };
+    assert.deepEqual(done, [{ id: 'abc', app: 'shop' }, file.fsPath, byId, file.fsPath]);
+  });
+
+  it('Test Restore Now says what has not passed', async () => {
+    const { shown } = stub(answerBoxes());
+    await run('testRestore');
+    assert.match(shown[0]?.text ?? '', /deis has not passed.*shop.*all 1,200 rows in 3 tables.*index is missing/);
+    assert.equal(((await run('testRestore', { cluster: cluster.id })) as { isPassed: boolean }).isPassed, false);
+  });
+
+  it('Set Up Backups asks before a bucket with another passphrase replaces the present one', async () => {
+    passphrase = 'theirs';
+    Object.assign(cluster, { database: { backups: { url: 'https://s3.example.com/former' } } });
+    stub({ restore: () => Object.assign(cluster, { database: {} }) });
+    const { shown } = stub(answerBoxes(...TYPED, 'theirs', undefined, ...TYPED, 'theirs', 'Change Passphrase'));
+    await run('setUpBackups');
+    await run('setUpBackups');
+    assert.deepEqual(done, [{ ...PLACE, passphrase }]);
+    assert.match(shown.at(4)?.text ?? '', /former can still be opened only with the old one/);
+  });
+
+  it('Destroy Cluster warns of the passphrase, even if the backups are stopped and no database is left', async () => {
+    const { shown } = stub(answerBoxes(undefined));
+    await destroyCluster(services, readCall(target));
+    assert.match(shown[0]?.text ?? '', /forgets their passphrase.*Another computer has changed it/);
+  });
+
+  it('the row tells the worst restore test, or the age of the oldest', () => {
+    const says = (...tests: (readonly [outcome: string, days: number] | undefined)[]) => {
+      const databases = tests.map((test) => ({
+        app: 'shop',
+        restoreTest: test && { outcome: test[0], testedAt: Date.now() - test[1] * 86_400_000 },
+      }));
+      const backups = { url: PLACE.url, lastAt: Date.now(), databases };
+      return backupsRow('id', { backups, isCurrent: true } as unknown as DatabaseSnapshot).facts.description;
+    };
+    assert.deepEqual(
+      [
+        says(undefined),
+        says(['passed', 1], ['passed', 2]),
+        says(['passed', 1], ['skipped', 0]),
+        says(['skipped', 0], ['failed', 1]),
+      ],
+      ['not tested yet', 'tested 2 days ago', 'test skipped', 'test failed'].map(
+        (text) => `just now · restore ${text}`,
+      ),
+    );
   });
 
   it('the row warns without backups, and when they fail or are overdue', () => {

@@ -65,15 +65,21 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
 /** A user agrees to delete databases by confirming a prompt that begins with `warning`. */
 async function checkDatabases(core: Operator, { id, name }: { id: string; name: string }, call: Call) {
   if (call.by === 'program') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
-  const data = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
-    core.databases.findDataAtRisk(id, signal),
+  const [data, found] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
+    Promise.all([core.databases.findDataAtRisk(id, signal), core.backups.findPassphrase(id, signal)]),
   );
-  if (data === undefined) return { warning: '', deleteDatabases: false };
-  const backups =
-    data.lastBackupAt === undefined
-      ? ''
-      : 'The backups stay in their bucket, but this computer forgets their passphrase, so make sure that you have saved it. ';
-  return { warning: `${describeDataAtRisk(data)} ${backups}`, deleteDatabases: true };
+  // The bucket may also have backups after Stop Backups, and of databases that have been destroyed.
+  const hasBackups = found !== undefined || data?.lastBackupAt !== undefined;
+  const sentences = [
+    ...(data === undefined ? [] : [describeDataAtRisk(data)]),
+    ...(hasBackups
+      ? [
+          'The backups stay in their bucket, but this computer forgets their passphrase, so make sure that you have saved it.',
+        ]
+      : []),
+    ...(found?.hasChanged === true ? ['Another computer has changed it, so run Copy Backup Passphrase first.'] : []),
+  ];
+  return { warning: sentences.map((each) => `${each} `).join(''), deleteDatabases: data !== undefined };
 }
 
 type Left = { readonly notes: readonly string[] } | undefined;

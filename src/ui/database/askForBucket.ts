@@ -1,4 +1,10 @@
-import { bucketUrlProblem, bucketValueProblem, type Backup, type Bucket } from '../../core/model/backups';
+import {
+  bucketUrlProblem,
+  bucketValueProblem,
+  parseBucketUrl,
+  type Backup,
+  type Bucket,
+} from '../../core/model/backups';
 import { ignoring } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
@@ -47,7 +53,7 @@ export async function askForBucket(
   if (url === undefined) return undefined;
   last.url = url;
   const accessKeyId = await ask(2, {
-    prompt: 'Enter the access key ID. The nodes get this key, so limit it to this bucket.',
+    prompt: `Enter the access key ID for ${parseBucketUrl(url)}. The nodes get this key, so limit it to this bucket.`,
     value: last.accessKeyId,
     validateInput: (text) => bucketValueProblem('access key ID', text.trim()),
   });
@@ -67,8 +73,9 @@ export async function askForBucket(
       .catch(ignoring('wrongPassphrase'));
     return backups && { bucket, backups, isPassphraseSaved };
   };
-  const suggested = await core.backups.suggestPassphrase(clusterId);
-  let opened = await withProgress('Checking the bucket', ({ signal }) => open(suggested, false, signal));
+  let opened = await withProgress('Checking the bucket', async ({ signal }) =>
+    open(await core.backups.suggestPassphrase(clusterId, signal), false, signal),
+  );
   if (opened !== undefined) return opened;
   const entered = await askPassphrase({
     title,

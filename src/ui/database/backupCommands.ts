@@ -1,11 +1,12 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { BACKUP_SCHEDULE, type Bucket } from '../../core/model/backups';
+import { BACKUP_SCHEDULE, describeRestoreTest, parseBucketUrl, type Bucket } from '../../core/model/backups';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
+import type { StoredBackup } from '../../core/ports/backups';
 import { pathOf } from '../apps/localFiles';
 import { clusterCommand } from '../calls/clusterCommand';
 import type { Command } from '../calls/services';
@@ -13,7 +14,7 @@ import { askPassphrase } from '../commands/askPassphrase';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { saveText } from '../saveText';
-import type { TargetOptions } from '../target';
+import type { Call, TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
 import { findDatabase, WITH_DATABASES } from './findDatabase';
 import { showKeptData } from './keptData';
@@ -24,6 +25,8 @@ const CLUSTERS: TargetOptions = {
   question: "Which cluster's backups do you mean?",
   needs: 'databases',
 };
+
+const SHOWN_TESTS = 3;
 
 /** Not in the workspace, where the file could be committed or deployed. */
 const askWhere = (title: string, name: string): Thenable<vscode.Uri | undefined> =>
@@ -49,11 +52,25 @@ async function savePassphrase({ id }: ClusterSnapshot, { url, passphrase }: Buck
   return repeated !== undefined;
 }
 
+/** The backups that the cluster has taken so far keep their passphrase, but the cluster and this computer forget it. */
+async function mayChangePassphrase(core: Operator, cluster: ClusterSnapshot, bucket: Bucket): Promise<boolean> {
+  const before = cluster.database?.backups?.url;
+  if (before === undefined || before === parseBucketUrl(bucket.url)) return true;
+  const found = await withProgress('Reading the passphrase', ({ signal }) =>
+    core.backups.findPassphrase(cluster.id, signal),
+  );
+  if (found?.passphrase === bucket.passphrase) return true;
+  return await confirm(
+    `Change the passphrase of the backups of ${cluster.name}?`,
+    `The new bucket has another passphrase. The backups at ${before} can still be opened only with the old one, so make sure that you have saved it.`,
+    'Change Passphrase',
+  );
+}
+
 async function askForSettings(core: Operator, cluster: ClusterSnapshot): Promise<Bucket | undefined> {
   const opened = await askForBucket(core, cluster.id, 'Set Up Backups', cluster.database?.backups?.url);
-  return opened && (opened.isPassphraseSaved || (await savePassphrase(cluster, opened.bucket)))
-    ? opened.bucket
-    : undefined;
+  if (opened === undefined || !(await mayChangePassphrase(core, cluster, opened.bucket))) return undefined;
+  return opened.isPassphraseSaved || (await savePassphrase(cluster, opened.bucket)) ? opened.bucket : undefined;
 }
 
 const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster, call) => {
@@ -82,46 +99,87 @@ const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, 
   );
 });
 
+const testRestore = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
+  const tests = await withProgress(`Testing the backups of ${name}`, (context) =>
+    core.backups.testRestore(id, context),
+  );
+  const troubled = tests.filter(({ outcome }) => outcome !== 'passed');
+  const shown = troubled.length > 0 ? troubled : tests;
+  const more = shown.length > SHOWN_TESTS ? ['The tooltip of the Backups row has all results.'] : [];
+  const text = [...shown.slice(0, SHOWN_TESTS).map(describeRestoreTest), ...more].join(' ');
+  if (troubled.length === 0) tell(call, `The restore test of ${name} has passed. ${text}`);
+  else if (call.by === 'user') void showWarning(`The restore test of ${name} has not passed. ${text}`, 'OK');
+  return { isPassed: troubled.length === 0, tests };
+});
+
+async function askForFile(app: string, time: number): Promise<string | undefined> {
+  const uri = await askWhere('Download Backup', `${app}-${new Date(time).toISOString().slice(0, 10)}.dump`);
+  return uri && pathOf(uri);
+}
+
+async function saveDump(core: Operator, id: string, source: string | StoredBackup, file: string, call: Call) {
+  const what = typeof source === 'string' ? `database of ${source}` : `backup of ${source.app ?? 'the database'}`;
+  const bytes = await withProgress(`Downloading the ${what}`, (context) =>
+    core.backups.download(id, source, file, context),
+  );
+  tell(call, `The ${what} is saved in ${file} (${formatSize(bytes)}). The file is not encrypted.`);
+  return { bytes };
+}
+
 const list = clusterCommand(CLUSTERS, BUCKET_ARGUMENTS, async (core, { id, name }, call) => {
   const bucket = call.by === 'program' ? readOptionalBucket(call.args) : undefined;
   const backups = await withProgress('Reading the backups', (context) => core.backups.list(id, context, bucket));
-  if (call.by === 'user') await chooseBackup(backups, `Backups in the bucket of ${name}`);
+  if (call.by === 'program') return backups;
+  const chosen = await chooseBackup(backups, `Backups in the bucket of ${name}: choose one to download it`);
+  const file = chosen && (await askForFile(chosen.app, chosen.takenAt));
+  if (chosen !== undefined && file !== undefined)
+    await saveDump(core, id, { id: chosen.id, app: chosen.app }, file, call);
   return backups;
 });
 
 const copyPassphrase = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
-  const passphrase = await core.backups.readPassphrase(id);
-  if (passphrase === undefined)
+  const found = await withProgress('Reading the passphrase', ({ signal }) => core.backups.findPassphrase(id, signal));
+  if (found === undefined)
     throw invalidInput(
-      `This computer has no backup passphrase for ${name}. Run Export Access on the computer that set up the backups, and Import Access here.`,
+      `Neither ${name} nor this computer tells a backup passphrase. Run Export Access on the computer that set up the backups, and Import Access here.`,
     );
-  if (call.by === 'program') return { passphrase };
+  const { passphrase, isConfirmed, hasChanged } = found;
+  if (call.by === 'program') return { passphrase, isConfirmed };
   await vscode.env.clipboard.writeText(passphrase);
-  tell(call, 'The passphrase of the backups is in the clipboard.');
+  const notes = [
+    ...(hasChanged ? ['Another computer has changed it, so save it in addition to the one that you have.'] : []),
+    ...(isConfirmed ? [] : ["The cluster can't confirm it, so it is out of date if another computer has changed it."]),
+  ];
+  tell(call, [`The passphrase of the backups of ${name} is in the clipboard.`, ...notes].join(' '));
   return undefined;
 });
 
+/** The database need not exist any more. */
+const downloadStored = clusterCommand(
+  CLUSTERS,
+  ['app', 'file', 'backup', ...BUCKET_ARGUMENTS],
+  async (core, { id }, call) => {
+    if (call.by !== 'program') return undefined;
+    const { args } = call;
+    const app = args.has('app') ? args.string('app') : undefined;
+    const source = { id: args.string('backup'), app, bucket: readOptionalBucket(args) };
+    return await saveDump(core, id, source, args.absolutePath('file'), call);
+  },
+);
+
 const download: Command = async (services, call) => {
+  if (call.by === 'program' && call.args.has('backup')) return await downloadStored(services, call);
   const found = await findDatabase(services, call, 'download', 'file');
   if (found === undefined) return undefined;
   const { core, cluster, app } = found;
-  const file =
-    call.by === 'program'
-      ? call.args.absolutePath('file')
-      : await askWhere('Download Backup', `${app}-${new Date().toISOString().slice(0, 10)}.dump`).then(
-          (uri) => uri && pathOf(uri),
-        );
-  if (file === undefined) return undefined;
-  const bytes = await withProgress(`Downloading the database of ${app}`, (context) =>
-    core.backups.download(cluster.id, app, file, context),
-  );
-  tell(call, `The database of ${app} is saved in ${file} (${formatSize(bytes)}). The file is not encrypted.`);
-  return { bytes };
+  const file = call.by === 'program' ? call.args.absolutePath('file') : await askForFile(app, Date.now());
+  return file === undefined ? undefined : await saveDump(core, cluster.id, app, file, call);
 };
 
 export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.setUpBackups': setUp,
   'deis.database.backUpNow': backUpNow,
+  'deis.database.testRestore': testRestore,
   'deis.database.listBackups': list,
   'deis.database.copyBackupPassphrase': copyPassphrase,
   'deis.database.stopBackups': stop,

@@ -1,10 +1,41 @@
-import { BACKUP_SCHEDULE, findBackupTrouble } from '../../core/model/backups';
+import {
+  BACKUP_SCHEDULE,
+  describeRestoreTest,
+  findBackupTrouble,
+  type DatabaseBackups,
+  type RestoreTest,
+} from '../../core/model/backups';
 import type { DatabaseSnapshot } from '../../core/model/databases';
-import { formatAge } from '../../core/model/format';
+import { capitalize, formatAge } from '../../core/model/format';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from './icons';
 import { Row } from './row';
 import { tooltip } from './tooltip';
+
+function ago(time: number): string {
+  const age = Date.now() - time;
+  return age < 90_000 ? 'just now' : `${formatAge(age)} ago`;
+}
+
+/** The worst outcome, or else the age of the oldest test. */
+function summarizeTests(tests: readonly RestoreTest[]): string {
+  if (tests.length === 0) return 'restore not tested yet';
+  const worst = ['failed', 'incomplete', 'skipped'].find((each) => tests.some(({ outcome }) => outcome === each));
+  return worst === undefined
+    ? `restore tested ${ago(Math.min(...tests.map(({ testedAt }) => testedAt)))}`
+    : `restore test ${worst}`;
+}
+
+/** While the backups as a whole are not failing, the problem of one database has only postponed its backup. */
+function describeDatabase({ app, problem, restoreTest }: DatabaseBackups, isPostponed: boolean): string {
+  const test =
+    restoreTest === undefined
+      ? `The backup of ${app} has not been tested yet.`
+      : `${capitalize(ago(restoreTest.testedAt))}: ${describeRestoreTest({ app, ...restoreTest })}`;
+  return problem !== undefined && isPostponed
+    ? `${test} Its next backup is postponed by a few minutes. ${problem}`
+    : test;
+}
 
 export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSnapshot): Row {
   const target = new Target(clusterId);
@@ -20,15 +51,17 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
         'Copies are not a backup: a row that is deleted by mistake is deleted on every node. Click to set up hourly backups to a bucket.',
       command: { command: 'deis.database.setUpBackups', title: 'Set Up Backups', arguments: [target] },
     });
-  const { url, lastAt, problem } = backups;
-  const age = Date.now() - lastAt;
-  const trouble = findBackupTrouble(backups, Date.now());
+  const { url, lastAt, problem, expiryProblem, databases } = backups;
+  const trouble = findBackupTrouble(backups, Date.now()) ?? (expiryProblem === undefined ? undefined : 'not expiring');
   const state = isCurrent ? trouble : 'unknown';
+  const tests = (databases ?? []).flatMap(({ app, restoreTest }) => (restoreTest ? { app, ...restoreTest } : []));
+  const isWell = trouble === undefined && tests.every(({ outcome }) => outcome === 'passed');
+  const parts = [state, ago(lastAt), (databases?.length ?? 0) > 0 ? summarizeTests(tests) : undefined];
   return new Row({
     ...facts,
     label: 'Backups',
-    description: `${state === undefined ? '' : `${state} · `}${age < 90_000 ? 'just now' : `${formatAge(age)} ago`}`,
-    icon: isCurrent && trouble !== undefined ? PROBLEM_ICON : groupIcon('archive', isCurrent ? 'running' : 'stale'),
+    description: parts.filter((part) => part !== undefined).join(' · '),
+    icon: isCurrent && !isWell ? PROBLEM_ICON : groupIcon('archive', isCurrent ? 'running' : 'stale'),
     context: 'backups.on',
     tooltip: tooltip(
       'Backups',
@@ -37,6 +70,8 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
         ['Last backup', new Date(lastAt).toLocaleString()],
       ],
       problem ?? BACKUP_SCHEDULE,
+      expiryProblem,
+      ...(databases ?? []).map((database) => describeDatabase(database, problem === undefined)),
     ),
   });
 }

@@ -8,6 +8,7 @@ import { fromStoredNames, toStoredNames } from '../../model/storedNames';
 import {
   adminSecret,
   backupPassphraseSecret,
+  backupPassphraseTimeSecret,
   clusterSecrets,
   keyPassphrasesSecret,
   privateKeySecret,
@@ -20,6 +21,7 @@ import { isPublic, createsMachines, needsToken } from '../../model/providers';
 import { clusterName } from '../../model/names';
 import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
+import { findPassphrase, importPassphrase } from './backupPassphrase';
 import { billedFor } from './billed';
 import { mergeRecords } from './mergeRecords';
 import { isClaimed } from '../../provision/ownServers/checkServers';
@@ -44,6 +46,7 @@ const contentSchema = v.object({
   secrets: v.record(v.string(), v.string()),
   /** It is not in `secrets`, because version 0.2.0 refuses a file with an unknown one. */
   backupPassphrase: v.optional(v.string()),
+  backupPassphraseAt: v.optional(v.number()),
 });
 
 /** The id is used as a file name. */
@@ -76,8 +79,13 @@ export function createAccess(
         { code: 'secretMissing' },
       );
     }
-    const { [backupPassphraseSecret(clusterId)]: backupPassphrase, ...others } = secrets;
-    return { journal: toStoredNames(journal), secrets: others, backupPassphrase };
+    const {
+      [backupPassphraseSecret(clusterId)]: backupPassphrase,
+      [backupPassphraseTimeSecret(clusterId)]: knownAt,
+      ...others
+    } = secrets;
+    const backupPassphraseAt = knownAt === undefined ? undefined : Number(knownAt);
+    return { journal: toStoredNames(journal), secrets: others, backupPassphrase, backupPassphraseAt };
   };
 
   return {
@@ -86,15 +94,18 @@ export function createAccess(
     },
 
     export: (clusterId, passphrase, signal) =>
-      locked(clusterId, signal, async () =>
-        encryptAccess(clusterId, JSON.stringify(await collect(clusterId)), passphrase),
-      ),
+      locked(clusterId, signal, async () => {
+        await findPassphrase(parts, clusterId, signal);
+        return await encryptAccess(clusterId, JSON.stringify(await collect(clusterId)), passphrase);
+      }),
 
     clusterOf: (text) => readAccessFile(text).cluster,
 
     async import(text, passphrase, signal) {
       const file = readAccessFile(text);
-      const { journal, secrets } = readContent(await decryptAccess(file, passphrase));
+      const { journal, secrets, backupPassphrase, backupPassphraseAt } = readContent(
+        await decryptAccess(file, passphrase),
+      );
       await locked(journal.id, signal, async () => {
         await refuseOtherTeam(journal, signal);
         // The import replaces a damaged journal.
@@ -112,18 +123,21 @@ export function createAccess(
         for (const [key, secret] of Object.entries(secrets)) {
           if (!(await isNewerHere(key, journal.id))) await deps.secrets.store(key, secret);
         }
+        if (backupPassphrase !== undefined)
+          await importPassphrase(deps.secrets, journal.id, backupPassphrase, backupPassphraseAt);
         await clusterStore.create(records);
       });
       await replaceRejectedLogin(journal.id, secrets[adminSecret(journal.id)], signal);
+      await findPassphrase(parts, journal.id, signal);
       onImport(journal.id);
       await deps.observer.refresh(journal.id);
       return parts.snapshotOf(journal.id);
     },
   };
 
-  /** The administrator's login, the push key and the backup passphrase can change after the file was saved. The other secrets never change. */
+  /** The administrator's login and the push key can change after the file was saved. The other entries of `secrets` never change. */
   async function isNewerHere(key: string, clusterId: string): Promise<boolean> {
-    const mayChange = [adminSecret, pushKeySecret, backupPassphraseSecret].some((keyOf) => key === keyOf(clusterId));
+    const mayChange = [adminSecret, pushKeySecret].some((keyOf) => key === keyOf(clusterId));
     return mayChange && (await deps.secrets.get(key)) !== undefined;
   }
 
@@ -191,8 +205,7 @@ function readContent(text: string): v.InferOutput<typeof contentSchema> {
   if (!content.success) {
     throw damaged();
   }
-  const { journal, secrets, backupPassphrase } = content.output;
-  if (backupPassphrase !== undefined) secrets[backupPassphraseSecret(journal.id)] = backupPassphrase;
+  const { journal, secrets } = content.output;
   const known = clusterSecrets(journal.id);
   if (
     !CLUSTER_ID.test(journal.id) ||

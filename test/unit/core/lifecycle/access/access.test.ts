@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { decryptAccess, readAccessFile } from '../../../../../src/core/lifecycle/access/accessFile';
 import type { Operator } from '../../../../../src/core/operator';
 import { acquireLock } from '../../../../../src/core/plan/lock';
+import { storePassphrase } from '../../../../../src/core/lifecycle/access/backupPassphrase';
 import {
   adminSecret,
   backupPassphraseSecret,
@@ -55,6 +56,16 @@ describe('Access to a cluster', () => {
     assert.equal(first.world.cloud.count('createMachines'), 1);
     await there.clusters.destroy(id, context());
     assert.deepEqual([first.world.cloud.droplets, there.snapshots()], [[], []]);
+  });
+
+  it('an import keeps the more recent passphrase of the backups', async () => {
+    await storePassphrase(first.world.secrets, id, 'changed', 2);
+    const newer = await here.access.export(id, PASSPHRASE);
+    await storePassphrase(secrets, id, 'from before', 1);
+    for (const text of [newer, file]) {
+      await there.access.import(text, PASSPHRASE);
+      assert.equal(await there.backups.readPassphrase(id), 'changed');
+    }
   });
 
   it('an access file has the ids of the machines where released versions look for them', async () => {

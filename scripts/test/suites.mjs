@@ -147,6 +147,8 @@ export const SUITES = [
       covers: DATABASE },
     { name: 'backups', minutes: 3.5, files: 'backups',
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
+    { name: 'restore-test', minutes: 4, files: 'restoreTest',
+      covers: 'src/agent/database/backups src/core/lifecycle/access' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',
       covers: 'src/ui/database src/ui/alerts' },
     { name: 'certificates', minutes: 5, mayRetry: true, files: 'certificates',

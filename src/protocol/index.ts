@@ -28,7 +28,7 @@ import {
 import { Address, AppName, Nothing, OfApp, ruled, text, whole } from './schemas';
 import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeep';
 import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS, AppDatabases } from './appDatabases';
-import { BACKUP_STREAMS, BackupStatus } from './backups';
+import { BACKUP_CALLS, BACKUP_STREAMS, BackupStatus } from './backups';
 import { RESTORE_STREAMS } from './restores';
 import { ALERT_CALLS, AlertStatus } from './alerts';
 import { JobStatus } from './jobs';
@@ -328,6 +328,7 @@ export const CALLS = {
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
   ...APP_DATABASE_CALLS,
+  ...BACKUP_CALLS,
 
   gitAccess: { to: 'anyNode', input: Nothing, result: GitAccess },
   /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */

@@ -70,8 +70,12 @@ export type AppRecord = v.InferOutput<typeof AppRecord>;
 
 export const settingsOf = (app: Pick<AppRecord, 'settings'>): AppSettings => ({ ...DEFAULT_SETTINGS, ...app.settings });
 
-/** It outlives its app. */
-const DatabaseRecord = v.looseObject({ kind: v.literal('database'), ...DatabaseLogin.entries });
+/** It outlives its app. `lifetime` tells its backups from those of a destroyed database with the same name. */
+const DatabaseRecord = v.looseObject({
+  kind: v.literal('database'),
+  ...DatabaseLogin.entries,
+  lifetime: v.optional(v.string()),
+});
 export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });

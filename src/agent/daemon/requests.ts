@@ -48,7 +48,9 @@ import {
   readDatabaseLogin,
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
-import { dumpDatabase, listBackups } from '../database/backups/backupStreams';
+import { downloadBackup, dumpDatabase, listBackups } from '../database/backups/backupStreams';
+import { readBackupPassphrase } from '../database/backups/settings';
+import { findRestoreTester, testRestore } from '../database/backups/testSchedule';
 import { RESTORE_HANDLERS } from '../database/restores/restoreStreams';
 import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
@@ -119,7 +121,11 @@ const HANDLERS: Handlers = {
   setUpBackups,
   backUpNow,
   stopBackups,
+  backupPassphrase: readBackupPassphrase,
+  findRestoreTester,
+  testRestore,
   listBackups,
+  downloadBackup,
   dumpDatabase,
   ...RESTORE_HANDLERS,
 

@@ -36,6 +36,7 @@ import { startLimits } from './startLimits';
 import { ReservedIpMover } from '../reservedIp/reservedIpMover';
 import { tidyAfterRestores } from '../database/restores/restoreStreams';
 import { backUpWhenDue } from '../database/backups/schedule';
+import { testRestoresWhenDue } from '../database/backups/testSchedule';
 import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';
 import { startScheduler } from '../jobs/scheduler';
@@ -138,6 +139,7 @@ export async function serve(address: string, user: string): Promise<void> {
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
+  repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));
   startScheduler(agent, memberHints);
   serveGit(agent, memberHints);

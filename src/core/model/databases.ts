@@ -110,7 +110,7 @@ export function describeDataAtRisk(
       : `The database${names.length === 1 ? '' : 's'} of ${joinNames(names, Infinity)}`;
   const backup =
     lastBackupAt === undefined
-      ? `No backup ${isCurrent ? 'has been taken to a bucket' : 'is known'}.`
+      ? `No backup ${isCurrent ? 'is being taken to a bucket' : 'is known'}.`
       : `The last backup was taken ${formatAge(now - lastBackupAt)} ago.`;
   const fate =
     keepsFiles === true

@@ -32,6 +32,9 @@ export const keyPassphrasesSecret = (clusterId: string): string => `cluster/${cl
 /** Encrypts the backups in the bucket. The user keeps a copy of it. */
 export const backupPassphraseSecret = (clusterId: string): string => `cluster/${clusterId}/backup-passphrase`;
 
+/** When the cluster was last known to use that passphrase, in milliseconds since the epoch. */
+export const backupPassphraseTimeSecret = (clusterId: string): string => `cluster/${clusterId}/backup-passphrase-time`;
+
 /** All secrets of a cluster, which are deleted with it. */
 export const clusterSecrets = (clusterId: string): string[] => [
   privateKeySecret(clusterId),
@@ -42,6 +45,7 @@ export const clusterSecrets = (clusterId: string): string[] => [
   registryLoginsSecret(clusterId),
   keyPassphrasesSecret(clusterId),
   backupPassphraseSecret(clusterId),
+  backupPassphraseTimeSecret(clusterId),
 ];
 
 /** `what` is the subject of a sentence. Practice and local clusters have no access file. */

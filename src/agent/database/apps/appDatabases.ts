@@ -73,7 +73,12 @@ export async function addDatabase(agent: Agent, stream: Stream, input: Input<'ad
 
     // The app claims the database first, so that a second attempt does not take it for that of a destroyed app.
     await edit((record) => ({ ...record, database: record.database ?? {} }));
-    await createRecord(databaseRecordName(name), { kind: 'database', app: name, password: newId() + newId() });
+    await createRecord(databaseRecordName(name), {
+      kind: 'database',
+      app: name,
+      password: newId() + newId(),
+      lifetime: newId(),
+    });
     const login = await readDatabaseLogin(agent, name);
     const connections = connectionsOfApp(appConnections(readNodeMb()));
     await runSql(createRoleScript(databaseNameOf(name), login.password, connections), { signal: stream.signal });

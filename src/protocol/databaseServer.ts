@@ -40,6 +40,8 @@ export const DatabaseStatus = v.object({
   members: v.array(Address),
   /** The primary, and the standbys that stream from it and could take its place. */
   copies: v.array(Address),
+  /** The nodes that are up, and get a current copy by themselves. */
+  catchingUp: v.optional(v.array(Address)),
   /** The nodes with an older copy in `ASIDE_FOLDER`. */
   withOldCopy: v.optional(v.array(Address)),
   /** How many more nodes may fail at once, without losing a commit or ending writes. */

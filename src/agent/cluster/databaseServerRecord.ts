@@ -48,6 +48,18 @@ export const CopyReport = v.object({
   generation: v.optional(v.number()),
   freeBytes: v.optional(v.number()),
   hasOldCopy: v.optional(v.boolean()),
+  /** It has moved a copy aside that had only fallen behind. */
+  hasStalledCopy: v.optional(v.boolean()),
+  /** The position at which its write-ahead log begins. */
+  oldestLog: v.optional(v.number()),
+  /** It needs a new copy. `position` is the end of the log of the old one. */
+  rebuild: v.optional(
+    v.object({ stage: v.picklist(['waiting', 'noRoom', 'copying']), position: v.optional(v.number()) }),
+  ),
+  /** In seconds. */
+  uptime: v.optional(v.pipe(v.number(), v.minValue(0))),
+  /** Why the agent has recently ended a session, for the user. */
+  ending: v.optional(v.string()),
   /** Its etcd has a vote and a leader. */
   votes: v.optional(v.boolean()),
   /** The seat whose etcd keeps failing. */

@@ -1,7 +1,7 @@
 /** How much of a node the apps may use together. */
 import { existsSync } from 'node:fs';
 import { DATABASE_MEMORY } from '../../protocol/databaseServer';
-import { readKernel, sumOf } from './groups';
+import { POSTGRES, readKernel, sumOf } from './groups';
 import type { Workload } from './workloads';
 
 export const MB = 2 ** 20;
@@ -22,7 +22,7 @@ export function readNodeKind(): NodeKind {
   return readKernel('/run/systemd/container').trim() === 'docker' ? 'local' : 'droplet';
 }
 
-/** Sizes are in bytes. `available` and `availableSwap` are what would be free without this node's apps. */
+/** Sizes are in bytes. `available` and `availableSwap` are what would be free without this node's apps and queries. */
 export interface Machine {
   readonly kind: NodeKind;
   readonly members: number;
@@ -86,7 +86,10 @@ export function readBudget(
 ): Budget {
   const info = readKernel('/proc/meminfo');
   const bytes = (name: string): number => sumOf(info, name) * 1024;
-  const used = workloads.map(({ group }) => group.memory());
+  // Queries have a limit of their own. A large one must not shrink the apps' limit, and get an app killed in its place.
+  const { resident: ofDatabase, swapped: swapOfDatabase } = POSTGRES.memory();
+  const queries = { resident: Math.max(0, ofDatabase - DATABASE_BYTES), swapped: swapOfDatabase };
+  const used = [queries, ...workloads.map(({ group }) => group.memory())];
   return planBudget({
     kind,
     members,

@@ -1,5 +1,6 @@
 /** The kernel's control groups, in version 1 and 2. Their files are in memory, so they are read synchronously. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { DATABASE_UNITS } from '../../protocol/databaseServer';
 
 /** Holds the processes, one-off commands and builds of all apps. */
 export const APPS_SLICE = 'deisapps.slice';
@@ -112,3 +113,5 @@ export class Group {
 }
 
 export const APPS = new Group(APPS_SLICE);
+/** Patroni, and PostgreSQL with its sessions. */
+export const POSTGRES = new Group(`system.slice/${DATABASE_UNITS.patroni}`);

@@ -1,3 +1,4 @@
+import { describeCatchingUp } from '../model/catchingUp';
 import { ClusterError } from '../model/errors';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
 import type { PowerOffForecast } from '../model/requests';
@@ -42,7 +43,7 @@ export function forecastPowerOff(
 
 /** For a cluster that keeps its quorum. Without a primary, it is unknown which nodes have the last commits. */
 function forecastCopies(
-  { primary, copies, wantedCopies, mayFail }: DatabaseSnapshot,
+  { primary, copies, wantedCopies, mayFail, catchingUp = [] }: DatabaseSnapshot,
   stays: (name: string) => boolean,
   votesToSpare: number,
   after: string,
@@ -50,7 +51,9 @@ function forecastCopies(
   const left = copies.filter(stays).length;
   const tolerance = primary === undefined ? -1 : Math.min(votesToSpare, mayFail - (copies.length - left));
   const state =
-    primary === undefined ? 'the database has no primary' : `the database has ${left} of ${wantedCopies} copies`;
+    primary === undefined
+      ? 'the database has no primary'
+      : `the database has ${left} of ${wantedCopies} copies${describeCatchingUp(catchingUp.filter(stays))}`;
   if (primary === undefined || tolerance < 0) {
     const sentence = `${after}, but ${state}. It may not accept writes until enough nodes are back.`;
     return { remainingTolerance: tolerance, breaksQuorum: true, endangersData: true, sentence };

@@ -15,6 +15,7 @@ import {
 } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { readJournals } from '../rig/journals';
+import { loseLog } from '../rig/lostLog';
 import { containers, nodesOf } from '../rig/nodes';
 import { INTERNET } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
@@ -126,13 +127,7 @@ describe('The nodes of a cluster with a database', () => {
   step('rebuild a standby that needs a part of the log which is gone', async (primary, a) => {
     await withholdLog(cluster, a, true);
     await waitForDatabase(cluster, 4);
-    // 40 files are more than the primary keeps.
-    await sqlOn(
-      cluster,
-      primary,
-      "SELECT pg_logical_emit_message(false, 'test', ''), pg_switch_wal() FROM generate_series(1, 40)",
-    );
-    await sqlOn(cluster, primary, 'CHECKPOINT');
+    await loseLog(cluster, primary);
     await withholdLog(cluster, a, false);
     await waitForDatabase(cluster);
     assert.match(await shell(a, 'journalctl -u deis-patroni -n 1 -g "already been removed|no longer"'), /WAL|slot/);
@@ -143,7 +138,7 @@ describe('The nodes of a cluster with a database', () => {
     await waitForDatabase(cluster, 3);
     await assert.rejects(
       cluster.operator.members.remove(cluster.id, primary, context),
-      /needs 3 current copies on other nodes, and has 2/,
+      /needs 3 current copies on other nodes, and has 2, with 2 catching up.*have caught up/,
     );
     await Promise.all([a, b].map((node) => withholdLog(cluster, node, false)));
   });

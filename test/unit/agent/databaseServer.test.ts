@@ -5,7 +5,7 @@ import { parseRequest } from '../../../src/agent/daemon/requests';
 import { planMembers } from '../../../src/agent/database/server/members';
 import { peerUrl } from '../../../src/agent/database/server/settings';
 import { chooseAccess, commonRoom } from '../../../src/agent/database/server/sizing';
-import { describeServer, type Copy } from '../../../src/agent/database/server/status';
+import { describeServer, lacksOnlyAbsent, type Copy } from '../../../src/agent/database/server/status';
 import { findCopyShortage } from '../../../src/protocol/databaseCopies';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { CALLS, encodeRequest } from '../../../src/protocol';
@@ -67,6 +67,45 @@ describe('The database server', () => {
     assert.match(shortage(copiesOf('abcde', 'bc'), 'b') ?? '', /needs 3 current copies/);
     assert.equal(shortage(copiesOf('abc'), 'e'), undefined);
     assert.match(shortage(copiesOf('bcd'), 'a') ?? '', /no primary/);
+  });
+
+  it('says "catching up" of standbys that are only behind, and "power on" only of nodes that are down', () => {
+    const behind = describeServer(five, copiesOf('abcde', ''));
+    assert.deepEqual(behind.catchingUp, lettersOf('bcde'));
+    assert.match(behind.warnings.join(), /^b, c, d, e are catching up with the primary\. Writes may wait/);
+    assert.doesNotMatch(behind.warnings.join(), /power on|replace/i);
+    assert.match(findCopyShortage(behind, 'a', false) ?? '', /has 0, with 4 catching up/);
+    assert.match(describeServer(five, copiesOf('abc', '', 1)).warnings.join(), /^b, c are catching up/);
+    assert.deepEqual(describeServer(five, copiesOf('abcde', 'bc')).warnings, []);
+    assert.match(describeServer(five, copiesOf('a')).warnings.join(), /Power on or replace the nodes that are down/);
+    assert.deepEqual(describeServer(five, copiesOf('bcde')).catchingUp, []);
+  });
+
+  it('says why a copy waits or was moved aside, and counts no node as catching up that needs the user', () => {
+    const states: Record<string, Partial<Copy>> = {
+      b: { rebuild: { stage: 'waiting' } },
+      c: { rebuild: { stage: 'noRoom' } },
+      d: { rebuild: { stage: 'copying' }, hasStalledCopy: true },
+      e: { problem: 'its disk is full.' },
+    };
+    const status = describeServer(
+      five,
+      copiesOf('abcde', '').map((copy) => ({ ...copy, ...states[copy.address] })),
+    );
+    assert.deepEqual([status.catchingUp, status.withOldCopy], [['b', 'd'], []]);
+    assert.match(
+      status.warnings.join('\n'),
+      /^b .* its turn.*\nc .* too little room.*\nd has moved .* could not catch up/m,
+    );
+    assert.doesNotMatch(status.warnings.join(), /recovery/);
+  });
+
+  it('keeps less log only when it knows that no running node needs it', () => {
+    const cases = [copiesOf('abcd'), copiesOf('abcde'), copiesOf('abcd', 'bc'), copiesOf('bcd')];
+    assert.deepEqual(
+      cases.map((copies) => lacksOnlyAbsent(five, copies)),
+      [true, false, false, false],
+    );
   });
 
   it('keeps members that are down, but not one that went down while it joined', () => {

@@ -1,4 +1,4 @@
-/** This node's copy on its disk. Nothing here deletes PostgreSQL's data. */
+/** This node's copy on its disk. Only `deleteStalledCopies` deletes PostgreSQL's data. */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
@@ -37,17 +37,61 @@ export async function readIdentity(): Promise<Identity | undefined> {
 
 export const storeIdentity = (identity: Identity): Promise<void> => replaceFile(IDENTITY, JSON.stringify(identity));
 
-/** PostgreSQL must be stopped. Only root can read the data afterwards. */
-export async function moveDataAside(): Promise<void> {
+const stalledIn = (generation: number): string => `-behind-${generation}`;
+
+/** PostgreSQL must be stopped. Only root can read the data afterwards. With `generation`, the copy has only fallen behind in that one. */
+export async function moveDataAside(generation?: number): Promise<void> {
   if (!existsSync(DATA)) return;
-  const target = `${ASIDE_FOLDER}/${new Date().toISOString().replaceAll(':', '-')}`;
+  const time = new Date().toISOString().replaceAll(':', '-');
+  const target = `${ASIDE_FOLDER}/${time}${generation === undefined ? '' : stalledIn(generation)}`;
   await mkdir(ASIDE_FOLDER, { recursive: true, mode: 0o700 });
   await rename(DATA, target);
   log(`This node's copy of the database was moved to ${target}.`);
 }
 
-export const hasOldCopy = async (): Promise<boolean> =>
-  existsSync(ASIDE_FOLDER) && (await readdir(ASIDE_FOLDER)).length > 0;
+const listFolder = (folder: string): Promise<string[]> =>
+  readdir(folder).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
+  });
+
+/** After a recovery, even a copy that had only fallen behind may have commits that the database lacks. */
+export async function readAside(generation: number): Promise<{ hasOldCopy: boolean; hasStalledCopy: boolean }> {
+  const areStalled = (await listFolder(ASIDE_FOLDER)).map((name) => name.endsWith(stalledIn(generation)));
+  return { hasOldCopy: areStalled.includes(false), hasStalledCopy: areStalled.includes(true) };
+}
+
+export async function deleteStalledCopies(generation: number): Promise<void> {
+  for (const name of (await listFolder(ASIDE_FOLDER)).filter((each) => each.endsWith(stalledIn(generation)))) {
+    log(`Deleting ${ASIDE_FOLDER}/${name}, because enough nodes have a current copy again.`);
+    await rm(`${ASIDE_FOLDER}/${name}`, { recursive: true });
+  }
+}
+
+/** A copy that is still being made has no control file yet, or still has the label. */
+export const hasData = (): boolean => existsSync(`${DATA}/global/pg_control`) && !existsSync(`${DATA}/backup_label`);
+
+/** In bytes. du also prints a sum if a file has vanished meanwhile. */
+export async function measureData(): Promise<number> {
+  let bytes = 0;
+  await runProgram(['du', '--summarize', '--block-size=1', DATA], {
+    onLine: (line) => void (bytes = Number(/^\d+(?=\t)/.exec(line)?.[0] ?? bytes)),
+  });
+  return bytes;
+}
+
+const LOG_FILE_BYTES = 2 ** 24;
+
+const listLog = async (): Promise<string[]> =>
+  (await listFolder(`${DATA}/pg_wal`)).filter((name) => /^[0-9A-F]{24}$/.test(name));
+
+/** The size of the write-ahead log, and the position at which it begins. */
+export async function readLog(): Promise<{ bytes: number; oldest: number | undefined }> {
+  const starts = (await listLog())
+    .map((name) => parseInt(name.slice(8, 16), 16) * 2 ** 32 + parseInt(name.slice(16), 16) * LOG_FILE_BYTES)
+    .sort((a, b) => a - b);
+  return { bytes: starts.length * LOG_FILE_BYTES, oldest: starts[0] };
+}
 
 /** etcd holds only Patroni's locks and settings. */
 export const findOldSeats = async (seat: string): Promise<string[]> =>
@@ -61,9 +105,8 @@ export async function retireCopy(): Promise<void> {
 
 /** Reads the files, because Patroni does not start PostgreSQL without a quorum. */
 export async function readLogPosition(): Promise<LogPosition | undefined> {
-  // A copy that was still being made has no control file yet, or still has the label.
-  if (!existsSync(`${DATA}/global/pg_control`) || existsSync(`${DATA}/backup_label`)) return undefined;
-  const files = (await readdir(`${DATA}/pg_wal`)).filter((name) => /^[0-9A-F]{24}$/.test(name));
+  if (!hasData()) return undefined;
+  const files = await listLog();
   // The last files are prepared for later use, and have no valid record.
   for (const file of files.sort().reverse()) {
     let last = '';

@@ -1,41 +1,48 @@
 /** Runs this node's part of the server as the record says. Without a record, it does nothing. */
 import { rm } from 'node:fs/promises';
-import { failureTolerance } from '../../../core/model/quorum';
+import { uptime } from 'node:os';
 import type { Agent } from '../../apps/agent';
 import { addressesOf } from '../../cluster/clusterView';
 import type { DatabaseMember, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { DATABASE_FOLDER, DATABASE_UNITS } from '../../../protocol/databaseServer';
 import { messageOf } from '../../errors';
 import { readDisk } from '../../system/files';
-import { Durations, log, MINUTE, now, repeat, SECOND, type Changes } from '../../system/timing';
-import { isPrimary } from '../primary';
-import { readEtcd, readPatroni, requireEtcdLogin, tellPatroni, type PatroniStatus } from './clients';
+import { Durations, MINUTE, now, repeat, SECOND, sleep, type Changes } from '../../system/timing';
+import { readEtcd, readPatroni, requireEtcdLogin, type PatroniStatus } from './clients';
+import { DeadSessions } from './deadSessions';
+import { DiskGuards } from './diskGuards';
+import { planDiskLimits, type DiskLimits } from './diskLimits';
 import {
   findOldSeats,
-  hasOldCopy,
   moveDataAside,
   openFolders,
+  readAside,
   readIdentity,
+  readLog,
   storeIdentity,
   type Identity,
 } from './folders';
 import { keepMembers } from './members';
 import { PrimaryWork } from './primaryWork';
+import { QueryMemory } from './queryMemory';
+import { Rebuild } from './rebuild';
 import { etcdSettings, isFounding, patroniSettings, proxySettings } from './settings';
 import { chooseAccess, commonRoom, isBelow, ROOM, type Access } from './sizing';
-import { findPrimary, readCopies } from './status';
+import { lacksOnlyAbsent, readCopies } from './status';
 import { control, PARTS, prepareUnits, writeSettings } from './units';
 
 class OwnCopy {
   readonly #primary: PrimaryWork;
+  readonly #rebuild: Rebuild;
+  readonly #guards: DiskGuards;
   readonly #down = new Durations();
-  readonly #stalled = new Durations();
   #preparedFor = '';
   #startedAt = -Infinity;
   #member: DatabaseMember | undefined;
   #patroni: PatroniStatus | undefined;
   #etcd: Awaited<ReturnType<typeof readEtcd>>;
   #access: Access = 'open';
+  #limits: DiskLimits | undefined;
   #isOutOfRoom = false;
 
   constructor(
@@ -43,6 +50,8 @@ class OwnCopy {
     private readonly applyFirewall: () => Promise<void>,
   ) {
     this.#primary = new PrimaryWork(agent);
+    this.#rebuild = new Rebuild(agent);
+    this.#guards = new DiskGuards(agent);
   }
 
   /** Resolves with the reason if the copy can't run. */
@@ -57,13 +66,20 @@ class OwnCopy {
       this.#preparedFor = server.authority;
     }
     if (!(await this.#enterGeneration(server, identity))) return undefined;
-    const { freeBytes } = await readDisk(DATABASE_FOLDER);
+    const [{ freeBytes }, ownLog] = await Promise.all([readDisk(DATABASE_FOLDER), readLog()]);
     Object.assign(database, {
       name: identity.name,
       generation: server.generation,
       freeBytes,
-      hasOldCopy: await hasOldCopy(),
+      oldestLog: ownLog.oldest,
+      uptime: Math.ceil(uptime()),
+      ...(await readAside(server.generation)),
     });
+    const isKeptForAbsent = lacksOnlyAbsent(server, readCopies(this.agent));
+    const limits = (this.#limits = planDiskLimits(
+      { freeBytes, logBytes: ownLog.bytes, isKeptForAbsent },
+      this.#limits,
+    ));
     const room = commonRoom(readCopies(this.agent).flatMap((copy) => copy.freeBytes ?? []));
     this.#access = chooseAccess(Math.min(freeBytes, room), this.#access);
     // If the others are full too, apps have stopped writing, and deleting rows needs this standby.
@@ -85,21 +101,24 @@ class OwnCopy {
     const nodes = [
       ...new Set([...addressesOf(view.known.members), ...server.members.map((each) => each.address)]),
     ].sort();
-    if (await writeSettings('patroni', patroniSettings(server, own, { nodes, access: this.#access })))
+    if (await writeSettings('patroni', patroniSettings(server, own, { nodes, access: this.#access, limits })))
       await control('try-reload-or-restart', 'patroni');
     if (this.#etcd === undefined || now() - this.#startedAt > 30 * SECOND) {
       await control('start', 'proxy', 'etcd');
       this.#startedAt = now();
     }
-    if (this.#isOutOfRoom) {
+    const lackOfRoom = this.#isOutOfRoom
+      ? 'its disk is full. Free some space there.'
+      : await this.#rebuild.findLackOfRoom(server, this.#patroni);
+    if (lackOfRoom !== undefined) {
       await control('stop', 'patroni');
-      return 'its disk is full. Free some space there.';
+      return lackOfRoom;
     }
     if (this.#patroni === undefined && this.#etcd?.votes === true) {
       if (isFounding(server, own)) await requireEtcdLogin(server);
       await control('start', 'patroni');
     }
-    await this.#rebuildIfStalled(server, own);
+    database.rebuild = await this.#rebuild.run(server, own, this.#patroni);
     return this.#findFailure(own);
   }
 
@@ -114,26 +133,6 @@ class OwnCopy {
     if (!server.heirs.includes(name)) await moveDataAside();
     await storeIdentity({ name, generation: server.generation });
     return true;
-  }
-
-  /** A standby that needs a part of the log which the primary has dropped retries forever, and Patroni calls it healthy. */
-  async #rebuildIfStalled(server: DatabaseServerRecord, own: DatabaseMember): Promise<void> {
-    const { address = '', primary } = findPrimary(server, readCopies(this.agent)) ?? {};
-    const { state, xlog } = this.#patroni ?? {};
-    const isBehind = primary?.standbys.includes(own.name) === false && address !== own.address;
-    const isStalled = isBehind && state !== undefined && state !== 'creating replica' && (await isPrimary(address));
-    const keys = isStalled ? [JSON.stringify([address, xlog])] : [];
-    // PostgreSQL tells no position while it recovers from a crash.
-    if (this.#stalled.longerThan(state === 'running' ? MINUTE : 5 * MINUTE, keys).length === 0) return;
-    this.#stalled.longerThan(0, []);
-    log("This node's copy of the database can't catch up. Rebuilding it from the primary.");
-    // The old data is deleted only if enough other nodes have all of it.
-    if ((primary?.standbys.length ?? 0) >= failureTolerance(server.nodes)) {
-      await tellPatroni(server, own.address, '/reinitialize', {});
-    } else {
-      await control('stop', 'patroni');
-      await moveDataAside();
-    }
   }
 
   /** Without a quorum, neither etcd nor Patroni answers. That is no failure of this node. */
@@ -170,6 +169,12 @@ class OwnCopy {
     const { primary } = this.agent.database;
     if (primary !== undefined) await this.#primary.run(server, primary, this.#access);
   }
+
+  async guardDisk({ isSetUp }: DatabaseServerRecord): Promise<void> {
+    const { primary } = this.agent.database;
+    if (isSetUp && primary !== undefined && this.#limits !== undefined)
+      await this.#guards.run(primary.awaited, this.#limits.log);
+  }
 }
 
 export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => Promise<void>): void {
@@ -198,4 +203,15 @@ export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => 
     SECOND,
     withServer((server) => copy.leadPostgres(server)),
   );
+  // Each guard has a loop of its own, so that none waits for a slow answer to another.
+  const [dead, memory] = [new DeadSessions(agent), new QueryMemory(agent)];
+  // Only the primary has backups, which must lose the limit before they come to a large row.
+  const limitEach = () => memory.limitEach().then(() => sleep(database.primary === undefined ? SECOND : 0));
+  const guards: [string, number, (server: DatabaseServerRecord) => Promise<void>][] = [
+    ['disk', SECOND, (server) => copy.guardDisk(server)],
+    ['sessions', 3 * SECOND, (server) => dead.run(server)],
+    ['memory of one', SECOND / 20, limitEach],
+    ['memory of all', SECOND / 8, () => Promise.resolve(memory.limitAll())],
+  ];
+  for (const [name, pauseMs, work] of guards) repeat(`database ${name}`, pauseMs, withServer(work));
 }

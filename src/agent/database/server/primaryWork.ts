@@ -12,6 +12,7 @@ import { updateServer } from './calls';
 import { tellPatroni } from './clients';
 import { sharedSettings } from './settings';
 import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing';
+import { renewLostSlot } from './slots';
 import { findDatabaseWork, readCopies } from './status';
 
 const REPLICATION = String.raw`SELECT
@@ -48,6 +49,7 @@ const CANCEL_CHECKPOINT = `SELECT pg_cancel_backend(pid) FROM pg_stat_activity
 export class PrimaryWork {
   #sizes: PrimaryReport['sizes'] = {};
   #measuredAt = -Infinity;
+  #renewedAt = -Infinity;
   #switchedAt = -Infinity;
   #settings = '';
   #limitedTimeline = 0;
@@ -88,12 +90,23 @@ export class PrimaryWork {
         this.#limitedTimeline = timeline;
       }
       await this.#handOver(server, standbys, access);
+      await this.#renewSlots(standbys);
     } else if (standbys.length + 1 >= quorumSize(server.nodes)) {
       await runSql(FIRST_SQL);
       await updateServer(agent, (stored) =>
         stored.generation === server.generation ? { ...stored, isSetUp: true } : stored,
       );
     }
+  }
+
+  /** Not for a standby that still waits for its rebuild: its new slot would keep a log that it can't use. */
+  async #renewSlots(standbys: readonly string[]): Promise<void> {
+    if (now() - this.#renewedAt < 10 * SECOND) return;
+    this.#renewedAt = now();
+    const copying = readCopies(this.agent).flatMap(({ name = '', rebuild }) =>
+      rebuild?.stage === 'copying' ? name : [],
+    );
+    await renewLostSlot([...standbys, ...copying]);
   }
 
   /** Before this node goes down, and when its disk is full while most others have room. */

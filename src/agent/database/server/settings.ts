@@ -9,6 +9,7 @@ import {
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
 } from '../../../protocol/databaseServer';
+import { diskParameters, type DiskLimits } from './diskLimits';
 import { DATA, DATABASE_USER, ETCD_DATA } from './folders';
 import { MAX_CONNECTIONS, memoryParameters, readNodeMb, type Access } from './sizing';
 
@@ -55,7 +56,10 @@ export const etcdSettings = (server: DatabaseServerRecord, own: DatabaseMember) 
   'log-level': 'error',
 });
 
-/** The settings that Patroni stores in etcd and applies to all nodes. */
+/**
+ * The settings that Patroni stores in etcd and applies to all nodes. The agent of each new primary writes them, and may be an older one.
+ * So a parameter whose value changes between releases belongs in `patroniSettings`, which overrules these.
+ */
 export const sharedSettings = (server: DatabaseServerRecord) => ({
   ttl: 20,
   loop_wait: 3,
@@ -69,6 +73,8 @@ export const sharedSettings = (server: DatabaseServerRecord) => ({
   primary_stop_timeout: 20,
   // Synchronous mode already decides which standby may be promoted. A real limit on the lag could rule out all of them.
   maximum_lag_on_failover: 2 ** 40,
+  // After this time, no node keeps any log for a member that is down.
+  member_slots_ttl: '30min',
   postgresql: {
     use_pg_rewind: true,
     use_slots: true,
@@ -84,9 +90,7 @@ export const sharedSettings = (server: DatabaseServerRecord) => ({
       max_replication_slots: 30,
       max_wal_size: '256MB',
       wal_keep_size: '128MB',
-      // Without a limit, a node that is down would fill the disks of the others.
-      max_slot_wal_keep_size: '512MB',
-      temp_file_limit: '512MB',
+      // A standby that times out loses nothing, because its slot keeps the log.
       wal_sender_timeout: '15s',
       wal_receiver_timeout: '15s',
       wal_retrieve_retry_interval: '1s',
@@ -94,7 +98,6 @@ export const sharedSettings = (server: DatabaseServerRecord) => ({
       tcp_keepalives_idle: 10,
       tcp_keepalives_interval: 3,
       tcp_keepalives_count: 3,
-      tcp_user_timeout: 20_000,
       client_connection_check_interval: '5s',
     },
   },
@@ -106,7 +109,11 @@ const INITDB = ['data-checksums', { encoding: 'UTF8' }, { locale: 'C.UTF-8' }, {
 export const patroniSettings = (
   server: DatabaseServerRecord,
   { name, address, seat }: DatabaseMember,
-  { nodes, access }: { readonly nodes: readonly string[]; readonly access: Access },
+  {
+    nodes,
+    access,
+    limits,
+  }: { readonly nodes: readonly string[]; readonly access: Access; readonly limits: DiskLimits },
 ) => ({
   scope: 'deis',
   name,
@@ -138,6 +145,9 @@ export const patroniSettings = (
     },
     parameters: {
       ...memoryParameters(readNodeMb()),
+      ...diskParameters(limits),
+      // Any other value also ends a client that pauses in a large result. See `deadSessions.ts`.
+      tcp_user_timeout: 0,
       unix_socket_directories: POSTGRES_SOCKETS,
       ssl: 'on',
       ssl_cert_file: TLS.certificate,

@@ -1,4 +1,5 @@
 /** The state of the whole server, from the reports of the nodes. */
+import { joinNames } from '../../../core/model/format';
 import { remainingTolerance } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
@@ -32,6 +33,33 @@ function warnOfDisks(copies: readonly Copy[], isReadOnly: boolean): string[] {
   ];
 }
 
+const namesOf = (copies: readonly Copy[]): string => joinNames(copies.map(({ hostname }) => hostname).sort());
+
+function warnOfWrites(currentStandbys: number, awaited: number, behind: readonly Copy[], areAllUp: boolean): string[] {
+  if (behind.length > 0 && currentStandbys < Math.max(1, awaited))
+    return [
+      `${namesOf(behind)} ${behind.length === 1 ? 'is' : 'are'} catching up with the primary. Writes may wait until then, and continue by themselves.`,
+    ];
+  if (currentStandbys > 0) return [];
+  const advice = areAllUp ? 'See the warnings about the other nodes.' : 'Power on or replace the nodes that are down.';
+  return [`Only the primary has a current copy, so writes wait. ${advice}`];
+}
+
+function warnOfCopy({ hostname, rebuild, hasOldCopy, hasStalledCopy, problem, ending }: Copy): string[] {
+  const stalled = `${hostname} can't catch up from the primary's log, and needs a new copy.`;
+  const stage = problem === undefined ? rebuild?.stage : undefined;
+  return [
+    stage === 'waiting' && `${stalled} It waits for its turn, because only one standby gives up its copy at a time.`,
+    stage === 'noRoom' && `${stalled} It waits because its disk has too little room for that. Free some space there.`,
+    hasStalledCopy === true &&
+      `${hostname} has moved its copy to ${ASIDE_FOLDER}, because it could not catch up and few other nodes were current. The node deletes it when enough copies are current again.`,
+    hasOldCopy === true &&
+      `${hostname} keeps an older copy in ${ASIDE_FOLDER}, from before a recovery or another new start of its copy. It may have commits that the database lacks. Save what you need, then delete that folder.`,
+    ending,
+    problem !== undefined && `The database does not run on ${hostname}: ${problem}`,
+  ].filter((warning) => typeof warning === 'string');
+}
+
 export function describeServer(server: DatabaseServerRecord, all: readonly Copy[]): DatabaseStatus {
   const present = server.members.flatMap(
     ({ name }) => all.find((copy) => copy.name === name && copy.generation === server.generation) ?? [],
@@ -39,6 +67,11 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
   const leader = findPrimary(server, present);
   const { standbys = [], awaited = 0, sizes = {}, isReadOnly = false } = leader?.primary ?? {};
   const current = present.filter((copy) => copy === leader || standbys.includes(copy.name ?? ''));
+  const behind = present.filter(
+    (copy) =>
+      leader !== undefined && !current.includes(copy) && copy.problem === undefined && copy.rebuild?.stage !== 'noRoom',
+  );
+  const areAllUp = present.length === server.members.length && present.length > 1;
   const keepers = all.filter(({ hasOldCopy }) => hasOldCopy === true);
   const spareVotes = remainingTolerance(server.members.length, present.filter(({ votes }) => votes === true).length);
   return {
@@ -46,6 +79,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     primary: leader?.address,
     members: server.members.map(({ address }) => address),
     copies: current.map(({ address }) => address),
+    catchingUp: behind.map(({ address }) => address),
     withOldCopy: keepers.map(({ address }) => address),
     // Writes need a primary and one standby.
     mayFail: Math.max(0, Math.min(spareVotes, awaited, current.length - 2)),
@@ -53,19 +87,17 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     sizes,
     isReadOnly,
     warnings: [
-      ...(server.isSetUp && current.length === 1
-        ? ['Only the primary has a current copy, so writes wait. Power on or replace the other nodes.']
-        : []),
-      ...keepers.map(
-        ({ hostname }) =>
-          `${hostname} keeps an older copy in ${ASIDE_FOLDER}, which may have commits that a recovery lost. Save what you need, then delete that folder.`,
-      ),
+      ...(server.isSetUp && leader !== undefined ? warnOfWrites(current.length - 1, awaited, behind, areAllUp) : []),
       ...warnOfDisks(all, isReadOnly),
-      ...all.flatMap(({ hostname, problem }) =>
-        problem === undefined ? [] : `The database does not run on ${hostname}: ${problem}`,
-      ),
+      ...all.flatMap(warnOfCopy),
     ],
   };
+}
+
+/** Whether some members have no current copy, and none of them is catching up. Without a primary, that is unknown. */
+export function lacksOnlyAbsent(server: DatabaseServerRecord, all: readonly Copy[]): boolean {
+  const { primary, members, copies, catchingUp = [] } = describeServer(server, all);
+  return primary !== undefined && copies.length < members.length && catchingUp.length === 0;
 }
 
 export function readDatabaseStatus(agent: Agent): DatabaseStatus | undefined {

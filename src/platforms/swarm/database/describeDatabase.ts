@@ -33,12 +33,14 @@ export function describeDatabase(
     return node?.state === 'off' || node?.state === 'gone' ? [] : [node?.name ?? address];
   };
   const copies = database.copies.flatMap(nameIfOn).sort();
+  const catchingUp = (database.catchingUp ?? []).flatMap(nameIfOn).sort();
   const [primary] = database.primary === undefined ? [] : nameIfOn(database.primary);
   return {
     isCurrent,
     isSetUp,
     ...(primary !== undefined && { primary }),
     copies,
+    ...(catchingUp.length > 0 && { catchingUp }),
     wantedCopies: Math.max(database.members.length, new Set(nodes.map(({ name }) => name)).size),
     mayFail: primary === undefined ? 0 : Math.max(0, database.mayFail - (database.copies.length - copies.length)),
     connections,

@@ -15,6 +15,7 @@ import { addCopies, readDatabase, waitForCopies } from './serverSteps';
 
 /** Long enough for a fail-over. */
 const SETTLE_MS = 90_000;
+const POWER_ON = 'Power on the other nodes, or run Repair Cluster.';
 
 export const RECOVERY_ADVICE =
   'If the cluster has databases, they continue from the newest remaining copy, and commits that only the lost nodes had are lost. ' +
@@ -30,12 +31,14 @@ export async function warnOfOldCopy(run: Run, name: string): Promise<string | un
 export async function ensureSpareCopy(run: Run, name: string, isLast: boolean): Promise<void> {
   const { privateAddress = '' } = nodeNamed(run, name);
   let reason: string | undefined;
+  let advice = POWER_ON;
   const isSpare = async (): Promise<boolean> => {
     const database = await readDatabase(run);
     const isPrimary = isLast && database?.isSetUp === true && database.primary === privateAddress;
     reason =
       findCopyShortage(database, privateAddress, true) ??
       (isPrimary ? "it is still the database's primary" : undefined);
+    advice = (database?.catchingUp ?? []).length > 0 ? 'Try again when the standbys have caught up.' : POWER_ON;
     if (reason !== undefined) run.report(`Waiting: ${reason}`);
     return reason === undefined;
   };
@@ -43,7 +46,7 @@ export async function ensureSpareCopy(run: Run, name: string, isLast: boolean): 
     timeoutMs: SETTLE_MS,
     remedy: 'repairCluster',
     message: () =>
-      `${name} can't leave, because ${reason ?? 'the cluster does not answer'}. Its data was not touched. Power on the other nodes, or run Repair Cluster.`,
+      `${name} can't leave, because ${reason ?? 'the cluster does not answer'}. Its data was not touched. ${advice}`,
   });
 }
 

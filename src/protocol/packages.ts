@@ -19,6 +19,9 @@ export const NODE_PACKAGES: readonly string[] = [
   'xz-utils',
 ];
 
+/** Has the older names of time zones, such as Asia/Calcutta. PostgreSQL refuses a client that sends an unknown one at login. */
+export const OLD_TIME_ZONES = 'tzdata-legacy';
+
 /** Installed with the first database. Unless python3-etcd comes first, apt gives Patroni the client for Consul. */
 export const DATABASE_PACKAGES: readonly string[] = [
   'python3-etcd',
@@ -27,4 +30,5 @@ export const DATABASE_PACKAGES: readonly string[] = [
   'postgresql-17',
   'postgresql-17-pgvector',
   'restic',
+  OLD_TIME_ZONES,
 ];

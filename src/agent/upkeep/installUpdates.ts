@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { joinNames } from '../../core/model/format';
 import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/databaseServer';
+import { OLD_TIME_ZONES } from '../../protocol/packages';
 import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../../protocol';
 import { LIMITS } from '../../protocol/rules';
@@ -10,7 +11,7 @@ import { megabytes, readDisk } from '../system/files';
 import { mustRun } from '../system/program';
 import { every, log, MINUTE, SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
-import { aptGet, finishInstalls, readPackageLists, simulate } from './apt';
+import { aptGet, findAbsent, finishInstalls, readPackageLists, simulate } from './apt';
 import { planUpgrade, readBlacklist, UPGRADE } from './upgradePlan';
 import { storeUpdateFailure } from './upkeepStatus';
 
@@ -93,6 +94,16 @@ async function upgrade(
   }
 }
 
+/** For a database that an earlier release has set up. PostgreSQL needs no restart, and runs without them. Resolves with the reason of a failure. */
+async function addOldTimeZones(): Promise<string | undefined> {
+  if (!existsSync(DATABASE_SETTINGS) || (await findAbsent([OLD_TIME_ZONES])).length === 0) return undefined;
+  await finishInstalls();
+  return await aptGet('install', '--no-remove', OLD_TIME_ZONES).then(
+    () => undefined,
+    (error: unknown) => `The database lacks the time zones of ${OLD_TIME_ZONES}, because ${messageOf(error)}`,
+  );
+}
+
 /** Resolves with the reasons why some updates were left out. */
 async function update(address: string): Promise<string[]> {
   const { freeBytes } = await readDisk('/usr');
@@ -102,13 +113,14 @@ async function update(address: string): Promise<string[]> {
   const isBlacklisted = await readBlacklist();
   const { packages, unavailable } = await planUpgrade(isBlacklisted);
   const postponed = packages.length > 0 ? await upgrade(address, packages, isBlacklisted) : undefined;
+  const noZones = [OLD_TIME_ZONES, 'tzdata'].some(isBlacklisted) ? undefined : await addOldTimeZones();
   // apt keeps the running kernel and the newest.
   const oldKernels = (await simulate('autoremove')).filter(
     (name) => /^linux-image-\d/.test(name) && !isBlacklisted(name),
   );
   if (oldKernels.length > 0) await aptGet('purge', ...oldKernels);
   const undelivered = unavailable.length > 0 ? `apt can't download ${unavailable.join(', ').slice(0, 200)}` : undefined;
-  return [deadSource, undelivered, postponed].filter((reason) => reason !== undefined);
+  return [deadSource, undelivered, postponed, noZones].filter((reason) => reason !== undefined);
 }
 
 const withoutPeriod = (sentence: string): string => sentence.replace(/\.$/, '');

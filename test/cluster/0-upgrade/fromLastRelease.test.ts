@@ -10,7 +10,7 @@ import type { Operator } from '../../../src/core/operator';
 import { startReceiver } from '../../webhookReceiver';
 import { underRequests } from '../1-setup/underRequests';
 import { deploy, folderOf } from '../2-apps/apps';
-import { deletingData } from '../rig/database';
+import { deletingData, sqlOn } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
 import { nodesOf } from '../rig/nodes';
@@ -134,6 +134,12 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     assert.ok(writers.commits.some(({ at }) => at > updateBegan && at < updateEnded));
     test.diagnostic(`${writers.commits.length} rows. The longest pause was ${writers.pauseSince(updateBegan)} s.`);
     assert.match(await psql(operator, id, 'TABLE notes'), /after the backup/);
+  });
+
+  await story.test("has today's time zones and limits on every node", async () => {
+    const show = `SET timezone = 'Asia/Calcutta'; SELECT name FROM pg_settings WHERE (name, reset_val)
+      IN (('tcp_user_timeout', '20000'), ('temp_file_limit', '524288'), ('max_slot_wal_keep_size', '512'))`;
+    for (const name of NODES) assert.equal(await sqlOn(cluster, name, show), '', name);
   });
 
   await story.test('restores the backup that the release took, and takes new ones in the same bucket', async () => {

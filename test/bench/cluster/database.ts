@@ -1,46 +1,13 @@
-/** The database on five nodes, beside one plain PostgreSQL on the same disk. */
-import { DATABASE_FOLDER, POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+/** The database on five nodes. */
 import { begin } from '../../faults/cluster/breakage';
 import { deletingData, databaseCluster, waitForFullTolerance } from '../../cluster/rig/database';
 import { nodesOf } from '../../cluster/rig/nodes';
 import { type OpenCluster } from '../../cluster/rig/window';
-import { addWriterDatabase, startWriters, WRITER_URL } from '../../cluster/rig/writers';
+import { addWriterDatabase, startWriters } from '../../cluster/rig/writers';
 import { measureMemory, median, notesOf } from './figures';
+import { measureRates } from './pgbench';
 
-const PLAIN = `${DATABASE_FOLDER}/plain`;
-const URLS = { ours: `${WRITER_URL}?sslmode=disable`, plain: 'postgres://127.0.0.1:5499/postgres' };
 const noted = notesOf('database');
-
-async function measureRates(cluster: OpenCluster, runs: number): Promise<{ ours: number; plain: number }[]> {
-  const { primary } = await waitForFullTolerance(cluster);
-  const run = (program: string, ...words: string[]) =>
-    cluster.onNode(
-      primary,
-      'sudo',
-      'runuser',
-      '-u',
-      'postgres',
-      '--',
-      'env',
-      '-C',
-      '/',
-      `${POSTGRES_PROGRAMS}/${program}`,
-      ...words,
-    );
-  await cluster.onNode(primary, 'sudo', 'install', '-d', '-o', 'postgres', PLAIN);
-  await run('initdb', '--data-checksums', '--auth=trust', PLAIN);
-  await run('pg_ctl', '-D', PLAIN, '-l', `${PLAIN}/log`, '-o', '-p 5499 -k /tmp -c shared_buffers=32MB', 'start');
-  for (const url of Object.values(URLS)) await run('pgbench', '--initialize', '--scale=8', url);
-  // Otherwise the first run would share the disk with the writes of the new tables.
-  await cluster.onNode(primary, 'sync', '--file-system', DATABASE_FOLDER);
-  const rate = async (url: string) =>
-    Number(/^tps = (\S+)/m.exec(await run('pgbench', '--client=8', '--time=10', url))?.[1]);
-  const rates = [];
-  while (rates.length < runs)
-    rates.push(noted('rates', { plain: await rate(URLS.plain), ours: await rate(URLS.ours) }));
-  await run('pg_ctl', '-D', PLAIN, 'stop');
-  return rates;
-}
 
 /** Each run kills the primary and one standby. */
 async function measurePauses(cluster: OpenCluster, runs: number): Promise<number[]> {
@@ -66,25 +33,21 @@ async function measurePauses(cluster: OpenCluster, runs: number): Promise<number
   return pauses;
 }
 
-export async function takeDatabaseFigures(runs: number) {
+export async function takeDatabaseFigures(runs: number, skipped: readonly string[]) {
   const cluster = await databaseCluster('benchdata');
   try {
     await addWriterDatabase(cluster);
-    const memory = noted('memory', await measureMemory({ nodes: await nodesOf(cluster.id) }));
-    const pauses = await measurePauses(cluster, runs);
-    return {
-      rates: await measureRates(cluster, runs),
-      rows: [
-        {
-          name: 'no writes after the loss of two nodes',
-          value: median(pauses),
-          unit: 's',
-          limit: 35,
-          note: `runs: ${pauses.join(', ')} s`,
-        },
-        { name: 'anonymous memory of an idle node with a database', value: memory, unit: 'MB', limit: 220 },
-      ],
-    };
+    const rows = [];
+    if (!skipped.includes('memory')) {
+      const value = noted('memory', await measureMemory({ nodes: await nodesOf(cluster.id) }));
+      rows.push({ name: 'anonymous memory of an idle node with a database', value, unit: 'MB', limit: 220 });
+    }
+    if (!skipped.includes('loss')) {
+      const pauses = await measurePauses(cluster, runs);
+      const note = `runs: ${pauses.join(', ')} s`;
+      rows.push({ name: 'no writes after the loss of two nodes', value: median(pauses), unit: 's', limit: 35, note });
+    }
+    return { rates: await measureRates(cluster, runs), rows };
   } finally {
     await cluster.operator.clusters.destroy(cluster.id, deletingData);
     cluster.operator.dispose();

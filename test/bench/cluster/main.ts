@@ -32,7 +32,7 @@ for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
     ours: await takeFigures(`run ${run}, product`, createWithProduct, parts),
   });
 }
-const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count);
+const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count, skipped);
 
 interface Pair<T> {
   readonly ours: T;
@@ -83,11 +83,13 @@ const costs = (name: string, pick: (figures: Figures) => Cost, goal: { limit?: n
 ];
 
 const rates = runs.flatMap(({ ours }) => ours.rates ?? []);
+const transactions = database?.rates ?? [];
+const whole = (rate: number): string => rate.toFixed(0);
 const rows = [
   ...costs('create on this computer', ({ create }) => create, { limit: 1.15 }),
   ...costs('first deploy', ({ firstDeploy }) => firstDeploy),
   ...costs('deploy after one changed file', ({ deploy }) => deploy, { limit: 0.6 }),
-  ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, (rate) => rate.toFixed(0)),
+  ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, whole),
   ...failures('deploys', ({ deploy }) => deploy.visits),
   ...failures('a config change', ({ config }) => config),
   ...failures('the loss of two nodes', ({ loss }) => loss?.visits),
@@ -109,8 +111,12 @@ const rows = [
       note: 'the limit is the number with 10 apps',
     },
   ]),
-  ...ratio('pgbench with eight clients', database?.rates ?? [], { limit: 0.4, isMinimum: true }, (rate) =>
-    rate.toFixed(0),
+  ...ratio('pgbench, beside four plain standbys', transactions, { limit: 0.9, isMinimum: true }, whole),
+  ...ratio(
+    'pgbench, beside one plain server',
+    transactions.map(({ ours, single }) => ({ ours, plain: single })),
+    {},
+    whole,
   ),
   ...(database?.rows ?? []),
   processor,

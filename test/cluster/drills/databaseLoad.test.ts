@@ -96,7 +96,8 @@ describe('A database under load', () => {
   });
 
   step('dumps a row that needs more memory than a query may have', async () => {
-    assert.equal(await asApp("CREATE TABLE huge AS SELECT repeat('x', 70 << 20)::bytea"), '');
+    const row = "SELECT convert_to(repeat('x', n << 20), 'UTF8') FROM generate_series(70, 70) n";
+    assert.equal(await asApp(`CREATE TABLE huge AS ${row}`), '');
     const dump = `${POSTGRES_PROGRAMS}/pg_dump -h ${POSTGRES_SOCKETS} -p ${DATABASE_PORTS.postgres} -U postgres writer`;
     assert.ok(Number(await shell(primary, `${dump} | wc -c`)) > 140 * 2 ** 20);
   });

@@ -211,7 +211,7 @@ export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => 
     ['disk', SECOND, (server) => copy.guardDisk(server)],
     ['sessions', 3 * SECOND, (server) => dead.run(server)],
     ['memory of one', SECOND / 20, limitEach],
-    ['memory of all', SECOND / 8, () => Promise.resolve(memory.limitAll())],
+    ['memory of all', SECOND / 8, () => Promise.resolve().then(() => memory.limitAll())],
   ];
   for (const [name, pauseMs, work] of guards) repeat(`database ${name}`, pauseMs, withServer(work));
 }

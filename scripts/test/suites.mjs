@@ -106,7 +106,7 @@ export const SUITES = [
     { name: 'swarm-story', runs: 'always', minutes: 3.5, needs: 'browser', files: '0-window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
     { name: 'backup-lab', runs: 'always', minutes: 2, isPatient: true, files: '0-backups',
-      covers: 'src/agent/database/collation.ts src/agent/database/backups src/agent/database/dumps src/agent/database/restores' },
+      covers: 'src/agent/database' },
 
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',
       covers: 'src/providers/local src/platforms/swarm/setup scripts/cluster test/cluster/rig' },
@@ -155,6 +155,8 @@ export const SUITES = [
       covers: 'src/agent/https' },
     { name: 'company-network', minutes: 4, needs: 'history', files: 'companyNetwork',
       covers: 'src/providers/local' },
+    { name: 'database-load', minutes: 7, files: 'databaseLoad',
+      covers: 'src/agent/database/server src/agent/limits' },
     { name: 'database-nodes', minutes: 10, files: 'databaseNodes',
       covers: `${DATABASE} ${MEMBERS}` },
     { name: 'database-servers', minutes: 7, needs: 'servers', files: 'databaseServers',

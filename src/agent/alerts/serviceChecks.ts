@@ -45,7 +45,9 @@ function checkDatabase(agent: Agent, isSuspended: boolean): Check[] {
   const { members } = agent.view.known;
   const up = members.filter(({ address, isReachable }) => isReachable && agent.peers.answers(address));
   const trouble = findDatabaseTrouble({ ...status, isCurrent: true, wantedCopies: members.length }, up.length);
-  const advice = status.isReadOnly ? 'The disks are nearly full. Run Open psql to delete data.' : 'Run Repair Cluster.';
+  const areOnlyBehind = status.copies.length + (status.catchingUp?.length ?? 0) >= up.length;
+  const remedy = areOnlyBehind ? 'If this lasts, see the warnings in the Clusters view.' : 'Run Repair Cluster.';
+  const advice = status.isReadOnly ? 'The disks are nearly full. Run Open psql to delete data.' : remedy;
   const problem = trouble === undefined ? undefined : { cause: `${capitalize(trouble)}.`, advice };
   return [{ kind: 'database', subject: '', problem, isSuspended }];
 }

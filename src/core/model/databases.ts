@@ -1,4 +1,5 @@
 /** The databases of apps. They share one PostgreSQL server, of which every node has a copy. */
+import { describeCatchingUp } from './catchingUp';
 import { formatAge, formatSize, joinNames } from './format';
 import type { BackupStatus } from './backups';
 
@@ -23,6 +24,8 @@ export interface DatabaseSnapshot {
   readonly primary?: string;
   /** The nodes that have a current copy, including the primary. */
   readonly copies: readonly string[];
+  /** The nodes that are up, and get a current copy by themselves. */
+  readonly catchingUp?: readonly string[] | undefined;
   readonly wantedCopies: number;
   /** How many more nodes may fail at once, without losing a commit or ending writes. */
   readonly mayFail: number;
@@ -65,12 +68,15 @@ export function addDatabaseProblem(
   return undefined;
 }
 
-type ServerState = Pick<DatabaseSnapshot, 'isCurrent' | 'isSetUp' | 'isReadOnly' | 'copies' | 'wantedCopies'> & {
+type ServerState = Pick<
+  DatabaseSnapshot,
+  'isCurrent' | 'isSetUp' | 'isReadOnly' | 'copies' | 'catchingUp' | 'wantedCopies'
+> & {
   readonly primary?: string | undefined;
 };
 
-export const describeCopies = ({ copies, wantedCopies }: ServerState): string =>
-  `${copies.length} of ${wantedCopies} copies`;
+export const describeCopies = ({ copies, wantedCopies, catchingUp }: ServerState): string =>
+  `${copies.length} of ${wantedCopies} copies${describeCatchingUp(catchingUp)}`;
 
 /** A clause for the cluster's summary. That already counts the members that are down, so only the `nodesUp` need a copy. */
 export function findDatabaseTrouble(database: ServerState | undefined, nodesUp: number): string | undefined {

@@ -43,6 +43,7 @@ export function databasesRow(cluster: ClusterSnapshot, operator: Operator): Row 
       [
         ['Primary', server.primary ?? 'none'],
         ['Current copies', server.copies.join(', ') || 'unknown'],
+        ['Catching up', server.catchingUp?.join(', ')],
         ['Nodes that may fail', `${server.mayFail}`],
         ['Connections', `${server.connections} for all apps`],
       ],

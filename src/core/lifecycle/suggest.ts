@@ -1,3 +1,4 @@
+import { sizesIn } from '../model/cloud';
 import { ignoring } from '../model/errors';
 import type { Choices, Preferences, Suggestion } from '../model/requests';
 import type { ProviderName } from '../model/providers';
@@ -67,8 +68,5 @@ export function suggest(
   };
 }
 
-/** A size has no regions if the token's scopes hide them. */
 const isAvailable = ({ sizes }: Choices, sizeSlug: string, regionSlug: string): boolean =>
-  sizes.some(
-    ({ slug, regionSlugs }) => slug === sizeSlug && (regionSlugs.length === 0 || regionSlugs.includes(regionSlug)),
-  );
+  sizesIn(sizes, regionSlug).some(({ slug }) => slug === sizeSlug);

@@ -1,5 +1,5 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Size } from '../model/cloud';
+import { sizesIn, type Size } from '../model/cloud';
 import { DATABASE_NODE_MB } from '../model/databases';
 import { ClusterError, invalidInput } from '../model/errors';
 import { joinNames } from '../model/format';
@@ -52,11 +52,8 @@ export function createResizeOperations(parts: OperatorParts): ResizeOperations {
         return `${size.slug} has a disk of ${size.diskGb} GB, and a node's disk of ${diskGb} GB can't shrink.`;
       return run.platform.planning.checkSize(size, spec).find(({ isWarning }) => !isWarning)?.message;
     };
-    return ((await cloud.listSizes?.(run.signal)) ?? [])
-      .filter(
-        ({ isAvailable, regionSlugs }) =>
-          isAvailable && (regionSlugs.length === 0 || regionSlugs.includes(spec.regionSlug)),
-      )
+    return sizesIn((await cloud.listSizes?.(run.signal)) ?? [], spec.regionSlug)
+      .filter(({ isAvailable }) => isAvailable)
       .sort((a, b) => a.priceMonthly - b.priceMonthly)
       .map((size) => ({
         size,

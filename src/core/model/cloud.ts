@@ -40,6 +40,12 @@ export interface Size {
   readonly regionSlugs: readonly string[];
 }
 
+/** A size without regions is sold nowhere, unless no size has any: then the token's scopes hide them. */
+export function sizesIn(sizes: readonly Size[], regionSlug: string): Size[] {
+  const areHidden = sizes.every(({ regionSlugs }) => regionSlugs.length === 0);
+  return sizes.filter(({ regionSlugs }) => areHidden || regionSlugs.includes(regionSlug));
+}
+
 export interface Image {
   readonly id: number;
   readonly slug?: string;

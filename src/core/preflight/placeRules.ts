@@ -1,4 +1,4 @@
-import type { Region, Size } from '../model/cloud';
+import { sizesIn, type Region, type Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney } from '../model/cost';
 import { joinNames } from '../model/format';
@@ -64,9 +64,8 @@ export function checkSize(sizes: readonly Size[], spec: ClusterSpec, planning: P
 
 /** The cheapest size with a large enough disk. Memory matters less, since the nodes have swap. */
 export function cheapestFitting(sizes: readonly Size[], regionSlug: string, { minDiskGb }: Planning): Size | undefined {
-  return sizes
+  return sizesIn(sizes, regionSlug)
     .filter((size) => size.isAvailable && size.diskGb >= minDiskGb)
-    .filter(({ regionSlugs }) => regionSlugs.length === 0 || regionSlugs.includes(regionSlug))
     .sort((a, b) => a.priceMonthly - b.priceMonthly || a.priceHourly - b.priceHourly)[0];
 }
 

@@ -28,6 +28,7 @@ const realTime = createClock();
 export interface CallSpec {
   readonly what: string;
   readonly isPost?: boolean;
+  readonly moreScopes?: Request['moreScopes'];
   readonly query?: Query;
   readonly request: (library: Library) => Promise<unknown>;
   readonly signal?: AbortSignal | undefined;
@@ -68,7 +69,7 @@ export const callUnlessMissing = (access: Access, spec: CallSpec): Promise<Reply
 async function tryOnce(access: Access, spec: CallSpec): Promise<Reply | Refusal> {
   spec.signal?.throwIfAborted();
   const endpoint = await access.endpoint();
-  const request: Request = { what: spec.what, isPost: spec.isPost ?? false, ...endpoint };
+  const request: Request = { what: spec.what, isPost: spec.isPost ?? false, moreScopes: spec.moreScopes, ...endpoint };
   const deadline = realTime.deadline(access.callMs ?? CALL_MS, spec.signal);
   try {
     const session = { ...endpoint, signal: deadline.signal, ...(spec.query !== undefined && { query: spec.query }) };

@@ -5,6 +5,7 @@ import { call, callUnlessMissing, type Access, type CallSpec } from './call';
 import { checkedTag, checkId } from './identifiers';
 import { callAllPages } from './pages';
 import { ActionReply, ActionsReply, DropletNamesReply, DropletReply, DropletsReply, PageReply } from './replies';
+import { RESIZE_SCOPE } from './scopes';
 import type { Library } from './session';
 
 /** DigitalOcean's limit for one call (OpenAPI description, `droplets_create`). */
@@ -94,7 +95,8 @@ export function droplets(access: Access): DropletCalls {
       checkId(id);
       const request = (library: Library): Promise<unknown> => library.dropletActions.resizeDroplet(id, false, sizeSlug);
       const what = `resizing the droplet ${id}`;
-      return (await call(access, { what, isPost: true, request, signal })).parse(ActionReply).action;
+      const spec = { what, isPost: true, moreScopes: [RESIZE_SCOPE], request, signal };
+      return (await call(access, spec)).parse(ActionReply).action;
     },
     async getAction(id, signal) {
       checkId(id);

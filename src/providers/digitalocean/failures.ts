@@ -12,6 +12,8 @@ export interface Request {
   readonly what: string;
   /** False for GET, PUT and DELETE, which can be repeated safely. */
   readonly isPost: boolean;
+  /** The scopes that it needs beside those of its path. */
+  readonly moreScopes?: readonly string[] | undefined;
   readonly origin: string;
   readonly token: string;
 }
@@ -80,7 +82,11 @@ export function refused(request: Request, reply: RawReply, now: number): Refusal
       );
     case 403:
       return new Refusal(
-        fail(`The token lacks a permission (${details}). ${describeNeededToken(reply)}`, 'tokenForbidden', 'setToken'),
+        fail(
+          `The token lacks a permission (${details}). ${describeNeededToken(request, reply)}`,
+          'tokenForbidden',
+          'setToken',
+        ),
         false,
       );
     case 404:
@@ -99,8 +105,8 @@ export function refused(request: Request, reply: RawReply, now: number): Refusal
   }
 }
 
-function describeNeededToken({ method, path }: RawReply): string {
-  const scope = scopeOf(method, path);
+function describeNeededToken({ moreScopes }: Request, { method, path }: RawReply): string {
+  const scope = scopeOf(method, path, moreScopes);
   return scope === undefined
     ? 'Set one with full access.'
     : `It needs the scope ${scope}: set a token with this scope, or with full access.`;

@@ -22,6 +22,9 @@ const SCOPES: readonly (readonly [method: string, path: RegExp, ...scopes: strin
   ['POST', /^\/tags\/[^/]+\/resources$/, 'tag:create', 'droplet:update'],
 ];
 
+/** A resize needs it beside the scope of all actions (dropletActions_post.yml). */
+export const RESIZE_SCOPE = 'droplet:create';
+
 /** Only for clusters whose DNS records are at DigitalOcean. */
 const DNS_SCOPES: typeof SCOPES = [
   ['GET', /^\/domains(\/|$)/, 'domain:read'],
@@ -39,11 +42,11 @@ const RESERVED_IP_SCOPES: typeof SCOPES = [
 
 /**
  * `method` is in upper case, `path` relative to /v2 and without query. If a call needs several scopes, the API does not say
- * which one is missing.
+ * which one is missing. `more` are those that the request's body calls for.
  */
-export function scopeOf(method: string, path: string): string | undefined {
+export function scopeOf(method: string, path: string, more: readonly string[] = []): string | undefined {
   const [, , ...scopes] = [...SCOPES, ...DNS_SCOPES, ...RESERVED_IP_SCOPES].find(
     ([wanted, pattern]) => wanted === method && pattern.test(path),
   ) ?? ['', /^$/];
-  return scopes.length === 0 ? undefined : scopes.join(' and ');
+  return scopes.length === 0 ? undefined : [...scopes, ...more].join(' and ');
 }

@@ -1,3 +1,4 @@
+import { sizesIn } from '../../core/model/cloud';
 import { MAX_NODES, MIN_NODES, type ClusterSpec } from '../../core/model/cluster';
 import { formatMoney } from '../../core/model/cost';
 import { freePrefix } from '../../core/model/names';
@@ -11,7 +12,7 @@ import { askForServers } from '../servers/askForServers';
 import { askForDomain } from './askForDomain';
 import { askForKey } from './askForKeyFile';
 import { takenNames } from './defaults';
-import { databaseNote, describeSize, instanceItems, isInRegion, regionItems, sizeItems } from './items';
+import { databaseNote, describeSize, instanceItems, regionItems, sizeItems } from './items';
 import type { Place } from './places';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
@@ -114,7 +115,9 @@ const REGION: Entry = {
     });
     const size = sizeOf(draft);
     return toChanges(outcome, (regionSlug) =>
-      size !== undefined && isInRegion(size, regionSlug) ? { regionSlug } : { regionSlug, sizeSlug: undefined },
+      size !== undefined && sizesIn(draft.choices.sizes, regionSlug).includes(size)
+        ? { regionSlug }
+        : { regionSlug, sizeSlug: undefined },
     );
   },
 };

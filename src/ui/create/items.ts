@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { formatMoney } from '../../core/model/cost';
 import { DATABASE_NODE_MB } from '../../core/model/databases';
-import type { Size } from '../../core/model/cloud';
+import { sizesIn, type Size } from '../../core/model/cloud';
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
@@ -25,7 +25,7 @@ export function sizeItems(
   choices: Choices | undefined,
   wanted: Pick<ClusterSpec, 'regionSlug' | 'sizeSlug' | 'platform' | 'provider'>,
 ): { items: (Choice<string> | vscode.QuickPickItem)[]; preferred: string | undefined } {
-  const available = (choices?.sizes ?? []).filter((size) => isInRegion(size, wanted.regionSlug));
+  const available = sizesIn(choices?.sizes ?? [], wanted.regionSlug);
   const largeEnough = available.filter((size) => size.diskGb >= (choices?.minDiskGb ?? 0));
   const tooSmall = available.filter((size) => !largeEnough.includes(size));
   const preferred = (largeEnough.find(({ slug }) => slug === wanted.sizeSlug) ?? largeEnough[0])?.slug;
@@ -41,9 +41,6 @@ export function sizeItems(
     preferred,
   };
 }
-
-export const isInRegion = ({ regionSlugs }: Size, slug: string): boolean =>
-  regionSlugs.length === 0 || regionSlugs.includes(slug);
 
 export function describeCapacity({ memoryMb, vcpus }: Size): string {
   const memory = memoryMb < 1024 ? `${memoryMb} MB` : `${memoryMb / 1024} GB`;

@@ -139,6 +139,18 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
         return Promise.reject(new ClusterError('The reply was lost.', { code: 'outcomeUnknown' }));
       };
 
+      const { listSizes } = cloud;
+      cloud.listSizes = async () => [
+        ...(await listSizes()),
+        { ...size, slug: 'far', diskGb: 99, regionSlugs: ['far'] },
+      ];
+      assert.deepEqual(
+        await operator.sizes.listSizes(id, context.signal),
+        [],
+        'sizes without regions are sold nowhere',
+      );
+      cloud.listSizes = listSizes;
+
       await assert.rejects(operator.sizes.resize(id, 'huge', context), /no size "huge". Choose one of: large/);
       await assert.rejects(operator.sizes.resize(id, 'large', { ...context, signal: cancel.signal }), {
         name: 'AbortError',

@@ -47,7 +47,7 @@ const CALLS: readonly (readonly [scope: string, call: (cloud: CloudApi) => Promi
   ['droplet:read', (cloud) => cloud.listMachineActions(1)],
   ['droplet:create', (cloud) => cloud.createMachines(droplets)],
   ['droplet:update', (cloud) => cloud.actOnMachine(1, 'power_on')],
-  ['droplet:update', async (cloud) => await cloud.resizeMachine?.(1, '1gb')],
+  ['droplet:update and droplet:create', async (cloud) => await cloud.resizeMachine?.(1, '1gb')],
   ['droplet:delete', (cloud) => cloud.deleteMachine(1)],
   ['actions:read', (cloud) => cloud.getAction(1)],
 ];

@@ -37,6 +37,15 @@ describe('A Dockerfile for a folder without one', () => {
     'shop/settings.py': 'A = os.environ["KEY"]\nB = os.getenv("USE_S3")\nC = env.db()\nSTATIC_ROOT = "a"\n"whitenoise"',
   };
 
+  it('comes with a note on what it does not do for the project', async () => {
+    const notesOf = async (files: Files) => (await draft(files))[0]?.notes.join(' ') ?? '';
+    assert.match(await notesOf({ ...START, '.nvmrc': '12' }), /No version of Node .* uses 24/);
+    assert.match(await notesOf({ 'app.py': FLASK, 'runtime.txt': 'python-2.7.18' }), /No version of Python/);
+    assert.doesNotMatch(await notesOf({ ...START, '.nvmrc': 'lts/*' }), /No version/);
+    assert.match(await notesOf({ 'index.html': '', '.htaccess': '' }), /nginx does not read `\.htaccess`/);
+    assert.match(await notesOf({ ...built('vite'), 'public/_redirects': '' }), /nginx does not read `_redirects`/);
+  });
+
   /** The Dockerfile has each text, in this order. */
   const CASES: Readonly<Record<string, readonly [Files, ...string[]]>> = {
     'npm with a lock file': [
@@ -55,6 +64,12 @@ describe('A Dockerfile for a folder without one', () => {
       { ...START, 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n", '.nvmrc': 'v22.3.0\n' },
       ...['node:22-slim', 'pnpm@8\n', 'pnpm install --frozen-lockfile'],
     ],
+    "Node by the name of a release, with Heroku's build script": [
+      { ...scripts({ start: 'node a.js', build: 'x', 'heroku-postbuild': 'y' }), '.nvmrc': '# for 18\nlts/iron\n' },
+      ...['node:20-slim', 'RUN npm run heroku-postbuild'],
+    ],
+    'Node by .tool-versions': [{ ...START, '.tool-versions': 'ruby 3.3.0\nnodejs 22.1.0\n' }, 'node:22-slim'],
+    'Python by .tool-versions': [{ 'app.py': FLASK, '.tool-versions': 'python 3.11.4\n' }, 'python:3.11-slim'],
     'Node that reads .env': [scripts({ start: 'node --env-file=.env a.js' }), 'CMD ["node", "a.js"]'],
     'Yarn 1': [{ ...START, 'yarn.lock': '' }, 'yarn@1', 'yarn install --frozen-lockfile'],
     'Yarn 4': [

@@ -15,6 +15,8 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
 }
 
 const MAX_FOLDERS = 100;
+/** How other hosts are told to serve a static site. */
+const SERVER_FILES = ['.htaccess', '_redirects', '_headers', 'netlify.toml', 'vercel.json', 'static.json'];
 
 /** One for each kind of app that the folder may be, the likeliest first. */
 export async function draftDockerfiles(folders: FolderReader, folder: string): Promise<NewFiles[]> {
@@ -25,11 +27,22 @@ export async function draftDockerfiles(folders: FolderReader, folder: string): P
   const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
   const unwanted = new Set([...(await listUnwanted(project)), ...git.names]);
   const letIn = hasList ? await folders.selectSent(folder, [...unwanted]) : [];
+  const serverNotes = noteServerFiles(await listPaths(project));
   return drafts.map((draft) => ({
-    ...{ kind: draft.kind, dockerfile: draft.dockerfile, notes: draft.notes },
+    ...{ kind: draft.kind, dockerfile: draft.dockerfile },
+    notes: [...draft.notes, ...(draft.isStatic === true ? serverNotes : [])],
     letIn: letIn.filter((name) => !isNeeded(name, draft)),
     ...(hasList ? {} : { dockerignore: ignoreList(draft, git) }),
   }));
+}
+
+function noteServerFiles(paths: readonly string[]): string[] {
+  const found = SERVER_FILES.filter((name) => paths.some((one) => one === name || one.endsWith(`/${name}`)));
+  if (found.length === 0) return [];
+  const names = found.map((name) => `\`${name}\``).join(', ');
+  return [
+    `nginx does not read ${names}. Add the redirects, headers and passwords that you need to its configuration in the Dockerfile.`,
+  ];
 }
 
 /** For a folder that gets no draft: what it is, and what to do. Undefined: nothing in it was recognized. */

@@ -18,7 +18,7 @@ import {
 } from './project';
 import { BUILT_ROOTS } from './site';
 import { routesNote, serverLines } from './staticServer';
-import { chooseVersion } from './versions';
+import { chooseVersion, readPin, unmetVersionNote } from './versions';
 
 /** The release with long-term support comes first. */
 const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
@@ -38,23 +38,30 @@ export const node: Template = async (project) => {
   if (manifest === undefined) return misfit('a Node project whose package.json is not valid', 'Correct that file.');
   const start = await findNodeApp(project, manifest);
   if (start === undefined || 'reason' in start) return start;
-  const hasBuild = manifest.scripts['build'] !== undefined;
+  // Heroku runs its own script in place of `build`. A server often builds its pages with it.
+  const buildScript = ('outputs' in start ? ['build'] : ['heroku-postbuild', 'build']).find(
+    (name) => name in manifest.scripts,
+  );
+  const hasBuild = buildScript !== undefined;
 
-  const pinned = (await project.read('.nvmrc')) || (await project.read('.node-version'));
+  const pinned = (await readPin(project, 'node'))?.version ?? '';
   const range = manifest.engines['node'] ?? '';
-  const version = chooseVersion(VERSIONS, `${range} ${pinned}`) ?? chooseVersion(VERSIONS, range) ?? '24';
+  const fitting = chooseVersion(VERSIONS, `${range} ${pinned}`);
+  const version = fitting ?? chooseVersion(VERSIONS, range) ?? '24';
+  const versionNotes = fitting === undefined ? [unmetVersionNote('Node', version)] : [];
   const manager = await findManager(project, manifest);
   const build = [
     `FROM node:${version}-slim AS build`,
     ...manager.setup,
     'WORKDIR /app',
     ...installLines(project, manifest, manager),
-    ...(hasBuild ? [...PUBLIC_VALUE_LINES, `RUN ${manager.name} run build`] : []),
+    ...(hasBuild ? [...PUBLIC_VALUE_LINES, `RUN ${manager.name} run ${buildScript}`] : []),
   ];
   const ignored = ['.next', '.nuxt', '.output', '.svelte-kit'];
   if ('outputs' in start) {
     const dockerfile = textOf(...build, ...siteLines(start));
     const notes = [
+      ...versionNotes,
       start.outputs.includes('.')
         ? 'Unless the build puts an `index.html` into a folder such as `dist`, every file that is sent becomes public.'
         : 'The build produces static files.',
@@ -109,6 +116,7 @@ export const node: Template = async (project) => {
         : command('npm', 'run', start.script),
   );
   const notes = [
+    ...versionNotes,
     listenNote(port),
     ...('express' in manifest.dependencies ? ["Express recognizes HTTPS only with `app.set('trust proxy', 1)`."] : []),
   ];

@@ -17,7 +17,7 @@ export interface Draft {
   readonly ignored: readonly string[];
   /** The file that is served or run as it is sent, without a build. */
   readonly entry?: string | undefined;
-  /** Whether its build makes static files instead of a server. */
+  /** Whether it is static files instead of a server. */
   readonly isStatic?: boolean;
   /** What the user must see to, as markdown. */
   readonly notes: readonly string[];

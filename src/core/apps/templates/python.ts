@@ -15,7 +15,7 @@ import {
   type Project,
   type Template,
 } from './project';
-import { chooseVersion } from './versions';
+import { chooseVersion, readPin, unmetVersionNote } from './versions';
 
 const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
 const PORT = 8000;
@@ -62,11 +62,12 @@ export const python: Template = async (project) => {
       ? undefined
       : misfit('a Python project in which no web server was found', 'Add a Procfile with a web line, or a Dockerfile.');
   const pyproject = await project.read('pyproject.toml');
-  const pinned = /\b3\.\d+/.exec((await project.read('.python-version')) || (await project.read('runtime.txt')))?.[0];
+  const pinned = (await readPin(project, 'python'))?.version;
   const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(
     pyproject + (await project.read('Pipfile')),
   );
-  const version = pinned ?? chooseVersion(VERSIONS, range?.[1] ?? '') ?? '3.13';
+  const fitting = pinned?.startsWith('3.') === true ? pinned : chooseVersion(VERSIONS, pinned ?? range?.[1] ?? '');
+  const version = fitting ?? '3.13';
   const listed = [pyproject, await project.read('requirements.txt'), await project.read('Pipfile')].join('\n');
   const dockerfile = textOf(
     `FROM python:${version}${NEEDS_COMPILER.test(listed) ? '' : '-slim'}`,
@@ -83,6 +84,7 @@ export const python: Template = async (project) => {
     dockerfile,
     ignored: ['.venv', 'venv', '**/__pycache__'],
     notes: [
+      ...(fitting === undefined ? [unmetVersionNote('Python', version)] : []),
       ...(start.notes ?? []),
       ...((await readManifest(project))?.scripts['build'] === undefined
         ? []

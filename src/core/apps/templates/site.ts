@@ -18,6 +18,7 @@ export async function site(project: Project, roots: readonly string[]): Promise<
       kind: 'static files',
       dockerfile: textOf(...serverLines(`COPY ${root} /www`, found)),
       ignored: [],
+      isStatic: true,
       entry: `${root}/index.html`,
       notes: [
         `Every file in ${root === '.' ? 'the folder' : `\`${root}\``} becomes public, except hidden files, the Dockerfile and what \`.dockerignore\` names.`,

@@ -1,8 +1,10 @@
 import { lineFailure } from '../core/apps/buildFailure';
 import { findProblem, parseDockerfile, type Instruction } from '../core/apps/dockerfile';
 import { readPorts } from '../core/apps/exposedPorts';
+import { findIgnoredRequests } from '../core/apps/ignoredRequests';
 import { readPublicValues } from '../core/apps/publicValues';
 import { findStickyLibrary } from '../core/apps/stickyLibraries';
+import { findUnfetchedFiles } from '../core/apps/unfetchedFiles';
 import { messageOf } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
 import type { FolderReader, PackedFolder } from '../core/ports/tools';
@@ -60,6 +62,9 @@ export async function packFolder(
     (await folders.readText(folder, `${place}Procfile`).catch(() => '')) !== undefined
   )
     warn('The Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
+  for (const text of await findIgnoredRequests(folders, { folder, place, instructions, names: packed.names }))
+    warn(text);
+  for (const text of await findUnfetchedFiles(folders, folder, packed.names)) warn(text);
   const databases = await packed.findDatabases();
   if (databases.length > 0)
     warn(

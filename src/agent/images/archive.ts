@@ -1,5 +1,6 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { decodeText } from '../../core/parse/decodeText';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
@@ -65,5 +66,5 @@ export async function readUnpacked(folder: string, name: string): Promise<string
     throw new AgentError('invalidInput', `${name} is not a file inside the folder. Replace it with a regular file.`);
   if (stats.size > LIMITS.textFileBytes)
     throw new AgentError('invalidInput', `${name} is ${stats.size} bytes, but the limit is ${LIMITS.textFileBytes}.`);
-  return await readFile(file, 'utf8');
+  return decodeText(await readFile(file));
 }

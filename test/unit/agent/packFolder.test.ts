@@ -4,6 +4,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { readUnpacked } from '../../../src/agent/images/archive';
+import { parseProcfile } from '../../../src/agent/images/procfile';
 import { packFolder } from '../../../src/protocol/packFolder';
 import type { NodeStatus } from '../../../src/protocol';
 import { findContext, fromContext } from '../../../src/core/apps/buildContext';
@@ -23,7 +25,8 @@ describe('A folder that is deployed', () => {
     const folder = mkdtempSync(path.join(root, 'app-'));
     for (const [name, content] of Object.entries({ '.git': '', ...files })) {
       mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-      writeFileSync(path.join(folder, name), content);
+      if (name.endsWith('/')) mkdirSync(path.join(folder, name), { recursive: true });
+      else writeFileSync(path.join(folder, name), content);
     }
     return folder;
   }
@@ -38,6 +41,56 @@ describe('A folder that is deployed', () => {
       ...(await packFolder(reader, { folder, dockerfile, place }, signal, (text) => warnings.push(text))),
     };
   }
+
+  it('may have a Procfile in UTF-16, as PowerShell writes it', async () => {
+    const folder = write({ Procfile: Buffer.from('\uFEFFweb: serve\r\n', 'utf16le') });
+    assert.equal(parseProcfile(await readUnpacked(folder, 'Procfile'))?.get('web'), 'serve');
+  });
+
+  const POINTER = 'version https://git-lfs.github.com/spec/v1\n';
+  const WRAPPED = 'FROM a\nENTRYPOINT ["/app/bin/docker-entrypoint"]\nCMD ["serve"]';
+  const RELEASE = { Procfile: 'release: migrate' };
+  type Folder = Files & { readonly Dockerfile?: string };
+  /** A folder, its warning, and the changes that follow the warning's advice. */
+  const IGNORED: readonly (readonly [Folder, RegExp, Folder])[] = [
+    [{ 'heroku.yml': 'release:\n  command:\n    - migrate' }, /before a release is ignored in heroku\.yml/, RELEASE],
+    [{ 'fly.toml': '[deploy]\n  release_command = "migrate"' }, /ignored in fly\.toml/, RELEASE],
+    [{ 'render.yaml': 'services:\n  - preDeployCommand: migrate' }, /ignored in render\.yaml/, RELEASE],
+    [{ 'app.json': '{"scripts": {"dokku": {"predeploy": "migrate"}}}' }, /ignored in app\.json/, RELEASE],
+    [{ 'app.json': '{"scripts": {"postdeploy": "seed"}}' }, /"postdeploy" script/, RELEASE],
+    [{ 'app.json': '{"healthchecks": {}}' }, /App Settings/, { 'app.json': '{"expo": {}}' }],
+    [{ 'heroku.yml': 'run:\n  worker: work', ...RELEASE }, /processes in heroku\.yml/, { Procfile: 'worker: work' }],
+    [{ 'Procfile.txt': 'web: serve' }, /Procfile\.txt has no effect/, { Procfile: 'web: serve' }],
+    [{ Aptfile: 'ffmpeg' }, /Aptfile is ignored/, { Dockerfile: 'FROM a\nRUN apt-get install -y ffmpeg' }],
+    [{ '.nvmrc': 'v22.1.0', Dockerfile: 'FROM node:20-slim' }, /\.nvmrc .* 22.* node:20/, { '.nvmrc': 'lts/iron' }],
+    [
+      { 'runtime.txt': 'python-3.1.2', Dockerfile: 'FROM python:3.13.1' },
+      /runtime\.txt asks for version 3\.1,/,
+      { 'runtime.txt': 'python-3.13.0' },
+    ],
+    [
+      { Dockerfile: WRAPPED, Procfile: 'web: bin/docker-entrypoint serve\nworker: work' },
+      /docker-entrypoint does not run for worker\./,
+      { Procfile: 'worker: /app/bin/docker-entrypoint work' },
+    ],
+    [
+      { '.gitmodules': '[submodule "a"]\n\tpath = theme\n', 'theme/': '' },
+      /empty folders: theme\. Run "git submodule update/,
+      { 'theme/a.css': '' },
+    ],
+    [
+      { '.gitattributes': '*.png filter=lfs diff=lfs\n', 'img/a.png': POINTER },
+      /pointers .*: img\/a\.png\. Run "git lfs pull"/,
+      { 'img/a.png': 'picture' },
+    ],
+  ];
+  for (const [files, warning, mended] of IGNORED)
+    it(`is warned until its user follows the advice: ${warning.source}`, async () => {
+      const warningsOf = async (all: Folder) => (await pack(all, { dockerfile: all.Dockerfile ?? 'FROM a' })).warnings;
+      const [first = '', ...others] = await warningsOf(files);
+      assert.match(first, warning);
+      assert.deepEqual([others, await warningsOf({ ...files, ...mended })], [[], []]);
+    });
 
   it('has its own app.json read, even if that is ignored or in UTF-16', async () => {
     const read = async (files: Files, place = '') => (await pack(files, { place })).appJson;

@@ -1,0 +1,129 @@
+/** Finds what a folder asks of another host, or of a buildpack, and a deploy does not do. */
+import { joinNames } from '../model/format';
+import type { FolderReader } from '../ports/tools';
+import type { Instruction } from './dockerfile';
+import { neededImages, readStages } from './stages';
+import { readPin } from './templates/versions';
+
+interface Folder {
+  readonly folder: string;
+  /** Where the Dockerfile is, such as `apps/web/`. */
+  readonly place: string;
+  readonly instructions: readonly Instruction[];
+  /** What is sent. */
+  readonly names: readonly string[];
+}
+
+/** Reads the files beside the Dockerfile. A missing one is empty. */
+interface Files {
+  read(name: string): Promise<string>;
+}
+
+/** Where other hosts have the command that runs before a release, which is usually a migration. */
+const RELEASE_COMMANDS: Readonly<Record<string, RegExp>> = {
+  'heroku.yml': /^release:/m,
+  'app.json': /"predeploy"\s*:/,
+  'fly.toml': /^[ \t]*release_command[ \t]*=/m,
+  'render.yaml': /^[ \t-]*preDeployCommand:/m,
+  'railway.json': /"preDeployCommand"\s*:/,
+  'railway.toml': /^[ \t]*preDeployCommand[ \t]*=/m,
+};
+
+/** Where they have the commands of processes. */
+const PROCESSES: Readonly<Record<string, RegExp>> = {
+  'heroku.yml': /^run:/m,
+  'fly.toml': /^[ \t]*\[processes\]/m,
+  'render.yaml': /^[ \t-]*(?:dockerCommand:|type:[ \t]*worker)/m,
+};
+
+const warningIf = (isDue: boolean, text: string): string[] => (isDue ? [text] : []);
+
+async function findCommands(files: Files, types: ReadonlyMap<string, string>): Promise<string[]> {
+  const having = async (signs: typeof PROCESSES): Promise<string> => {
+    const found = [];
+    for (const [name, sign] of Object.entries(signs)) if (sign.test(await files.read(name))) found.push(name);
+    return joinNames(found);
+  };
+  const [release, processes] = [await having(RELEASE_COMMANDS), await having(PROCESSES)];
+  const appJson = await files.read('app.json');
+  return [
+    ...warningIf(
+      release !== '' && !types.has('release'),
+      `The command that should run before a release is ignored in ${release}. Put it in a Procfile, as "release: COMMAND".`,
+    ),
+    ...warningIf(
+      processes !== '' && [...types.keys()].every((type) => type === 'release'),
+      `The processes in ${processes} are ignored. List them in a Procfile, as in "worker: COMMAND".`,
+    ),
+    ...warningIf(
+      /"postdeploy"\s*:/.test(appJson) && !types.has('release'),
+      'The "postdeploy" script in app.json is ignored. Run it with Run Command in App, and remove it. If every release needs it, put it in a Procfile, as "release: COMMAND".',
+    ),
+    ...warningIf(
+      /"healthchecks"\s*:/.test(appJson),
+      'The "healthchecks" in app.json are ignored. Set the health check in App Settings, and remove them.',
+    ),
+  ];
+}
+
+/** Only a wrapper script counts, and only that of the Dockerfile: the ones of base images rarely matter. */
+function findEntryScript(instructions: readonly Instruction[], types: ReadonlyMap<string, string>): string[] {
+  const last = readStages(instructions).at(-1)?.instructions ?? [];
+  const entry = last.findLast(({ name }) => name === 'ENTRYPOINT');
+  const script = entry?.rest.match(/[\w./-]+/g)?.find((word) => /entry-?point|\.sh$/i.test(word));
+  // Without another command for `web`, the script is that command.
+  if (script === undefined || !(types.has('web') || last.some(({ name }) => name === 'CMD'))) return [];
+  const name = script.slice(script.lastIndexOf('/') + 1);
+  const without = [...types].flatMap(([type, command]) => (command.includes(name) ? [] : type));
+  return warningIf(
+    without.length > 0,
+    `The Procfile's commands replace the ENTRYPOINT, so ${script} does not run for ${joinNames(without)}. If they need it, put it before each command.`,
+  );
+}
+
+async function findRuntime(files: Files, instructions: readonly Instruction[]): Promise<string[]> {
+  const installs = instructions.some(({ name, rest, hereDocuments }) => {
+    const lines = [rest, ...hereDocuments.flatMap((document) => document.lines)];
+    return name === 'RUN' && lines.some((line) => /\b(?:apt|apk|dnf|microdnf|yum|Aptfile)\b/.test(line));
+  });
+  const warnings = warningIf(
+    !installs && /^[ \t]*[^\s#]/m.test(await files.read('Aptfile')),
+    'The Aptfile is ignored. Install its packages in the Dockerfile, with "RUN apt-get update && apt-get install -y PACKAGES" on Debian or "RUN apk add PACKAGES" on Alpine.',
+  );
+  const images = neededImages(readStages(instructions));
+  for (const image of ['node', 'python'] as const) {
+    const pin = await readPin(files, image);
+    const tag = new RegExp(`(?:^|/)${image}:(\\d[\\d.]*)`);
+    const used = images.flatMap(({ name }) => tag.exec(name)?.[1] ?? []);
+    const fits = (version: string): boolean => `${version}.`.startsWith(`${pin?.version}.`);
+    if (pin !== undefined && used.length > 0 && !used.some(fits))
+      warnings.push(
+        `${pin.file} asks for version ${pin.version}, but the Dockerfile decides, and it has ${image}:${used[0] ?? ''}. Change one of them.`,
+      );
+  }
+  return warnings;
+}
+
+/** Resolves with warnings. */
+export async function findIgnoredRequests(
+  folders: FolderReader,
+  { folder, place, instructions, names }: Folder,
+): Promise<string[]> {
+  const read = async (name: string): Promise<string> => (await folders.readText(folder, name).catch(() => '')) ?? '';
+  const files = { read: (name: string) => read(place + name) };
+  const hasProcfile = names.includes('Procfile');
+  const procfile = hasProcfile ? (await files.read('Procfile')) || (await read('Procfile')) : '';
+  const lines = [...procfile.matchAll(/^[ \t\uFEFF]*([\w-]+)[ \t]*:(.*)/gm)];
+  const types = new Map(lines.map(([, type = '', command = '']) => [type, command]));
+  const misnamed = names.find(
+    (name) => name.startsWith(place) && /^procfile(?:\.txt|)$/i.test(name.slice(place.length)),
+  );
+  // Where file names ignore case, `procfile` gets the warning about a Procfile that is not sent.
+  const isUnnoticed = misnamed !== undefined && !hasProcfile && (await files.read('Procfile')) === '';
+  return [
+    ...warningIf(isUnnoticed, `${misnamed ?? ''} has no effect. Rename it to Procfile.`),
+    ...(await findCommands(files, types)),
+    ...findEntryScript(instructions, types),
+    ...(await findRuntime(files, instructions)),
+  ];
+}

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstat, mkdir, readFile } from 'node:fs/promises';
+import { LFS_POINTER } from '../../core/apps/unfetchedFiles';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
 import { megabytes } from '../system/files';
 import { lines } from '../system/lines';
-import { mustRun, runProgram } from '../system/program';
+import { mustRun } from '../system/program';
 
-const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 const LFS_POINTER_BYTES = { least: 120, most: 1_024 };
 
 /** Counts before anything is written: a small push can expand to a huge number of files. Resolves with the submodules. */
@@ -47,16 +47,6 @@ export async function checkOut(
   folder: string,
   freeBytes: number,
 ): Promise<string[]> {
-  let type = '';
-  await runProgram(['git', `--git-dir=${repository}`, 'cat-file', '-t', commit], {
-    onLine: (line) => void (type = line),
-  });
-  // git would refuse it as a branch, but only after the deploy.
-  if (type !== 'commit')
-    throw new AgentError(
-      'invalidInput',
-      `This is a ${type}, not a commit. Run: git push deis "NAME^{commit}:refs/heads/main"`,
-    );
   const submodules = await measure(repository, commit, freeBytes);
   await mkdir(folder);
   await mustRun(['git', `--git-dir=${repository}`, `--work-tree=${folder}`, 'read-tree', '--reset', '-u', commit]);

@@ -16,7 +16,7 @@ export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: Pu
   if (settingsOf(app).refuseStalePushes && !isForced)
     throw new AgentError(
       'invalidInput',
-      `${lacks} Pull that commit from your shared repository, then push again. To replace ${current} of ${app.name} anyway, push with -o force (the cluster can't see --force).`,
+      `${lacks} Pull that commit from your shared repository, then push again. To replace ${current} of ${app.name} anyway, repeat the same command with -o force (the cluster can't see --force).`,
     );
   return `${lacks} It replaces ${current} of ${app.name}. To undo that, run Roll Back App in VS Code and choose ${current}.`;
 }

@@ -1,46 +1,41 @@
 /** git's pre-receive hook. It makes a folder of the commit and deploys that as the editor does. A failure rejects the push. */
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
+import { readPorts } from '../../core/apps/exposedPorts';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/apps/windowsScripts';
+import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { packFolder, type PreparedFolder } from '../../protocol/packFolder';
 import { readDisk } from '../system/files';
 import { askAgent, say } from './askAgent';
 import { checkOut, refuseMissingFiles } from './checkOut';
-import { isShallowPush, readHistory } from './history';
+import { chooseCommit } from './chooseCommit';
+import { isShallowPush, readHistory, readPushOptions } from './history';
 import { APP_VARIABLE } from './session';
-import { KEY_VARIABLE } from './sshd';
+import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 
-const BRANCHES = ['refs/heads/main', 'refs/heads/master'];
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 
 const filesOf = (repository: string): string => `${repository}/files`;
 
-/** `updates` has a line `OLD NEW REF` for each ref. Others may come along, as with push.followTags. */
-export function chooseCommit(updates: string, isShallow: boolean, warn: (text: string) => void): string {
-  const all = updates.split('\n').flatMap((line) => {
-    const [, commit, ref] = /^\w+ (\w+) (\S+)$/.exec(line) ?? [];
-    return commit === undefined || ref === undefined ? [] : { commit, ref };
-  });
-  const chosen = BRANCHES.map((branch) => all.find(({ ref }) => ref === branch)).find(Boolean);
-  if (chosen === undefined) {
-    const ref = all[0]?.ref ?? '';
-    const source = ref.startsWith('refs/heads/') ? ref.slice('refs/heads/'.length) : 'HEAD';
-    throw new AgentError(
-      'invalidInput',
-      `Only main and master are deployed, not ${ref}. Run: git push deis ${source}:refs/heads/main`,
-    );
+/** All nodes of a cluster have the same host key, and no other cluster has it. */
+async function nameTarget(app: string): Promise<string> {
+  const hash = createHash('sha256').update(await readFile(HOST_KEY_FILE));
+  return `${app}.${hash.digest('hex').slice(0, 6)}`;
+}
+
+/** Undefined if the push is refused, which has then been explained. */
+async function readCommit(app: string, warn: (text: string) => void): Promise<string | undefined> {
+  const push = { repository: process.cwd(), updates: await text(process.stdin), target: await nameTarget(app) };
+  try {
+    return await chooseCommit({ ...push, options: readPushOptions(), isShallow: isShallowPush() }, warn);
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    for (const line of [`Error: ${error.message}`, ...(error.lines ?? [])]) say(line);
+    return undefined;
   }
-  if (/^0+$/.test(chosen.commit))
-    throw new AgentError(
-      'invalidInput',
-      'The cluster does not store branches, so there is nothing to delete. To remove the app, run Destroy App.',
-    );
-  // git would report only the first ref, and fail after the deploy.
-  if (all.length > 1 && isShallow)
-    throw new AgentError('invalidInput', 'A shallow clone can push only one branch. Add --no-follow-tags.');
-  if (all.length > 1) warn(`only ${chosen.ref} is deployed. The cluster keeps no branches or tags.`);
-  return chosen.commit;
 }
 
 export async function packCommit(
@@ -54,21 +49,32 @@ export async function packCommit(
   if (dockerfile === undefined)
     throw new AgentError(
       'invalidInput',
-      'The commit has no Dockerfile in its root folder. Commit one, then push again.',
+      'The commit has no Dockerfile in its root folder. Commit one, then push again. Deploy App can write one for you.',
     );
-  const prepared = await packFolder(folderReader, { folder, dockerfile }, new AbortController().signal, warn);
+  // The warnings about missing files advise what helps in a folder, but not in a push. The refusal replaces them.
+  const warnings: string[] = [];
+  const { signal } = new AbortController();
+  const prepared = await packFolder(folderReader, { folder, dockerfile }, signal, (text) => warnings.push(text));
   await refuseMissingFiles(folder, prepared.packed.names, submodules);
+  for (const warning of warnings) warn(warning);
+  // The editor asks for the port in this case.
+  const { port, exposed } = readPorts(dockerfile, true);
+  if (port === undefined && exposed.filter((word) => !word.endsWith('/udp')).length > 1)
+    warn(
+      `The Dockerfile exposes ${joinNames(exposed, 5)}, but the routers use only one port. Choose it with ENV PORT in the Dockerfile, unless the app's configuration sets PORT.`,
+    );
   return prepared;
 }
 
 export async function runHook(): Promise<number> {
   const warn = (warning: string): void => say(`Warning: ${warning}`);
-  const commit = chooseCommit(await text(process.stdin), isShallowPush(), warn);
+  const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
+  const commit = await readCommit(request.app, warn);
+  if (commit === undefined) return 1;
   const { packed, port, publicValues, appJson, stickyLibrary } = await packCommit(process.cwd(), commit, {
     ...(await readDisk('.')),
     warn,
   });
-  const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
   const deploy = { source: commit.slice(0, 7), port, publicValues, appJson };
   const history = await readHistory(commit, (await askAgent(request)).expected ?? []);
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(

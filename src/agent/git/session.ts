@@ -22,10 +22,7 @@ export function appOfCommand(command: string): string {
     throw new AgentError('invalidInput', 'The cluster stores no Git LFS files. Push with --no-verify.');
   const [, verb, repository = ''] = /^git[- ]([a-z-]+) '([^']*)'$/.exec(command) ?? [];
   if (verb !== 'receive-pack')
-    throw new AgentError(
-      'invalidInput',
-      'This key can only push: git push deis main. The cluster keeps no repository.',
-    );
+    throw new AgentError('invalidInput', 'This key can only push, because the cluster keeps no repository.');
   const app = repository.replace(/^\//, '').replace(/(\.git|)\/?$/, '');
   const problem = appNameProblem(app);
   if (problem !== undefined) throw new AgentError('invalidInput', `The remote must end with /APP.git. ${problem}`);
@@ -102,7 +99,7 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     if (tail.includes('pack exceeds maximum allowed size')) {
       tail = '';
       say(
-        `The push is larger than the ${megabytes(mostBytes)} that this node accepts. Push from a shallow clone: git clone --depth 1.`,
+        `The push is larger than the ${megabytes(mostBytes)} that this node accepts. Push the same commit from a shallow clone, which has no history, or use Deploy App.`,
       );
     }
     if (!gone.aborted) process.stdout.write(chunk);

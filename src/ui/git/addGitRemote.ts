@@ -133,7 +133,7 @@ async function showNextStep(
     isOffered === false && file !== undefined
       ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
       : '';
-  const next = `To deploy ${app} to ${cluster.name}, commit and run "${command}".${unusual} ${settingNote}`;
+  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual} ${settingNote}`;
   if (isPortOpen) {
     const copy = 'Copy Command';
     if ((await showInfo(`The remote is set. ${next}`, copy)) === copy) await vscode.env.clipboard.writeText(command);

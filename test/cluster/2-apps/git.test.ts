@@ -20,7 +20,7 @@ it('git push to Docker Swarm', async (story) => {
     `ssh://deis-git@${address}:2222/${app}.git`;
   story.after(async () => {
     await containers.power(first.id, 'power_on');
-    await destroyApps(cluster, 'pushed');
+    await destroyApps(cluster, 'pushed', 'beside');
   });
 
   await run(['git', 'init', '--initial-branch=main', folder]);
@@ -99,6 +99,18 @@ it('git push to Docker Swarm', async (story) => {
     assert.equal(await visit(address), '200 two');
     // The remote's own port passes each connection to the next living node.
     for (const { name } of nodes) assert.match(await git('ls-remote', 'deis'), /This key can only push/, name);
+  });
+
+  await story.test('refuses a tag, and suggests a command that releases that tag and not HEAD', async () => {
+    await commit('tagged');
+    await git('tag', '--message=1', 'v1');
+    await commit('unfinished');
+    const refusal = await git('push', remoteAt(second), 'v1');
+    const words = /git push deis (.*\S)/.exec(refusal)?.[1]?.split(' ') ?? assert.fail(refusal);
+    await operator.apps.create(id, 'beside', context);
+    assert.match(await git('push', remoteAt(second, 'beside'), ...words), /suggested by another app[^]*exit 1$/);
+    assert.match(await git('push', 'deis', ...words), /Released v4 of pushed\.[^]*exit 0$/);
+    assert.equal(await visit(address), '200 tagged');
   });
 
   await story.test('refuses a removed key, also on a node that was off', async () => {

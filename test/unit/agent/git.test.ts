@@ -6,7 +6,7 @@ import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
 import type { State } from '../../../src/agent/cluster/records';
-import { chooseCommit, packCommit } from '../../../src/agent/git/hook';
+import { packCommit } from '../../../src/agent/git/hook';
 import { describeRelease, handlePush } from '../../../src/agent/git/pushes';
 import { appOfCommand } from '../../../src/agent/git/session';
 import type { Stream } from '../../../src/agent/stream';
@@ -26,29 +26,6 @@ describe('The command of a git key', () => {
   });
 });
 
-describe('The refs of a push', () => {
-  const choose = (refs: Record<string, string>, isShallow = false): string[] => {
-    const said: string[] = [];
-    const updates = Object.entries(refs).map(([ref, commit]) => `000 ${commit} refs/${ref}\n`);
-    return [chooseCommit(updates.join(''), isShallow, (text) => said.push(text)), ...said];
-  };
-
-  it('deploy main, else master, and say that others are not kept', () => {
-    assert.deepEqual(choose({ 'heads/master': 'a' }, true), ['a']);
-    assert.match(
-      choose({ 'tags/v1': 'a', 'heads/master': 'b', 'heads/main': 'c' }).join(),
-      /^c,only refs\/heads\/main/,
-    );
-  });
-
-  it('are refused with what to run instead', () => {
-    assert.throws(() => choose({ 'heads/fix': 'a' }), /git push deis fix:refs\/heads\/main$/);
-    assert.throws(() => choose({ 'tags/main': 'a' }), /git push deis HEAD:refs\/heads\/main$/);
-    assert.throws(() => choose({ 'heads/main': '000' }), /Destroy App/);
-    assert.throws(() => choose({ 'heads/main': 'a', 'tags/v1': 'b' }, true), /--no-follow-tags/);
-  });
-});
-
 describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POSIX system' }, () => {
   const root = mkdtempSync(path.join(os.tmpdir(), 'deis-commit-'));
   after(() => rmSync(root, { recursive: true }));
@@ -57,7 +34,7 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
   const SUBMODULE = ['update-index', '--add', '--cacheinfo', `160000,${'a'.repeat(40)},theme`];
 
   /** A text that begins with `->` makes a link. */
-  async function pack(files: Record<string, string>, { more = ['status'], freeBytes = 2 ** 32, ref = 'HEAD' } = {}) {
+  async function pack(files: Record<string, string>, { more = ['status'], freeBytes = 2 ** 32 } = {}) {
     const folder = mkdtempSync(path.join(root, 'app-'));
     const env = { PATH: process.env['PATH'], HOME: root };
     const git = (...words: string[]) =>
@@ -68,17 +45,10 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
       if (text.startsWith('->')) symlinkSync(text.slice(2), file);
       else writeFileSync(file, text);
     }
-    for (const words of [
-      ['init', '-q', '-b', 'main'],
-      ['add', '-A'],
-      more,
-      ['commit', '-qm', '1'],
-      ['tag', '-m1', 'v1'],
-    ])
-      git(...words);
+    for (const words of [['init', '-q', '-b', 'main'], ['add', '-A'], more, ['commit', '-qm', '1']]) git(...words);
     git('clone', '-q', '--bare', '.', `${folder}.git`);
     const warnings: string[] = [];
-    const { packed, port, publicValues } = await packCommit(`${folder}.git`, ref, {
+    const { packed, port, publicValues } = await packCommit(`${folder}.git`, 'HEAD', {
       freeBytes,
       warn: (text) => warnings.push(text),
     });
@@ -126,10 +96,16 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
     assert.deepEqual((await pack(files)).publicValues, { VITE_B: '1' });
   });
 
-  it('is refused without a Dockerfile, without room, and as a tag', async () => {
+  it('is refused without a Dockerfile, and without room', async () => {
     await assert.rejects(pack({ 'web/Dockerfile': Dockerfile }), /no Dockerfile in its root folder/);
     await assert.rejects(pack({ Dockerfile }, { freeBytes: 2 ** 20 }), { code: 'diskFull' });
-    await assert.rejects(pack({ Dockerfile }, { ref: 'v1' }), /This is a tag/);
+  });
+
+  it('is warned of if its Dockerfile leaves the choice of the port to the cluster', async () => {
+    const warningsOf = async (lines: string) => (await pack({ Dockerfile: `FROM a\n${lines}` })).warnings.join();
+    assert.match(await warningsOf('EXPOSE 8080\nEXPOSE 9090'), /exposes 8080, 9090, but .* ENV PORT/);
+    assert.equal(await warningsOf('EXPOSE 8080 9090\nENV PORT=8080'), '');
+    assert.equal(await warningsOf('EXPOSE 8080 53/udp'), '');
   });
 });
 

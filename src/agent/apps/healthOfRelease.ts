@@ -1,6 +1,6 @@
 /** What the cluster adds to the health check of a release, or takes from it. */
 import { joinNames } from '../../core/model/format';
-import { settingsOf, type AppRecord, type ReleaseData, type State } from '../cluster/records';
+import { settingsOf, type AppRecord, type ReleaseData } from '../cluster/records';
 import { findOlderAgents } from '../cluster/versions';
 import type { Stream } from '../stream';
 import { SETTINGS_VERSION } from '../../protocol';
@@ -8,6 +8,8 @@ import { defaultHost } from '../routing/routes';
 import { jobsIgnoredMessage, oldAgentsMessage } from '../../protocol/rules';
 import type { Agent } from './agent';
 import { serviceTargets } from './services';
+
+const CONNECTING_CHECK_VERSION = 3;
 
 /** An old agent would drop the HEALTHCHECK and the scheduled jobs. While any node has an old agent, releases use the old format. */
 export function forAllAgents(agent: Agent, stream: Stream, data: ReleaseData): ReleaseData {
@@ -25,9 +27,17 @@ export function forAllAgents(agent: Agent, stream: Stream, data: ReleaseData): R
 const webGeneration = (app: AppRecord): string | undefined =>
   serviceTargets(app).find(({ type }) => type === 'web')?.generation;
 
-/** Django and Rails refuse unknown hosts, so the health path is requested under the name that visitors use. */
-export function withCheckHost(state: State, old: AppRecord, app: AppRecord): AppRecord {
+/**
+ * Brings the health check up to date if the web processes are replaced anyway. Django and Rails refuse unknown hosts, so the health path
+ * is requested under the name that visitors use. An old leader would write the check without the connection, and so restart the app.
+ */
+export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): AppRecord {
   if (webGeneration(app) === webGeneration(old)) return app;
+  const { state } = agent.view.known;
   const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
-  return { ...app, checkHost: settingsOf(app).primaryDomain ?? own[0] ?? defaultHost(state, app.name) };
+  return {
+    ...app,
+    checkHost: settingsOf(app).primaryDomain ?? own[0] ?? defaultHost(state, app.name),
+    checkConnects: findOlderAgents(agent, CONNECTING_CHECK_VERSION).length === 0,
+  };
 }

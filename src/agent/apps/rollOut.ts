@@ -3,6 +3,7 @@ import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
+import { explainUnreachable } from '../health/listeners';
 import type { Stream } from '../stream';
 import { stepEvent, type LogLine } from '../../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
@@ -160,12 +161,10 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
           slow,
           output,
         );
-      const port = portOf(data.config, data.build);
-      const advice = `Make it listen on 0.0.0.0:${port}, or set PORT to its port. If it needs longer, set START_SECONDS.`;
-      throw await unhealthy(
-        `A new web process did not listen on port ${port} within ${startSeconds} s. ${advice}`,
-        slow,
+      const listeners = (await readLastLines(agent, { ...query, only: 'listeners' }, LAST_LINES)).map(
+        ({ text }) => text,
       );
+      throw await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
     }
 
     const { ready, total, isDone } = countReady(targets, tasks);

@@ -1,5 +1,5 @@
 import { inspectContainer, KILLED } from '../docker/containers';
-import { NOT_LISTENING } from './checkSpec';
+import { NOT_LISTENING, REFUSES_IPV4 } from './checkSpec';
 
 const MOST_LINES = 10;
 
@@ -10,7 +10,7 @@ export const readCheckOutput = async (id: string): Promise<string[]> =>
 export function describeChecks(checks: readonly { readonly ExitCode: number; readonly Output: string }[]): string[] {
   // A check that is under way is killed with its container, and does not say why that was stopped.
   const last = checks.at(checks.at(-1)?.ExitCode === KILLED ? -2 : -1);
-  if (last === undefined || last.ExitCode === 0 || last.ExitCode === NOT_LISTENING) return [];
+  if (last === undefined || [0, NOT_LISTENING, REFUSES_IPV4].includes(last.ExitCode)) return [];
   const lines = last.Output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
   return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MOST_LINES);
 }

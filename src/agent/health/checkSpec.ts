@@ -11,6 +11,8 @@ export type Check = NonNullable<Build['check']>;
 
 /** The exit code of a check that was skipped because the process does not listen. */
 export const NOT_LISTENING = 111;
+/** The same if it listens, but not in the way that the routers come. */
+export const REFUSES_IPV4 = 112;
 const NEVER = 1e9;
 const PATH_TIMEOUT_SECONDS = 4;
 
@@ -56,16 +58,35 @@ export const pathCheck = (port: number, path: string, host: string): Check => ({
   retries: 2,
 });
 
+const LISTENS = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6 || exit ${NOT_LISTENING}`;
+
+/**
+ * The routers' requests arrive at the container's IPv4 address, and only a connection shows whether a socket on [::] accepts them. Only a
+ * refusal counts: a connection to a busy process may time out.
+ */
+const accepts = (port: number): string => `own=$(${BUSYBOX} ip -4 -o addr show scope global); own=\${own#*inet }
+case $(LC_ALL=C ${BUSYBOX} nc -w 1 "\${own%%/*}" ${port} -e ${BUSYBOX} true 2>&1) in *refused*) exit ${REFUSES_IPV4} ;; esac`;
+
 /** The program is looked up first, because BusyBox's shell prefers its own wget to the image's. */
-const ONCE_LISTENING = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6 || exit ${NOT_LISTENING}
-program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }
+const RUN_CHECK = `program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }
 shift; exec "$program" "$@"`;
 
-/** Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. */
-export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number) {
+function testCommand(port: number, check: Check | undefined, connects: boolean): string[] {
+  const pattern = listeningPattern(port);
+  if (check === undefined && !connects) return [BUSYBOX, 'grep', '-Eqs', pattern, '/proc/net/tcp', '/proc/net/tcp6'];
+  const script = [LISTENS, ...(connects ? [accepts(port)] : []), ...(check === undefined ? [] : [RUN_CHECK])];
+  return [BUSYBOX, 'sh', '-c', script.join('\n'), pattern, ...(check?.command ?? [])];
+}
+
+/**
+ * Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. Without `connects` it is the
+ * check of older agents, to the letter: Swarm replaces the processes whose check changes.
+ */
+export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number, connects: boolean) {
+  const Test = ['CMD', ...testCommand(port, check, connects)];
   if (check === undefined)
     return {
-      Test: ['CMD', BUSYBOX, 'grep', '-Eqs', listeningPattern(port), '/proc/net/tcp', '/proc/net/tcp6'],
+      Test,
       StartPeriod: LIMITS.startSeconds.most * SECONDS,
       StartInterval: SECONDS / 2,
       Interval: 30 * SECONDS,
@@ -73,7 +94,7 @@ export function webHealthcheck(port: number, check: Check | undefined, startSeco
       Retries: 3,
     };
   return {
-    Test: ['CMD', BUSYBOX, 'sh', '-c', ONCE_LISTENING, listeningPattern(port), ...check.command],
+    Test,
     // After a node has died, many processes start at once, and take longer than in a deploy.
     StartPeriod: 2 * startSeconds * SECONDS,
     StartInterval: SECONDS,

@@ -54,7 +54,28 @@ HEALTHCHECK --interval=5s CMD ["wget", "-qO", "/dev/null", "http://127.0.0.1/"]\
 
 /** The tests mostly wait for timers, so they run side by side. */
 describe('The health of apps', { concurrency: true }, () => {
-  after(() => destroyApps(cluster, 'checked', 'store', 'front', 'npm', 'crash', 'odd'));
+  after(() => destroyApps(cluster, 'checked', 'store', 'front', 'npm', 'crash', 'odd', 'deaf'));
+
+  it("A release that the routers can't reach fails whatever its check is, and says where it listens", async () => {
+    const listening = (page: string, options: string, check = '') =>
+      folderOf({
+        Dockerfile: `FROM node:20-slim\nCOPY server.js /\nEXPOSE 8080\n${check}\nCMD ["node", "/server.js"]\n`,
+        'server.js': `require('http').createServer((_, reply) => reply.end('${page}')).listen({ port: 8080, ${options} });`,
+      });
+    const { address } = await deploy(cluster, 'deaf', listening('good', "host: '::'"));
+    await apps.scale(id, 'deaf', { web: 1 }, context);
+    await apps.setConfig(id, 'deaf', { START_SECONDS: '20' }, context);
+    const IPV6_ONLY = "host: '::', ipv6Only: true";
+    const SAYS_IPV6 = /\[::\]:8080 for IPv6 only.*Make it listen on 0\.0\.0\.0:8080\. v2 remains/;
+    for (const [source, message] of [
+      [listening('bad', IPV6_ONLY), SAYS_IPV6],
+      [listening('bad', IPV6_ONLY, 'HEALTHCHECK CMD ["true"]'), SAYS_IPV6],
+      [listening('bad', "host: '127.0.0.1'"), /listens only on 127\.0\.0\.1:8080, which the routers can't reach/],
+    ] as const) {
+      await assert.rejects(deploy(cluster, 'deaf', source), message);
+      assert.equal(await visit(address), '200 good');
+    }
+  });
 
   it('A release that fails its HEALTHCHECK gets no visitor and shows the output, unless the check is off', async () => {
     const { address } = await deploy(cluster, 'checked', checkedSite('index.html'));

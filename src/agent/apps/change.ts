@@ -20,7 +20,7 @@ import type { Stream } from '../stream';
 import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
-import { withCheckHost } from './healthOfRelease';
+import { withCurrentCheck } from './healthOfRelease';
 import { checkOf, startSecondsOf, withDatabase } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
@@ -115,7 +115,7 @@ export async function changeApp(
     const wanted = await prepare({ id, old, data: await patiently(() => readRelease(old.releases[0])), edit });
     if (wanted === undefined) return old;
 
-    const app = withCheckHost(agent.view.known.state, old, wanted.app);
+    const app = withCurrentCheck(agent, old, wanted.app);
     const { data } = wanted;
     const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);

@@ -4,6 +4,7 @@ import { describeIncident } from '../../core/model/incidents';
 import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
 import { readCheckOutput } from '../health/checkOutput';
+import { readListeners } from '../health/listeners';
 import type { Incidents } from '../cluster/incidents';
 import type { Incident, LogLine } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
@@ -20,8 +21,8 @@ export const LogQuery = v.object({
   id: v.optional(v.string()),
   lines: v.optional(v.pipe(v.string(), v.digits())),
   after: v.optional(Time),
-  /** Gives the output of the container's last health check instead. */
-  only: v.optional(v.literal('check')),
+  /** Gives the output of the container's last health check instead, or the addresses on which it listens. */
+  only: v.optional(v.picklist(['check', 'listeners'])),
 });
 export type LogQuery = v.InferOutput<typeof LogQuery>;
 
@@ -36,8 +37,8 @@ async function sendContainer(
 ): Promise<void> {
   const { type, number, version } = describeProcess(container);
   const process = container.Labels[LABEL.jobName] ?? `${type}.${number}`;
-  if (only === 'check') {
-    for (const text of await readCheckOutput(container.Id))
+  if (only !== undefined) {
+    for (const text of await (only === 'check' ? readCheckOutput : readListeners)(container.Id))
       await send({ time: logTime(Date.now()), process, version, text });
     return;
   }

@@ -14,7 +14,7 @@ export interface ServiceTarget {
   readonly count: number;
   readonly version: number;
   readonly generation: string;
-  readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'database'>;
+  readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'checkConnects' | 'database'>;
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;
 }
@@ -60,11 +60,11 @@ export function startSecondsOf(config: ReleaseData['config'], check: Check | und
   return Number(config['START_SECONDS'] ?? Math.min(Math.max(usual, allowed), most));
 }
 
-const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config']) => ({
+const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config'], connects = false) => ({
   // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
   StopSignal: 'SIGCONT',
   StopGracePeriod: 40 * SECONDS,
-  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check)),
+  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), connects),
 });
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
@@ -126,7 +126,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT],
-        ...(isWeb ? webSettings(port, check, config) : WORKER_SETTINGS),
+        ...(isWeb ? webSettings(port, check, config, choices.checkConnects) : WORKER_SETTINGS),
       },
     },
   };

@@ -79,6 +79,7 @@ export function serviceTargets({
   restarts,
   settings,
   checkHost,
+  checkConnects,
   database,
 }: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
@@ -93,7 +94,7 @@ export function serviceTargets({
       count,
       version: release.version,
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost, database },
+      choices: { settings, checkHost, checkConnects, database },
     }));
 }
 

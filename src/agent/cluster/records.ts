@@ -50,6 +50,8 @@ const AppRecord = v.looseObject({
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),
+  /** The health check connects as the routers do. It changes together with `checkHost`. */
+  checkConnects: v.optional(v.boolean()),
   /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */
   database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The last git push that was released. */

@@ -15,7 +15,14 @@ const cluster = {
   software: { ...DEIS, hasDatabases: true },
   platform: { state: 'complete' },
 } as unknown as ClusterSnapshot;
-const NEW: DatabasePlan = { app: 'shop', existing: undefined, hasOwnValue: false, appExists: true, isDeployed: false };
+const NEW: DatabasePlan = {
+  app: 'shop',
+  further: [],
+  existing: undefined,
+  hasOwnValue: false,
+  appExists: true,
+  isDeployed: false,
+};
 
 describe('The commands for databases', () => {
   let plan: DatabasePlan;

@@ -10,8 +10,10 @@ import type { Stream } from '../stream';
 import { rollBackSummary, type Input, type Result } from '../../protocol';
 import { changeApp, type Change } from './change';
 import { forAllAgents } from './healthOfRelease';
-import { changeConfig, describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
-import { DATABASE_VARIABLE } from '../../core/model/databases';
+import { describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
+import { REFERENCES_VERSION } from '../../protocol/appDatabases';
+import { requireAgents } from '../cluster/versions';
+import { checkValues, configForBuild, withoutReplacedValues, withValues } from './databaseValues';
 import { announceJob, jobsOf, warnOfLostJobs, type AppJob } from '../jobs/definitions/describeJobs';
 
 type Released = Promise<Result<'deployArchive'>>;
@@ -49,7 +51,7 @@ async function deploy(
       await agent.images.add(stagedName(id), tag, claim, stream.signal);
       await waitForCopies(agent, stream, old.name, tag);
 
-      const data = forAllAgents(agent, stream, { config: change.data.config, build });
+      const data = forAllAgents(agent, stream, { ...change.data, build });
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data, push?.commit);
       warnOfTypes(old.scale, app.scale).forEach(warn);
       warnOfLostJobs(old, app).forEach(warn);
@@ -70,13 +72,17 @@ export const deployArchive = (
   input: Input<'deployArchive'>,
   push?: PushedCommit,
 ): Released =>
-  deploy(agent, stream, { ...input, push }, ({ id, old, data: { config } }) =>
-    agent.builder.build(stream, id, input, {
-      config,
-      listed: settingsOf(old).buildValues,
-      fromFiles: input.publicValues ?? {},
-    }),
-  );
+  deploy(agent, stream, { ...input, push }, ({ id, old, data }) => {
+    const listed = settingsOf(old).buildValues;
+    const { config, leftOut } = configForBuild(data);
+    const missed = leftOut.filter((name) => mayReachBuild(name, listed));
+    if (missed.length > 0)
+      stream.send({
+        event: 'warning',
+        text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
+      });
+    return agent.builder.build(stream, id, input, { config, listed, fromFiles: input.publicValues ?? {} });
+  });
 
 export const deployImage = (agent: Agent, stream: Stream, input: Input<'deployImage'>): Released =>
   deploy(agent, stream, { ...input, source: input.source ?? input.image }, ({ id }) =>
@@ -84,24 +90,23 @@ export const deployImage = (agent: Agent, stream: Stream, input: Input<'deployIm
   );
 
 export const setConfig = (agent: Agent, stream: Stream, input: Input<'setConfig'>): Released =>
-  changeApp(agent, stream, { ...input, what: 'config' }, ({ id, old, data: { config, build } }) => {
-    if (old.database?.url !== undefined && Object.hasOwn(input.values, DATABASE_VARIABLE))
-      throw new AgentError(
-        'invalidInput',
-        `${DATABASE_VARIABLE} is the connection URL for the database of ${old.name}, so nothing was changed. Leave that value out, or run Destroy Database first.`,
-      );
-    const changed = changeConfig(config, input.values);
+  changeApp(agent, stream, { ...input, what: 'config' }, ({ id, old, data: before }) => {
+    for (const text of checkValues(old, before, input.values)) stream.send({ event: 'warning', text });
+    const changed = withValues(before, input.values);
     if (changed === undefined) return undefined;
+    const { data, summary } = changed;
+    // An older agent would pass the reference to the app as text.
+    if (data.templates?.some((name) => data.config[name] !== before.config[name]) === true)
+      requireAgents(agent, REFERENCES_VERSION, 'A reference to a database');
     const stale = Object.keys(input.values).filter(
-      (name) => mayReachBuild(name, settingsOf(old).buildValues) && config[name] !== changed.config[name],
+      (name) => mayReachBuild(name, settingsOf(old).buildValues) && before.config[name] !== data.config[name],
     );
-    if (build !== undefined && stale.length > 0)
+    if (data.build !== undefined && stale.length > 0)
       stream.send({
         event: 'warning',
         text: `The image was built before this change of ${joinNames(stale)}, so a new deploy is needed.`,
       });
-    const data = { config: changed.config, build };
-    return { app: withRelease(old, id, changed.summary, data), data };
+    return { app: withRelease(old, id, summary, data), data };
   });
 
 export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>): Released =>
@@ -112,11 +117,7 @@ export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>)
       const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
-    const stored = await readRelease(release);
-    // A release from before Add Database may have the value that the user has agreed to replace.
-    const cleaned =
-      old.database?.url === undefined ? undefined : changeConfig(stored.config, { [DATABASE_VARIABLE]: null });
-    const data = { ...stored, config: cleaned?.config ?? stored.config };
+    const data = withoutReplacedValues(old, await readRelease(release));
     const app = withRelease(old, id, rollBackSummary(input.version), data);
     for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
       stream.send({ event: 'warning', text });

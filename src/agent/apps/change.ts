@@ -20,8 +20,9 @@ import type { Stream } from '../stream';
 import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
+import { warnOfLostDatabases, withDatabase } from './databaseValues';
 import { withCurrentCheck } from './healthOfRelease';
-import { checkOf, startSecondsOf, withDatabase } from './serviceSpec';
+import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
@@ -120,6 +121,7 @@ export async function changeApp(
     const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
+      for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
       await runReleaseCommand(stream, withDatabase(app, data), (container) =>
         edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
       );

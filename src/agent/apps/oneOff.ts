@@ -13,7 +13,8 @@ import { outputTo, type Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
 import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, within } from '../system/timing';
-import { environment, shellCommand, withDatabase } from './serviceSpec';
+import { withDatabase } from './databaseValues';
+import { environment, shellCommand } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>

@@ -4,7 +4,6 @@ import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../images/registry';
 import { LIMITS } from '../../protocol/rules';
-import { DATABASE_VARIABLE } from '../../core/model/databases';
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {
@@ -14,7 +13,7 @@ export interface ServiceTarget {
   readonly count: number;
   readonly version: number;
   readonly generation: string;
-  readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'checkConnects' | 'database'>;
+  readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases'>;
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;
 }
@@ -35,10 +34,6 @@ export const procfileCommand = (command: string, onSignal: string): string[] =>
 const WAIT_FOR_CHILDREN = `'while kill -0 -1 2> /dev/null; do ${BUSYBOX} sleep 1; done; exit'`;
 
 export const portOf = (config: ReleaseData['config'], build: Build): number => Number(config['PORT'] ?? build.port);
-
-/** A release as it runs: the address of the app's database overrules a value in the release. */
-export const withDatabase = ({ database }: Pick<AppRecord, 'database'>, data: ReleaseData): ReleaseData =>
-  database?.url === undefined ? data : { ...data, config: { ...data.config, [DATABASE_VARIABLE]: database.url } };
 
 export const environment = (config: ReleaseData['config'], build: Build): string[] =>
   Object.entries({ ...config, PORT: portOf(config, build) }).map(([key, value]) => `${key}=${value}`);
@@ -121,8 +116,8 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         },
         ...(isListed && { Command: procfileCommand(command, onSignal) }),
         // Swarm reads each value as a Go template.
-        Env: [...environment(withDatabase(choices, { config }).config, build), ...(isListed ? [SIGNAL_GROUP] : [])].map(
-          (entry) => entry.replaceAll('{{', '{{"{{"}}'),
+        Env: [...environment(config, build), ...(isListed ? [SIGNAL_GROUP] : [])].map((entry) =>
+          entry.replaceAll('{{', '{{"{{"}}'),
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT],

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { LABEL, NANOSECONDS } from '../docker/containers';
+import { withDatabase } from './databaseValues';
 import { serviceSpec, type ServiceTarget } from './serviceSpec';
 
 const Service = v.pipe(
@@ -81,6 +82,7 @@ export function serviceTargets({
   checkHost,
   checkConnects,
   database,
+  furtherDatabases,
 }: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
@@ -94,16 +96,17 @@ export function serviceTargets({
       count,
       version: release.version,
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost, checkConnects, database },
+      choices: { settings, checkHost, checkConnects, database, furtherDatabases },
     }));
 }
 
 /** Fails with a conflict if the service has changed since `service` was read. */
 export async function applyService(
   target: ServiceTarget,
-  { config, build }: ReleaseData,
+  data: ReleaseData,
   service: Service | undefined,
 ): Promise<void> {
+  const { config, build } = withDatabase(target.choices, data);
   if (build === undefined) return;
   const json = serviceSpec(target, config, build);
   if (service === undefined) await tellDocker('/services/create', { json });

@@ -1,9 +1,9 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
+import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
 import {
   addDatabaseProblem,
-  DATABASE_VARIABLE,
   describeDataAtRisk,
   type AddDatabaseChoices,
   type AppBeforeDatabase,
@@ -26,8 +26,10 @@ const MAX_SCRIPT_LENGTH = 1_000_000;
 /** A node reports less memory than its size, because the kernel keeps a part. */
 const REPORTED_SHARE = 0.8;
 
-/** What Add Database would do. */
+/** What Add Database would do. The inherited fields describe the app's own database. */
 export interface DatabasePlan extends AppBeforeDatabase {
+  /** One for each name that was asked for. */
+  readonly further: readonly AppBeforeDatabase[];
   readonly appExists: boolean;
   readonly isDeployed: boolean;
   /** Absent: the nodes are set up. */
@@ -39,6 +41,11 @@ export interface DatabasePlan extends AppBeforeDatabase {
   };
 }
 
+interface AddDatabaseOptions extends Partial<AddDatabaseChoices> {
+  /** Adds these further databases instead of the app's own. */
+  readonly names?: readonly string[] | undefined;
+}
+
 /** The databases of apps. `Databases` says what the calls of the same names do. */
 export interface DatabaseOperations extends Disposable {
   /** Asks the nodes. Undefined: they don't run PostgreSQL. */
@@ -46,9 +53,9 @@ export interface DatabaseOperations extends Disposable {
   /** Without this check, a cluster that does not run PostgreSQL would report that its primary is unreachable. @throws ClusterError notFound */
   ensureExists(clusterId: string, app: string, signal: AbortSignal): Promise<void>;
   findClient(folder: string): Promise<string | undefined>;
-  plan(clusterId: string, app: string, signal: AbortSignal): Promise<DatabasePlan>;
+  plan(clusterId: string, app: string, signal: AbortSignal, names?: readonly string[]): Promise<DatabasePlan>;
   /** Sets up the nodes first, if that is needed. After a failure, the same call resumes. */
-  add(clusterId: string, app: string, context: OperationContext, choices?: Partial<AddDatabaseChoices>): Promise<void>;
+  add(clusterId: string, app: string, context: OperationContext, options?: AddDatabaseOptions): Promise<void>;
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
   runPsql(
     clusterId: string,
@@ -109,18 +116,22 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     });
   }
 
-  const plan: DatabaseOperations['plan'] = (id, app, signal) =>
+  const plan: DatabaseOperations['plan'] = (id, app, signal, names) =>
     runner.use(id, 'databases', { signal }, async (databases, run) => {
       const { apps } = run.platform;
-      refuse(apps.rules.appNameProblem(app));
+      refuse(apps.rules.appNameProblem(app) ?? (names && furtherNamesProblem(names)));
       const [database, details] = await Promise.all([
         read(id, signal),
         apps.readDetails(run, app).catch(ignoring('notFound')),
       ]);
+      const describe = (name: string): AppBeforeDatabase => {
+        const existing = database?.databases.find((each) => each.app === databaseIdOf(app, name))?.state;
+        const hasOwnValue = existing !== 'attached' && details?.configNames.includes(variableOf(name)) === true;
+        return { app: databaseIdOf(app, name), existing, hasOwnValue };
+      };
       const facts = {
-        app,
-        existing: database?.databases.find((each) => each.app === app)?.state,
-        hasOwnValue: details?.configNames.includes(DATABASE_VARIABLE) === true,
+        ...describe(''),
+        further: names?.map(describe) ?? [],
         appExists: details !== undefined,
         isDeployed: details !== undefined && details.withImage.length > 0,
       };
@@ -163,19 +174,21 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     plan,
     findClient: (folder) => findClient(deps.deployTools.folders, folder),
 
-    async add(id, app, context, { inherit = false, replace = false } = {}) {
-      const planned = await plan(id, app, context.signal);
+    async add(id, app, context, { inherit = false, replace = false, names: given } = {}) {
+      const names = given && [...new Set(given)];
+      const planned = await plan(id, app, context.signal, names);
       if (!planned.appExists)
         throw new ClusterError(`There is no app named ${app}. Create it first.`, {
           code: 'notFound',
           remedy: 'refresh',
         });
-      refuse(addDatabaseProblem(planned, { inherit, replace }));
+      const wanted = names === undefined ? [planned] : planned.further;
+      for (const each of wanted) refuse(addDatabaseProblem(each, { inherit, replace }));
       if (planned.setup !== undefined) await setUpNodes(id, context);
-      context.report('Creating the database');
+      context.report(`Creating the database${wanted.length > 1 ? 's' : ''}`);
       await runner.use(id, 'databases', context, async (databases, run) => {
-        await notes.add(run, app);
-        await databases.add(run, app, { inherit, replace });
+        for (const each of wanted) await notes.add(run, each.app);
+        await databases.add(run, app, { inherit, replace }, names);
       });
       await deps.observer.refresh(id);
     },

@@ -2,15 +2,22 @@
 import { describeCatchingUp } from './catchingUp';
 import { formatAge, formatSize, joinNames } from './format';
 import type { BackupStatus } from './backups';
+import { appOfDatabase, furtherNameOf, variableOf } from './databaseNames';
 
-export const DATABASE_VARIABLE = 'DATABASE_URL';
+export const DATABASE_VARIABLE = variableOf('');
+/** New databases get the first, because SQLAlchemy refuses the second. */
+export const URL_SCHEMES = ['postgresql', 'postgres'] as const;
+export type UrlScheme = (typeof URL_SCHEMES)[number];
 /** The smallest node that can run the server. */
 export const DATABASE_NODE_MB = 1024;
 
 export interface AppDatabase {
+  /** The database's id: the name of its app, or `APP.NAME` for a further database. */
   readonly app: string;
   /** `unfinished`: Add Database has stopped before the app got the address. `kept`: its app was destroyed. */
   readonly state: 'attached' | 'unfinished' | 'kept';
+  /** Of the URL that the app has. Absent if it has none, or the agent is too old to tell. */
+  readonly scheme?: UrlScheme;
   /** Absent while there is no primary. */
   readonly sizeBytes?: number;
 }
@@ -39,7 +46,7 @@ export interface DatabaseSnapshot {
   readonly backups?: BackupStatus;
 }
 
-/** Enough for three pools of ten on the smallest nodes, and the other apps can still connect. */
+/** For all databases of an app together. Enough for three pools of ten on the smallest nodes, and the other apps can still connect. */
 export const connectionsOfApp = (connections: number): number => Math.floor(connections * 0.75);
 
 export interface AddDatabaseChoices {
@@ -50,21 +57,23 @@ export interface AddDatabaseChoices {
 }
 
 export interface AppBeforeDatabase {
+  /** The database's id. */
   readonly app: string;
   readonly existing: AppDatabase['state'] | undefined;
-  /** The user has set `DATABASE_VARIABLE`. */
+  /** The user has set the database's variable, and the app does not have the database yet. */
   readonly hasOwnValue: boolean;
 }
 
 /** The extension checks this before the setup of the nodes, and the agent again while the app is locked. */
 export function addDatabaseProblem(
-  { app, existing, hasOwnValue }: AppBeforeDatabase,
+  { app: id, existing, hasOwnValue }: AppBeforeDatabase,
   { inherit, replace }: AddDatabaseChoices,
 ): string | undefined {
+  const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
   if (existing === 'kept' && !inherit)
-    return `The cluster has kept the database of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Database first.`;
+    return `The cluster has kept the database ${name === '' ? '' : `${id} `}of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Database first.`;
   if (hasOwnValue && !replace)
-    return `${app} already has a value for ${DATABASE_VARIABLE}. Pass "replace": true to replace it, or remove it first.`;
+    return `${app} already has a value for ${variableOf(name)}. Pass "replace": true to replace it, or remove it first.`;
   return undefined;
 }
 

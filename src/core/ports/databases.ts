@@ -21,7 +21,7 @@ export interface DrillRows {
   end(run: Run): Promise<void>;
 }
 
-/** A PostgreSQL database for each app. Every change can be repeated. */
+/** The PostgreSQL databases of apps. Except in `add`, `app` is the id of a database. Every change can be repeated. */
 export interface Databases {
   /** The smallest size of a node that can run the server. */
   readonly nodeMb: number;
@@ -31,7 +31,8 @@ export interface Databases {
   describeSetup(nodes: number): readonly string[];
   /** Undefined if no node answers within some seconds. */
   read(run: Run): Promise<DatabaseReading | undefined>;
-  add(run: Run, app: string, choices: AddDatabaseChoices): Promise<void>;
+  /** Adds the further databases with these `names`, or else the app's own. */
+  add(run: Run, app: string, choices: AddDatabaseChoices, names?: readonly string[]): Promise<void>;
   destroy(run: Run, app: string): Promise<void>;
   /** Runs psql as the app's role, in a terminal or with a script. */
   runPsql(run: Run, app: string, input: CommandTerminal | string): Promise<CommandOutput>;

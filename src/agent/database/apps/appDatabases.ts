@@ -1,15 +1,26 @@
 /** Adds and destroys the databases of apps. */
-import { addDatabaseProblem, connectionsOfApp, DATABASE_VARIABLE } from '../../../core/model/databases';
 import {
-  DATABASE_PREFIX,
+  appOfDatabase,
+  databaseIdOf,
+  furtherNameOf,
+  MAX_FURTHER_DATABASES,
+  variableOf,
+} from '../../../core/model/databaseNames';
+import { addDatabaseProblem, connectionsOfApp } from '../../../core/model/databases';
+import {
+  databaseIdFrom,
   databaseNameOf,
   databaseUrlOf,
+  groupByApp,
   MAX_DATABASES,
+  REFERENCES_VERSION,
   type AppDatabases,
+  type ListedDatabase,
 } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
 import { changeApp, withLock } from '../../apps/change';
-import { changeConfig, withRelease, withRestart } from '../../apps/releases';
+import { withValues } from '../../apps/databaseValues';
+import { withRelease, withRestart } from '../../apps/releases';
 import {
   databaseRecordName,
   newId,
@@ -19,24 +30,29 @@ import {
   type State,
 } from '../../cluster/records';
 import { createRecord } from '../../cluster/recordStore';
+import { requireAgents } from '../../cluster/versions';
 import { removeFromDocker } from '../../docker/api';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
-import type { Input } from '../../../protocol';
-import { appNameProblem } from '../../../protocol/rules';
+import type { Input, Result } from '../../../protocol';
 import { appConnections, readNodeMb } from '../server/sizing';
 import { runSql } from '../sql';
+import { linkOf, schemeOf, withLink } from './links';
 import { createRoleScript, dropRoleScript } from './roles';
 
+const findLink = ({ apps }: State, id: string) =>
+  linkOf(
+    apps.find(({ name }) => name === appOfDatabase(id)),
+    furtherNameOf(id),
+  );
+
 /** `stored` are PostgreSQL's names of its databases. After a recovery of Swarm, one of them may have no record. */
-export function listAppDatabases({ apps, databases = [] }: State, stored: readonly string[] = []): AppDatabases {
-  const found = stored
-    .filter((name) => name.startsWith(DATABASE_PREFIX))
-    .map((name) => name.slice(DATABASE_PREFIX.length).replaceAll('_', '-'))
-    .filter((app) => appNameProblem(app) === undefined);
-  return [...new Set([...databases.map(({ app }) => app), ...found])].sort().map((app) => {
-    const link = apps.find(({ name }) => name === app)?.database;
-    return { app, state: link === undefined ? 'kept' : link.url === undefined ? 'unfinished' : 'attached' };
+export function listAppDatabases(state: State, stored: readonly string[] = []): ListedDatabase[] {
+  const recorded = state.databases?.map(({ app }) => app) ?? [];
+  return [...new Set([...recorded, ...stored.flatMap((name) => databaseIdFrom(name) ?? [])])].sort().map((app) => {
+    const link = findLink(state, app);
+    if (link?.url !== undefined) return { app, state: 'attached', scheme: schemeOf(link.url) };
+    return { app, state: link === undefined ? 'kept' : 'unfinished' };
   });
 }
 
@@ -44,51 +60,107 @@ export const readStoredNames = (): Promise<string[]> => runSql('SELECT datname F
 
 /** Without a running PostgreSQL on this node, only the records count. */
 export const readAppDatabases = async (): Promise<AppDatabases> =>
-  listAppDatabases(await readState(), await readStoredNames().catch(() => []));
+  groupByApp(listAppDatabases(await readState(), await readStoredNames().catch(() => [])));
 
-export async function readDatabaseLogin({ view }: Agent, app: string): Promise<DatabaseRecord> {
-  const { databases } = view.hasQuorum ? await readState() : view.known.state;
-  const record = databases?.find((each) => each.app === app);
-  if (record === undefined) throw new AgentError('notFound', `${app} has no database. Run Add Database first.`);
-  return record;
+export async function readDatabaseLogin(
+  { view }: Agent,
+  id: string,
+): Promise<DatabaseRecord & Result<'databaseLogin'>> {
+  const state = view.hasQuorum ? await readState() : view.known.state;
+  const record = state.databases?.find(({ app }) => app === id);
+  if (record === undefined) throw new AgentError('notFound', `${id} has no database. Run Add Database first.`);
+  return { ...record, scheme: schemeOf(findLink(state, id)?.url ?? '') };
+}
+
+function checkLimits(app: string, existing: readonly string[], wanted: readonly string[]): void {
+  const all = [...new Set([...existing, ...wanted])];
+  if (all.length === existing.length) return;
+  if (all.length > MAX_DATABASES)
+    throw new AgentError(
+      'invalidInput',
+      `The cluster has ${existing.length} databases, and the limit is ${MAX_DATABASES}. Destroy one first.`,
+    );
+  if (all.filter((id) => id.startsWith(`${app}.`)).length > MAX_FURTHER_DATABASES)
+    throw new AgentError(
+      'invalidInput',
+      `An app can have at most ${MAX_FURTHER_DATABASES} further databases. Destroy one of ${app} first.`,
+    );
 }
 
 /** A deployed app gets a release, so that its release command can create the tables. */
-export async function addDatabase(agent: Agent, stream: Stream, input: Input<'addDatabase'>): Promise<void> {
-  const { app: name } = input;
-  await changeApp(agent, stream, { app: name, what: 'database' }, async ({ id, old, data, edit }) => {
+async function addDatabases(agent: Agent, stream: Stream, input: Input<'addFurtherDatabases'>): Promise<void> {
+  const names = [...new Set(input.names)];
+  const idOf = (name: string): string => databaseIdOf(input.app, name);
+  await changeApp(agent, stream, { app: input.app, what: 'database' }, async ({ id, old, data, edit }) => {
     const state = await readState();
     if (state.databaseServer === undefined)
       throw new AgentError('notFound', 'PostgreSQL is not set up on the nodes. Run Add Database again.');
     const all = listAppDatabases(state, await readStoredNames());
-    const existing = all.find(({ app }) => app === name)?.state;
-    const withoutValue = changeConfig(data.config, { [DATABASE_VARIABLE]: null })?.config;
-    const problem = addDatabaseProblem({ app: name, existing, hasOwnValue: withoutValue !== undefined }, input);
-    if (problem !== undefined) throw new AgentError('taken', problem);
-    if (existing === undefined && all.length >= MAX_DATABASES)
-      throw new AgentError(
-        'invalidInput',
-        `The cluster has ${MAX_DATABASES} databases, which is the limit. Destroy one first.`,
-      );
+    const replaced: Record<string, null> = {};
+    for (const name of names) {
+      const existing = all.find(({ app }) => app === idOf(name))?.state;
+      const hasOwnValue = existing !== 'attached' && Object.hasOwn(data.config, variableOf(name));
+      const problem = addDatabaseProblem({ app: idOf(name), existing, hasOwnValue }, input);
+      if (problem !== undefined) throw new AgentError('taken', problem);
+      if (hasOwnValue) replaced[variableOf(name)] = null;
+    }
+    checkLimits(
+      input.app,
+      all.map(({ app }) => app),
+      names.map(idOf),
+    );
 
-    // The app claims the database first, so that a second attempt does not take it for that of a destroyed app.
-    await edit((record) => ({ ...record, database: record.database ?? {} }));
-    await createRecord(databaseRecordName(name), {
-      kind: 'database',
-      app: name,
-      password: newId() + newId(),
-      lifetime: newId(),
-    });
-    const login = await readDatabaseLogin(agent, name);
-    const connections = connectionsOfApp(appConnections(readNodeMb()));
-    await runSql(createRoleScript(databaseNameOf(name), login.password, connections), { signal: stream.signal });
+    let app = old;
+    for (const name of names) {
+      // The app claims the database first, so that a second attempt does not take it for that of a destroyed app.
+      await edit((record) => (linkOf(record, name) === undefined ? withLink(record, name, {}) : record));
+      await createRecord(databaseRecordName(idOf(name)), {
+        kind: 'database',
+        app: idOf(name),
+        password: newId() + newId(),
+        lifetime: newId(),
+      });
+      const login = await readDatabaseLogin(agent, idOf(name));
+      const connections = connectionsOfApp(appConnections(readNodeMb()));
+      await runSql(createRoleScript(databaseNameOf(login.app), login.password, connections), { signal: stream.signal });
+      const url = databaseUrlOf(login, login.scheme);
+      if (linkOf(old, name)?.url !== url) app = withLink(app, name, { url });
+    }
 
-    const url = databaseUrlOf(login);
-    if (old.database?.url === url) return undefined;
-    const app = { ...old, database: { url } };
-    if (data.build === undefined && withoutValue === undefined) return { app, data };
-    const released = { ...data, config: withoutValue ?? data.config };
-    return { app: withRelease(app, id, 'Add database', released), data: released };
+    if (app === old) return undefined;
+    const cleaned = withValues(data, replaced)?.data;
+    if (data.build === undefined && cleaned === undefined) return { app, data };
+    const summary = `Add database${names.length > 1 ? 's' : ''} ${names.join(', ')}`.trim();
+    return { app: withRelease(app, id, summary, cleaned ?? data), data: cleaned ?? data };
+  });
+}
+
+export const addDatabase = (agent: Agent, stream: Stream, input: Input<'addDatabase'>): Promise<void> =>
+  addDatabases(agent, stream, { ...input, names: [''] });
+
+/** An older agent can't read the record of a further database, and would start the app's processes without its URL. */
+export async function addFurtherDatabases(
+  agent: Agent,
+  stream: Stream,
+  input: Input<'addFurtherDatabases'>,
+): Promise<void> {
+  requireAgents(agent, REFERENCES_VERSION, 'A further database');
+  await addDatabases(agent, stream, input);
+}
+
+export async function setUrlScheme(
+  agent: Agent,
+  stream: Stream,
+  { app: id, scheme }: Input<'setUrlScheme'>,
+): Promise<void> {
+  const name = furtherNameOf(id);
+  await changeApp(agent, stream, { app: appOfDatabase(id), what: 'database' }, ({ old, data }) => {
+    const url = linkOf(old, name)?.url;
+    if (url === undefined)
+      throw new AgentError('notFound', `${old.name} does not use the database ${id}. Run Add Database first.`);
+    if (schemeOf(url) === scheme) return undefined;
+    const app = withLink(old, name, { url: scheme + url.slice(url.indexOf(':')) });
+    return { app: withRestart(app, Object.keys(app.scale)), data };
   });
 }
 
@@ -96,17 +168,19 @@ export async function addDatabase(agent: Agent, stream: Stream, input: Input<'ad
 export async function destroyDatabase(
   agent: Agent,
   { signal }: Stream,
-  { app }: Input<'destroyDatabase'>,
+  { app: id }: Input<'destroyDatabase'>,
 ): Promise<void> {
+  const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
   const drop = async (): Promise<void> => {
-    await runSql(dropRoleScript(databaseNameOf(app)));
-    await removeFromDocker(`/configs/${databaseRecordName(app)}`);
+    await runSql(dropRoleScript(databaseNameOf(id)));
+    await removeFromDocker(`/configs/${databaseRecordName(id)}`);
   };
-  if (!(await readState()).apps.some(({ name }) => name === app)) return drop();
+  if (!(await readState()).apps.some((each) => each.name === app)) return drop();
   await withLock(agent, { app, what: 'database', signal }, async () => {
-    await updateApp(app, ({ database, ...record }) =>
-      database?.url === undefined ? record : withRestart(record, Object.keys(record.scale)),
-    );
+    await updateApp(app, (record) => {
+      const unlinked = withLink(record, name, undefined);
+      return linkOf(record, name)?.url === undefined ? unlinked : withRestart(unlinked, Object.keys(record.scale));
+    });
     await drop();
   });
 }

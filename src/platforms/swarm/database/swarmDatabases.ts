@@ -25,13 +25,13 @@ export const swarmDatabases: Databases = {
   ],
   read,
 
-  async add(run, app, choices) {
+  async add(run, app, choices, names) {
     const onEvent = (event: Progress): void => {
       if (event.event === 'step') run.report(event.text);
     };
-    await routeStream(run, 'addDatabase', (node) =>
-      runChange(run, onEvent, (options) => runStream(node, 'addDatabase', { app, ...choices }, options)),
-    );
+    const name = names === undefined ? 'addDatabase' : 'addFurtherDatabases';
+    const input = { app, ...choices, ...(names && { names: [...names] }) };
+    await routeStream(run, name, (node) => runChange(run, onEvent, (options) => runStream(node, name, input, options)));
   },
   async destroy(run, app) {
     await callCluster(run, 'destroyDatabase', { app });
@@ -48,7 +48,10 @@ export const swarmDatabases: Databases = {
       });
       return { exitCode: exitCode ?? 128, output: stdout + stderr };
     }),
-  readUrl: async (run, app) => databaseUrlOf(await callCluster(run, 'databaseLogin', { app })),
+  async readUrl(run, app) {
+    const login = await callCluster(run, 'databaseLogin', { app });
+    return databaseUrlOf(login, login.scheme);
+  },
   tunnel: (run, client) => onPrimary(run, (node) => node.tunnel(DATABASE_PROXY, client, run.signal)),
 
   backups: swarmBackups,

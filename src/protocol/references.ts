@@ -1,0 +1,39 @@
+/** A configuration value may refer to a database of its app, as in `${{database.host}}` or `${{database.cache.host}}`. */
+import { furtherNameProblem } from '../core/model/databaseNames';
+
+export const FIELDS = ['host', 'port', 'name', 'user', 'password', 'url'] as const;
+
+export interface Reference {
+  /** The name of a further database, or empty for the app's own. */
+  readonly name: string;
+  readonly field: (typeof FIELDS)[number];
+}
+
+/** It also matches misspelt references, so that they are refused instead of reaching the app as text. */
+const MARK = /(?<!\$)(\$+)(\{\{\s*database(?![\w-])[^{}$]*(?:\}\}|))/gi;
+
+/** Whether the value has a reference, or the escaped text of one. */
+export const isTemplate = (value: string): boolean => value.search(MARK) >= 0;
+
+function parse(braces: string): Reference | undefined {
+  const [, name = '', word] = /^\{\{\s*database\.(?:(\w+)\.|)(\w+)\s*\}\}$/.exec(braces) ?? [];
+  const field = FIELDS.find((each) => each === word);
+  return field === undefined || (name !== '' && furtherNameProblem(name) !== undefined) ? undefined : { name, field };
+}
+
+/** Before `{{database`, two dollar signs stand for one, and a single one begins a reference. `fill` gets undefined for a misspelt one. */
+export const fillTemplate = (value: string, fill: (reference: Reference | undefined) => string): string =>
+  value.replaceAll(
+    MARK,
+    (_, dollars: string, braces: string) =>
+      '$'.repeat(Math.floor(dollars.length / 2)) + (dollars.length % 2 === 0 ? braces : fill(parse(braces))),
+  );
+
+export function referencesIn(value: string): (Reference | undefined)[] {
+  const found: (Reference | undefined)[] = [];
+  fillTemplate(value, (reference) => {
+    found.push(reference);
+    return '';
+  });
+  return found;
+}

@@ -11,7 +11,7 @@ import { URL_SCHEMES, type UrlScheme } from '../core/model/databases';
 import type { Calls, Streams } from './declaration';
 import { DATABASE_PROXY } from './databaseServer';
 import { appNameProblem } from './rules';
-import { AppName, Nothing, ruled } from './schemas';
+import { AppName, Nothing, OfApp, ruled } from './schemas';
 
 export { appOfDatabase };
 
@@ -100,7 +100,21 @@ export const APP_DATABASE_CALLS = {
   databaseLogin: {
     to: 'anyNode',
     input: OfDatabase,
-    result: v.object({ ...DatabaseLogin.entries, scheme: v.optional(Scheme, 'postgres') }),
+    result: v.object({
+      ...DatabaseLogin.entries,
+      scheme: v.optional(Scheme, 'postgres'),
+      sparePassword: v.optional(Password),
+    }),
+  },
+  /** Kills the app's release command, if one runs. The change that it belongs to then fails. */
+  stopReleaseCommand: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'Stop Release Command',
+    ability: 'databases',
+    changesSnapshot: true,
+    input: OfApp,
+    result: v.object({ wasRunning: v.boolean() }),
   },
   /** Writes through this node's proxy, as an app does. */
   writeDrillRow: {

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import type { DatabasePlan } from '../../src/core/database/databaseOperations';
+import { noteReleaseCommand } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { offerDatabase } from '../../src/ui/database/addDatabase';
 import { databaseCommands } from '../../src/ui/database/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
+import { reportError } from '../../src/ui/reportError';
 import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
@@ -27,23 +29,30 @@ const NEW: DatabasePlan = {
 describe('The commands for databases', () => {
   let plan: DatabasePlan;
   let done: unknown[];
+  let furtherNames: string[];
   const stubs: { restore(): void }[] = [];
   function stub<T extends { restore(): void }>(made: T): T {
     stubs.unshift(made);
     return made;
   }
-  beforeEach(() => ([plan, done] = [NEW, []]));
+  beforeEach(() => ([plan, done, furtherNames] = [NEW, [], []]));
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
   const core = {
     apps: { create: async () => done.push('created') },
     databases: {
-      plan: async () => plan,
+      plan: async (_id: string, _app: string, _signal: unknown, names: string[] = []) => ({
+        ...plan,
+        further: names.map((name) => ({ app: `shop.${name}`, existing: undefined, hasOwnValue: false })),
+      }),
+      findFurtherNames: async () => furtherNames,
       findClient: async () => 'pg',
       read: async () => ({ databases: [{ app: 'shop', state: 'attached', sizeBytes: 2 ** 23 }] }),
-      add: async (_id: string, _app: string, _context: unknown, choices: object) => done.push(choices),
+      add: async (_id: string, _app: string, _context: unknown, choices: object) =>
+        done.push(JSON.parse(JSON.stringify(choices))),
       destroy: async () => done.push('destroyed'),
     },
+    ask: async (_id: string, _ability: string, name: string, input: object) => done.push({ [name]: input }),
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
   };
@@ -60,12 +69,54 @@ describe('The commands for databases', () => {
 
   it("Add Database takes over old data and replaces the user's value only after a confirmation of each", async () => {
     plan = { ...NEW, existing: 'kept', hasOwnValue: true };
-    stub(answerBoxes(undefined, 'Use Existing Data', undefined, 'Use Existing Data', 'Replace'));
+    const { shown } = stub(answerBoxes(undefined, 'Use Existing Data', undefined, 'Use Existing Data', 'Replace'));
     await run('add');
     await run('add');
     assert.equal(done.length, 0);
     await run('add');
     assert.deepEqual(done, [{ inherit: true, replace: true }]);
+    for (const { text } of shown.slice(0, 3)) assert.match(text, /shop on deis/);
+  });
+
+  it('Add Database asks for further names once the app has a database, and takes them from a program', async () => {
+    plan = { ...NEW, existing: 'attached' };
+    stub(answerBoxes('cache, queue cable'));
+    await run('add');
+    await run('add', appTarget(cluster, { name: 'shop.unfinished' }));
+    await run('add', { cluster: cluster.id, app: 'shop', name: 'cache' });
+    await assert.rejects(run('add', { cluster: cluster.id, app: 'shop', name: 'a', names: ['b'] }), /either/);
+    const all = [['cache', 'queue', 'cable'], ['unfinished'], ['cache']];
+    assert.deepEqual(
+      done,
+      all.map((names) => ({ inherit: false, replace: false, names })),
+    );
+  });
+
+  it('Deploy offers all databases of a Rails app', async () => {
+    furtherNames = ['cache', 'queue'];
+    stub(choosing('Add Databases'));
+    assert.equal(await offer(), true);
+    const choices = { inherit: false, replace: false };
+    assert.deepEqual(done, [choices, { ...choices, names: furtherNames }]);
+  });
+
+  it('The scheme of the URL is chosen by the user, or named by a program', async () => {
+    stub(choosing('postgres://'));
+    await run('setUrlScheme');
+    await assert.rejects(run('setUrlScheme', { cluster: cluster.id, app: 'shop' }), /"scheme" must be/);
+    assert.deepEqual(done, [{ setUrlScheme: { app: 'shop', scheme: 'postgres' } }]);
+  });
+
+  it('A cancel during the release command offers to stop it, and another cancel shows nothing', async () => {
+    const { shown } = stub(answerBoxes(undefined));
+    const { reason } = AbortSignal.abort();
+    await reportError(reason, services.log);
+    noteReleaseCommand(reason);
+    await reportError(reason, services.log);
+    assert.deepEqual(
+      shown.map(({ buttons }) => buttons),
+      [['Stop Release Command…']],
+    );
   });
 
   it('Add Database offers Resize Nodes on small droplets, and adds nothing without it', async () => {
@@ -95,6 +146,6 @@ describe('The commands for databases', () => {
     assert.equal(done.length, 0);
     await run('destroy');
     assert.deepEqual(done, ['destroyed']);
-    assert.match(shown[0]?.text ?? '', /shop \(8 MB\) will be permanently deleted\. No backup/);
+    assert.match(shown[0]?.text ?? '', /shop \(8 MB\) will be permanently deleted\. No backup.* on deis\./);
   });
 });

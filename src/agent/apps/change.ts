@@ -20,12 +20,13 @@ import type { Stream } from '../stream';
 import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
-import { warnOfLostDatabases, withDatabase } from './databaseValues';
+import { warnOfLostDatabases } from './databaseValues';
 import { withCurrentCheck } from './healthOfRelease';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
 import { rollOut, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
+import { describeKill, isStopRequested } from './stopReleaseCommand';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -50,11 +51,10 @@ const lockLost = (app: string): AgentError =>
     `This node lost contact with the cluster, so the change to ${app} was undone. Try again.`,
   );
 
-function describeBusy({ view }: Agent, { name, change }: AppRecord): string {
+function describeBusy(agent: Agent, { name, change }: AppRecord): string {
   const busy = `Another change to ${name} is in progress (${change?.job ?? ''}).`;
   if (change?.container === undefined) return `${busy} Try again when it has finished.`;
-  const node = view.known.members.find(({ address }) => address === change.node)?.hostname ?? change.node;
-  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run "sudo docker kill ${change.container}" on ${node}.`;
+  return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run Stop Release Command in the editor, or ${describeKill(agent, change)}.`;
 }
 
 async function lock(
@@ -122,9 +122,11 @@ export async function changeApp(
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
-      await runReleaseCommand(stream, withDatabase(app, data), (container) =>
-        edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
-      );
+      await runReleaseCommand(stream, app, data, {
+        noteContainer: (container) =>
+          edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+        isStopRequested: () => isStopRequested(agent, id),
+      });
       await patiently(() => storeRelease(name, id, data), stream.signal);
     }
     try {

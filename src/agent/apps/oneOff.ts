@@ -3,8 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import * as v from 'valibot';
-import { readApp, readRelease, type ReleaseData } from '../cluster/records';
-import { readDocker } from '../docker/api';
+import { readApp, readRelease, readState, type AppRecord, type ReleaseData } from '../cluster/records';
+import { urlsOf } from '../database/apps/links';
+import { withSpareLogins } from '../database/apps/spareLogin';
+import { patiently, readDocker } from '../docker/api';
 import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { hasImage, pullImage } from '../docker/images';
 import { AgentError } from '../errors';
@@ -12,7 +14,7 @@ import { imageName } from '../images/registry';
 import { outputTo, type Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
 import { runProgram } from '../system/program';
-import { log, MINUTE, SECOND, within } from '../system/timing';
+import { log, MINUTE, SECOND, sleep, within } from '../system/timing';
 import { withDatabase } from './databaseValues';
 import { environment, shellCommand } from './serviceSpec';
 
@@ -70,9 +72,12 @@ async function withContainer<T>(
   }
 }
 
+const withLogins = async (app: AppRecord) =>
+  urlsOf(app).size === 0 ? app : await withSpareLogins(app, (await patiently(readState)).cluster?.secret);
+
 async function currentRelease(name: string): Promise<ReleaseData> {
   const app = await readApp(name);
-  return withDatabase(app, await readRelease(app.releases[0]));
+  return withDatabase(await withLogins(app), await readRelease(app.releases[0]));
 }
 
 function runAttached(id: string, stream: Stream, onLine: (text: string) => void): Promise<number> {
@@ -114,32 +119,54 @@ function detach(stream: Stream): Stream {
   };
 }
 
+interface ReleaseWatch {
+  /** Gets the container's id before the start, and undefined after a success. */
+  readonly noteContainer: (id: string | undefined) => Promise<unknown>;
+  readonly isStopRequested: () => boolean;
+}
+
 /**
  * Runs the Procfile's `release`, if there is one. A migration that is killed halfway can damage the database, so a cancelled stream ends
- * only after the command. `noteContainer` gets its container's id before the start, and undefined after a success.
+ * only after the command, unless the user stops it. PostgreSQL then finds its connections closed, also while a statement waits for a lock.
  */
 export async function runReleaseCommand(
   stream: Stream,
+  app: AppRecord,
   data: ReleaseData,
-  noteContainer: (id: string | undefined) => Promise<unknown>,
+  { noteContainer, isStopRequested }: ReleaseWatch,
 ): Promise<void> {
   const command = data.build?.releaseCommand;
   if (command === undefined) return;
   stream.send({ event: 'step', step: 'releaseCommand', text: 'Running the release command' });
   stream.send({
     event: 'output',
-    text: 'The release command runs to completion, even if you cancel or lose the connection.',
+    text: 'The release command runs to completion, even if you cancel or lose the connection. To end it, run Stop Release Command.',
   });
+  const linked = await withLogins(app);
+  if (linked !== app)
+    stream.send({
+      event: 'warning',
+      text: `${app.name} has few or no free database connections, so the release command uses a spare login. If the new processes can't connect, scale the app down first.`,
+    });
   const detached = detach(stream);
   const { last, onLine } = outputTo(detached);
   const failed = (how: string) =>
     new AgentError('releaseCommandFailed', `The release command ${how}. Nothing was released.`, last);
   const minutes = LIMITS.releaseCommandMinutes;
-  const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: detached.signal };
-  const code = await withContainer(data, command, false, async (id) => {
+  const stopped = new AbortController();
+  const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: stopped.signal };
+  const code = await withContainer(withDatabase(linked, data), command, false, async (id) => {
     await noteContainer(id.slice(0, 12));
     stream.signal.throwIfAborted();
-    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine));
+    const ended = new AbortController();
+    const watch = async (): Promise<void> => {
+      while (!isStopRequested()) await sleep(SECOND / 2, ended.signal);
+      stopped.abort(failed('was stopped'));
+    };
+    watch().catch(() => undefined);
+    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine)).finally(() =>
+      ended.abort(),
+    );
   });
   if (stream.signal.aborted)
     log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);

@@ -1,38 +1,86 @@
 import * as vscode from 'vscode';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { hasAbility } from '../../core/model/abilities';
-import { DATABASE_VARIABLE } from '../../core/model/databases';
+import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
+import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/databases';
+import { invalidInput } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isBilled } from '../../core/model/providers';
 import type { DeploySource } from '../../core/ports/apps';
 import { findApp, type FoundApp } from '../apps/findApp';
+import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
-import { choose, confirm, showInfo } from '../dialogs';
+import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
-import { Target } from '../target';
+import { appTarget, Target } from '../target';
 
 const ADD = { label: 'Add Database', detail: `The app gets the connection URL as ${DATABASE_VARIABLE}` };
 const SKIP = { label: 'Deploy Without a Database', detail: 'You can run Add Database later' };
 
 export const addDatabase: Command = async (services, call) => {
-  const found = await findApp(services, call, 'add a database to', 'inherit', 'replace', 'confirmed');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
+  const chosen = await findApp(services, call, 'add a database to', 'name', 'names', 'inherit', 'replace', 'confirmed');
+  if (chosen === undefined) return;
+  const { core, cluster } = chosen;
   if (call.by === 'program') {
-    const choices = { inherit: call.args.boolean('inherit', false), replace: call.args.boolean('replace', false) };
-    await withProgress(`Adding a database to ${app}`, (context) =>
-      core.databases.add(cluster.id, app, context, choices),
+    const { args } = call;
+    const options = {
+      inherit: args.boolean('inherit', false),
+      replace: args.boolean('replace', false),
+      names: readNames(args),
+    };
+    await withProgress(`Adding a database to ${chosen.app}`, (context) =>
+      core.databases.add(cluster.id, chosen.app, context, options),
     );
     return;
   }
-  const plan = await readPlan(found);
+  // The row of an unfinished further database passes its id.
+  const [app, name] = [appOfDatabase(chosen.app), furtherNameOf(chosen.app)];
+  const found = { core, cluster, app };
+  call.target = appTarget(cluster, { name: app });
+  let plan = await readPlan(found, name === '' ? undefined : [name]);
+  if (name === '' && plan.existing === 'attached') {
+    const names = await askForNames(found);
+    if (names === undefined) return;
+    plan = await readPlan(found, names);
+  }
   const question = `Set up PostgreSQL on ${cluster.name}?`;
   if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
-  if (!(await confirmAndAdd(found, plan))) return;
+  const wanted = plan.further.length === 0 ? [plan] : plan.further;
+  if (!(await confirmAndAdd(found, plan, wanted))) return;
+  const variables = joinNames(wanted.map(variableFor), Infinity);
+  const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
   void showInfo(
-    `${app} ${plan.existing === 'attached' ? 'already' : 'now'} has a database. Its connection URL is in ${DATABASE_VARIABLE}.`,
+    wanted.length === 1
+      ? `${app} ${when} has ${wanted[0] === plan ? 'a' : 'that'} database. Its connection URL is in ${variables}.`
+      : `${app} ${when} has these databases. Their connection URLs are in ${variables}.`,
   );
 };
+
+function readNames(args: Arguments): string[] | undefined {
+  if (args.has('name') && args.has('names')) throw invalidInput('Pass either "name" or "names".');
+  if (args.has('name')) return [args.string('name')];
+  return args.has('names') ? args.strings('names') : undefined;
+}
+
+const variableFor = ({ app }: AppBeforeDatabase): string => variableOf(furtherNameOf(app));
+const splitNames = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter((name) => name !== ''))];
+
+/** Suggests those that the cluster has, but the app does not use. */
+async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undefined> {
+  const unused = cluster.database?.databases.filter(
+    (each) => each.app.startsWith(`${app}.`) && each.state !== 'attached',
+  );
+  const text = await showInputBox({
+    title: `Further Databases for ${app} on ${cluster.name}`,
+    prompt: `${app} already has a database. Enter names for further ones. The app gets the URL of cache as CACHE_DATABASE_URL.`,
+    placeHolder: 'cache, queue, cable',
+    value: unused?.map((each) => furtherNameOf(each.app)).join(', ') ?? '',
+    ignoreFocusOut: true,
+    validateInput: (given) => furtherNamesProblem(splitNames(given)),
+  });
+  return text === undefined ? undefined : splitNames(text);
+}
 
 /** Offers a database before the first release of an app that seems to need one. False: the user has cancelled the deploy. */
 export async function offerDatabase(
@@ -44,14 +92,19 @@ export async function offerDatabase(
   const client = await core.databases.findClient(source.folder);
   if (client === undefined) return true;
   const found = { core, cluster, app };
-  const plan = await readPlan(found);
+  const names = await core.databases.findFurtherNames(source.folder);
+  const plan = await readPlan(found, names.length === 0 ? undefined : names);
   if (plan.isDeployed || plan.hasOwnValue || plan.existing === 'attached') return true;
-  const chosen = await ask(services, plan, `${app} uses ${client}. Add a PostgreSQL database?`, [ADD, SKIP]);
-  return chosen === ADD ? await confirmAndAdd(found, plan) : chosen === SKIP;
+  const wanted = [plan, ...plan.further.filter(({ hasOwnValue }) => !hasOwnValue)];
+  const several = { label: 'Add Databases', detail: `The app gets ${joinNames(wanted.map(variableFor), Infinity)}` };
+  const [add, what] =
+    wanted.length === 1 ? [ADD, 'a PostgreSQL database'] : [several, `${wanted.length} PostgreSQL databases`];
+  const chosen = await ask(services, plan, `${app} uses ${client}. Add ${what}?`, [add, SKIP]);
+  return chosen === add ? await confirmAndAdd(found, plan, wanted) : chosen === SKIP;
 }
 
-const readPlan = ({ core, cluster, app }: FoundApp): Promise<DatabasePlan> =>
-  withProgress(`Checking ${cluster.name}`, ({ signal }) => core.databases.plan(cluster.id, app, signal));
+const readPlan = ({ core, cluster, app }: FoundApp, names?: readonly string[]): Promise<DatabasePlan> =>
+  withProgress(`Checking ${cluster.name}`, ({ signal }) => core.databases.plan(cluster.id, app, signal, names));
 
 /** Shows the plan meanwhile, if the nodes have to be set up. */
 async function ask(
@@ -85,30 +138,38 @@ const describeSmallNodes = (nodeMb: number): string =>
   `A database needs nodes with ${nodeMb / 1024} GB of memory, and these nodes have less.`;
 
 /** False: the user has cancelled. */
-async function confirmAndAdd(found: FoundApp, plan: DatabasePlan): Promise<boolean> {
+async function confirmAndAdd(
+  found: FoundApp,
+  plan: DatabasePlan,
+  wanted: readonly AppBeforeDatabase[],
+): Promise<boolean> {
   const { core, cluster, app } = found;
-  const choices = { inherit: plan.existing === 'kept', replace: plan.hasOwnValue };
-  if (choices.inherit && !(await confirmInherit(app))) return false;
-  if (choices.replace && !(await confirmReplace(app))) return false;
+  const kept = wanted.flatMap((each) => (each.existing === 'kept' ? each.app : []));
+  const replaced = wanted.filter(({ hasOwnValue }) => hasOwnValue).map(variableFor);
+  const choices = { inherit: kept.length > 0, replace: replaced.length > 0 };
+  if (choices.inherit && !(await confirmInherit(found, kept))) return false;
+  if (choices.replace && !(await confirmReplace(found, replaced))) return false;
   if (plan.setup?.hasSmallNodes === true && isBilled(cluster) && !(await resize(found, plan.setup.nodeMb)))
     return false;
   await withProgress(`Adding a database to ${app}`, async (context) => {
     if (!plan.appExists) await core.apps.create(cluster.id, app, context);
-    await core.databases.add(cluster.id, app, context, choices);
+    const names = wanted.flatMap((each) => (each === plan ? [] : furtherNameOf(each.app)));
+    if (wanted.includes(plan)) await core.databases.add(cluster.id, app, context, choices);
+    if (names.length > 0) await core.databases.add(cluster.id, app, context, { ...choices, names });
   });
   return true;
 }
 
-const confirmInherit = (app: string): Promise<boolean> =>
+const confirmInherit = ({ cluster, app }: FoundApp, kept: readonly string[]): Promise<boolean> =>
   confirm(
-    `Give ${app} the data of the earlier app with that name?`,
-    'Its database was kept when that app was destroyed. To start with an empty database, cancel and run Destroy Database first.',
+    `Give ${app} on ${cluster.name} the data of the earlier app with that name?`,
+    `The cluster kept the data of ${joinNames(kept, Infinity)} when that app was destroyed. To start with an empty database, cancel and run Destroy Database first.`,
     'Use Existing Data',
   );
 
-const confirmReplace = (app: string): Promise<boolean> =>
+const confirmReplace = ({ cluster, app }: FoundApp, variables: readonly string[]): Promise<boolean> =>
   confirm(
-    `Replace the ${DATABASE_VARIABLE} that you have set for ${app}?`,
+    `Replace the ${joinNames(variables, Infinity)} that you have set for ${app} on ${cluster.name}?`,
     'The app stops using its current database, and no data is copied from there. A rollback does not bring your value back.',
     'Replace',
   );

@@ -1,9 +1,12 @@
 import * as vscode from 'vscode';
-import { DATABASE_VARIABLE, describeDataAtRisk } from '../../core/model/databases';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
+import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/databases';
+import { invalidInput } from '../../core/model/errors';
 import { AppCommandTerminal } from '../apps/commandTerminal';
+import type { FoundApp } from '../apps/findApp';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
-import { showInfo, tell } from '../dialogs';
+import { choose, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
@@ -66,6 +69,38 @@ const enableVector: Command = async (services, call) => {
   tell(call, `pgvector is on in the database of ${app}.`);
 };
 
+const SCHEME_HINTS: Readonly<Record<UrlScheme, string>> = {
+  postgresql: 'SQLAlchemy needs this form. New databases get it.',
+  postgres: 'For a client that knows only the short form.',
+};
+
+async function askForScheme({ cluster, app }: FoundApp): Promise<UrlScheme | undefined> {
+  const current = cluster.database?.databases.find((each) => each.app === app)?.scheme;
+  const items = URL_SCHEMES.map((scheme) => ({
+    label: `${scheme}://`,
+    description: scheme === current ? 'current' : '',
+    detail: SCHEME_HINTS[scheme],
+    scheme,
+  }));
+  const title = `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} on ${cluster.name}`;
+  return (await choose(items, { title, placeHolder: "A change restarts the app's processes" }))?.scheme;
+}
+
+const setScheme: Command = async (services, call) => {
+  const found = await findDatabase(services, call, 'change the URL of', 'scheme');
+  if (found === undefined) return;
+  const { core, cluster, app } = found;
+  if (call.by === 'program' && !call.args.has('scheme'))
+    throw invalidInput(`"scheme" must be one of ${URL_SCHEMES.join(', ')}, but is missing.`);
+  const scheme =
+    call.by === 'program' ? call.args.oneOf('scheme', URL_SCHEMES, 'postgresql') : await askForScheme(found);
+  if (scheme === undefined) return;
+  await withProgress(`Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
+    core.ask(cluster.id, 'databases', 'setUrlScheme', { app, scheme }, context),
+  );
+  tell(call, `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
+};
+
 const destroy: Command = async (services, call) => {
   if (call.by === 'program') call.args.confirmed('Destroying a database');
   const found = await findDatabase(services, call, 'destroy', 'confirmed');
@@ -81,14 +116,17 @@ const destroy: Command = async (services, call) => {
       lastBackupAt: server?.backups?.lastAt,
       isCurrent: true,
     });
-    const restart = database?.state === 'attached' ? ` The app restarts without ${DATABASE_VARIABLE}.` : '';
-    if (!(await confirmByTyping(app, `Destroy Database of ${app}`, `${loss}${restart} Type ${app} to confirm.`)))
-      return;
+    const restart =
+      database?.state === 'attached'
+        ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the values that refer to this database.`
+        : '';
+    const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
+    if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return;
   }
-  await withProgress(`Destroying the database of ${app}`, (context) =>
+  await withProgress(`Destroying the database of ${app} on ${cluster.name}`, (context) =>
     core.databases.destroy(cluster.id, app, context),
   );
-  tell(call, `The database of ${app} is destroyed.`);
+  tell(call, `The database of ${app} on ${cluster.name} is destroyed.`);
 };
 
 export const databaseCommands: Readonly<Record<string, Command>> = {
@@ -97,5 +135,6 @@ export const databaseCommands: Readonly<Record<string, Command>> = {
   'deis.database.connect': connect,
   'deis.database.disconnect': disconnect,
   'deis.database.enableVector': enableVector,
+  'deis.database.setUrlScheme': setScheme,
   'deis.database.destroy': destroy,
 };

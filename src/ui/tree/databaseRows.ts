@@ -1,11 +1,6 @@
 import { hasAbility } from '../../core/model/abilities';
-import {
-  connectionsOfApp,
-  DATABASE_VARIABLE,
-  describeCopies,
-  type AppDatabase,
-  type DatabaseSnapshot,
-} from '../../core/model/databases';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
+import { connectionsOfApp, describeCopies, type AppDatabase, type DatabaseSnapshot } from '../../core/model/databases';
 import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -83,7 +78,7 @@ const primaryRow = ({ id }: ClusterSnapshot, { primary, isCurrent }: DatabaseSna
   });
 
 const STATES: Record<AppDatabase['state'], { readonly note?: string; readonly hint: string }> = {
-  attached: { hint: `The app has the connection URL in ${DATABASE_VARIABLE}.` },
+  attached: { hint: 'To give the app further databases, run Add Database again.' },
   unfinished: { note: 'not in use yet', hint: 'If Add Database has stopped, click to resume it.' },
   kept: {
     note: 'app destroyed',
@@ -94,7 +89,7 @@ const STATES: Record<AppDatabase['state'], { readonly note?: string; readonly hi
 function databaseFacts(
   cluster: ClusterSnapshot,
   server: DatabaseSnapshot,
-  { app, state, sizeBytes }: AppDatabase,
+  { app, state, scheme, sizeBytes }: AppDatabase,
   operator: Operator,
 ): RowFacts {
   const target = appTarget(cluster, { name: app });
@@ -112,7 +107,9 @@ function databaseFacts(
       `Database of ${app}`,
       [
         ['Size', size],
-        ['Connections', `at most ${connectionsOfApp(server.connections)}`],
+        ['Variable', state === 'attached' ? variableOf(furtherNameOf(app)) : undefined],
+        ['URL scheme', scheme],
+        ['Connections', `at most ${connectionsOfApp(server.connections)} for all databases of the app`],
         ['On this computer', port === undefined ? undefined : `127.0.0.1:${port}`],
       ],
       hint,
@@ -122,21 +119,20 @@ function databaseFacts(
   };
 }
 
-/** The row below an app: its database, or the offer to add one. */
+/** The rows below an app: its databases, and the offer to add its own. */
 export function appDatabaseRows(cluster: ClusterSnapshot, operator: Operator, app: string): Row[] {
   if (!hasAbility(cluster, 'databases')) return [];
   const id = `${cluster.id}/app/${app}/database`;
   const server = cluster.database;
-  const database = server?.databases.find((each) => each.app === app && each.state !== 'kept');
-  if (server !== undefined && database !== undefined)
-    return [
-      new Row({
-        ...databaseFacts(cluster, server, database, operator),
-        id,
-        label: 'Database',
-        screenReaderText: undefined,
-      }),
-    ];
+  const databases = server?.databases.filter((each) => appOfDatabase(each.app) === app && each.state !== 'kept') ?? [];
+  const rows = databases.flatMap((database) => {
+    const name = furtherNameOf(database.app);
+    const naming = name === '' ? { id, label: 'Database' } : { id: `${id}/${name}`, label: `Database ${name}` };
+    return server
+      ? new Row({ ...databaseFacts(cluster, server, database, operator), ...naming, screenReaderText: undefined })
+      : [];
+  });
+  if (databases.some((each) => each.app === app)) return rows;
   const target = appTarget(cluster, { name: app });
   const hint = 'Click to give the app a PostgreSQL database with a copy on every node.';
   return [
@@ -148,5 +144,6 @@ export function appDatabaseRows(cluster: ClusterSnapshot, operator: Operator, ap
       tooltip: hint,
       command: addCommand(target),
     }),
+    ...rows,
   ];
 }

@@ -39,6 +39,7 @@ import { appConnections, readNodeMb } from '../server/sizing';
 import { runSql } from '../sql';
 import { linkOf, schemeOf, withLink } from './links';
 import { createRoleScript, dropRoleScript } from './roles';
+import { sparePasswordOf, spareRoleOf } from './spareLogin';
 
 const findLink = ({ apps }: State, id: string) =>
   linkOf(
@@ -69,7 +70,8 @@ export async function readDatabaseLogin(
   const state = view.hasQuorum ? await readState() : view.known.state;
   const record = state.databases?.find(({ app }) => app === id);
   if (record === undefined) throw new AgentError('notFound', `${id} has no database. Run Add Database first.`);
-  return { ...record, scheme: schemeOf(findLink(state, id)?.url ?? '') };
+  const sparePassword = state.cluster && sparePasswordOf(state.cluster.secret, databaseNameOf(id));
+  return { ...record, scheme: schemeOf(findLink(state, id)?.url ?? ''), sparePassword };
 }
 
 function checkLimits(app: string, existing: readonly string[], wanted: readonly string[]): void {
@@ -172,7 +174,7 @@ export async function destroyDatabase(
 ): Promise<void> {
   const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
   const drop = async (): Promise<void> => {
-    await runSql(dropRoleScript(databaseNameOf(id)));
+    await runSql(dropRoleScript(databaseNameOf(id)) + dropRoleScript(spareRoleOf(databaseNameOf(id))));
     await removeFromDocker(`/configs/${databaseRecordName(id)}`);
   };
   if (!(await readState()).apps.some((each) => each.name === app)) return drop();

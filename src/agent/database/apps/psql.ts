@@ -4,12 +4,14 @@ import { databaseNameOf } from '../../../protocol/appDatabases';
 import { POSTGRES_PROGRAMS } from '../../../protocol/databaseServer';
 import { callOwnAgent } from '../../system/callOwnAgent';
 import { SOCKET_ENV } from '../sql';
+import { chooseLogin } from './spareLogin';
 
 /** Runs in the process that has the terminal, as the node's login user. Resolves with the exit code. */
 export async function runPsql(app: string): Promise<number> {
-  const { password } = await callOwnAgent('databaseLogin', { app });
+  const { password, sparePassword } = await callOwnAgent('databaseLogin', { app });
   const name = databaseNameOf(app);
-  const login = { PGUSER: name, PGDATABASE: name, PGPASSWORD: password };
+  const chosen = await chooseLogin(SOCKET_ENV, { user: name, password }, sparePassword);
+  const login = { PGUSER: chosen.user, PGDATABASE: name, PGPASSWORD: chosen.password };
   const env = { ...process.env, ...SOCKET_ENV, ...login, LC_ALL: 'C.UTF-8', PSQL_HISTORY: '/dev/null' };
   const options = process.stdin.isTTY ? ['--pset=pager=off'] : ['--quiet', '--csv', '--set=ON_ERROR_STOP=1'];
   const child = spawn(`${POSTGRES_PROGRAMS}/psql`, ['--no-psqlrc', '--no-password', ...options], {

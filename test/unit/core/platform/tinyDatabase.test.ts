@@ -162,8 +162,8 @@ describe('A cluster with databases', () => {
 
   it('is protected by its tags on a computer that has no record of it', async (t) => {
     const { operator, world } = await createCluster(t);
-    const tags = giveTags(world, 'deis-database:far-abcde:wiki', 'deis-database:far-abcdef:other');
-    await assert.rejects(operator.clusters.destroy('far-abcde', context), /The database of wiki will be/);
+    const tags = giveTags(world, 'deis-database:far-abcde:wiki:cache', 'deis-database:far-abcdef:other');
+    await assert.rejects(operator.clusters.destroy('far-abcde', context), /The database of wiki\.cache will be/);
     await operator.clusters.destroy('far-abcde', { ...context, deleteDatabases: true });
     assert.deepEqual([...tags], ['deis-database:far-abcdef:other']);
   });
@@ -173,7 +173,8 @@ describe('A cluster with databases', () => {
     const tags = giveTags(world);
     for (const app of ['shop', 'wiki']) await operator.databases.add(id, app, context);
     await operator.databases.destroy(id, 'shop', context);
-    assert.deepEqual([...tags], [`deis-database:${id}:wiki`]);
+    await operator.databases.add(id, 'wiki', context, { names: ['cache'] });
+    assert.deepEqual([...tags], [`deis-database:${id}:wiki`, `deis-database:${id}:wiki:cache`]);
   });
 
   it('needs no consent once its last database is destroyed', async (t) => {

@@ -1,0 +1,112 @@
+/** The primary's agent keeps each app within its share of the connections, and reports the apps that are stuck. */
+import * as v from 'valibot';
+import { appOfDatabase } from '../../../core/model/databaseNames';
+import { connectionsOfApp } from '../../../core/model/databases';
+import { DATABASE_PREFIX, databaseIdFrom } from '../../../protocol/appDatabases';
+import type { Agent } from '../../apps/agent';
+import type { AppTrouble } from '../../cluster/databaseServerRecord';
+import { log } from '../../system/timing';
+import { quoteName, quoteText, readRows, runSql } from '../sql';
+import { createSpareScript, HAS_CURRENT_SPARE } from './spareLogin';
+
+const NEARLY_ALL = 0.9;
+const LOCK_SECONDS = 10;
+
+/** Neither standbys that are down nor an app that locks its own role may hold up the other apps. The next round makes up for what fails. */
+const NEVER_WAIT = `SET synchronous_commit = local; SET lock_timeout = '500ms';\n\\set ON_ERROR_STOP off`;
+
+const Role = v.object({
+  name: v.string(),
+  limit: v.number(),
+  used: v.number(),
+  waiting: v.number(),
+  hasSpare: v.boolean(),
+});
+type Role = v.InferOutput<typeof Role>;
+
+const ROLES = `SELECT rolname AS name, rolconnlimit AS "limit", ${HAS_CURRENT_SPARE} AS "hasSpare",
+  (SELECT count(*) FROM pg_stat_activity WHERE usesysid = app.oid AND backend_type = 'client backend') AS used,
+  (SELECT count(*) FROM pg_stat_activity WHERE datname = rolname AND wait_event_type = 'Lock' AND wait_event <> 'advisory'
+    AND query_start < now() - interval '${LOCK_SECONDS} s') AS waiting
+  FROM pg_roles app WHERE starts_with(rolname, '${DATABASE_PREFIX}') AND rolcanlogin`;
+
+const sum = (roles: readonly Role[], field: 'used' | 'waiting'): number =>
+  roles.reduce((total, role) => total + role[field], 0);
+
+/**
+ * PostgreSQL limits each role by itself. Fixed parts would be too small for the busiest database of an app, so each role may have what
+ * the others leave. If they all grow at once, the newest connections above the share are closed, and idle ones first.
+ */
+function shareScript(roles: readonly Role[], share: number): string[] {
+  const excess = sum(roles, 'used') - share;
+  const statements = roles.flatMap(({ name, limit, used }) => {
+    const wanted = Math.max(0, used - excess);
+    return wanted === limit ? [] : `ALTER ROLE ${quoteName(name)} CONNECTION LIMIT ${wanted};`;
+  });
+  if (roles.length > 1 && excess > 0)
+    statements.push(`SELECT pg_terminate_backend(pid) FROM (SELECT pid FROM pg_stat_activity
+      WHERE usename IN (${roles.map(({ name }) => quoteText(name)).join()}) AND client_addr IS NOT NULL
+      ORDER BY state = 'idle' DESC, backend_start DESC LIMIT ${excess}) newest;`);
+  return statements;
+}
+
+/** `connections` are those of all apps together. `releasing` are the apps whose release command runs. */
+export async function shareConnections(
+  connections: number,
+  secret: string,
+  releasing: readonly string[],
+): Promise<AppTrouble[]> {
+  const apps = new Map<string, Role[]>();
+  for (const role of await readRows(Role, ROLES)) {
+    const app = appOfDatabase(databaseIdFrom(role.name) ?? '');
+    if (app !== '') apps.set(app, [...(apps.get(app) ?? []), role]);
+  }
+  const [share, all] = [connectionsOfApp(connections), [...apps.values()].flat()];
+  const script = [
+    ...[...apps.values()].flatMap((roles) => shareScript(roles, share)),
+    ...all.flatMap(({ name, hasSpare }) => (hasSpare ? [] : createSpareScript(name, secret))),
+  ];
+  const output = script.length === 0 ? [] : await runSql([NEVER_WAIT, ...script].join('\n'));
+  for (const line of output) if (line.includes('ERROR:')) log(`database connections: ${line}`);
+
+  const troubles: AppTrouble[] = [];
+  for (const [app, roles] of apps) {
+    const [used, waiting] = [sum(roles, 'used'), sum(roles, 'waiting')];
+    if (used >= share * NEARLY_ALL)
+      troubles.push({ app, kind: 'connections', count: Math.min(used, share), most: share });
+    if (waiting > 0 && releasing.includes(app)) troubles.push({ app, kind: 'locks', count: waiting });
+  }
+  const count = sum(all, 'used');
+  if (count >= connections * NEARLY_ALL)
+    troubles.push({ app: '', kind: 'connections', count: Math.min(count, connections), most: connections });
+  return troubles;
+}
+
+export async function watchConnections({ database, view }: Agent): Promise<void> {
+  const { cluster, databaseServer, apps } = view.known.state;
+  if (database.primary === undefined || cluster === undefined || databaseServer?.isSetUp !== true) {
+    database.appTroubles = undefined;
+    return;
+  }
+  const releasing = apps.flatMap(({ name, change }) => (change?.container === undefined ? [] : name));
+  database.appTroubles = await shareConnections(database.primary.connections, cluster.secret, releasing);
+}
+
+/** For the tree and for alerts. `name` is how the app's name is to be written. */
+export function describeTrouble({ app, kind, count, most }: AppTrouble, name = app): { cause: string; advice: string } {
+  if (kind === 'locks')
+    return {
+      cause: `The release command of ${name} is running, and ${count === 1 ? 'a statement has' : `${count} statements have`} waited for a lock for more than ${LOCK_SECONDS} seconds.`,
+      advice: 'If that blocks the app, run Stop Release Command.',
+    };
+  return app === ''
+    ? {
+        cause: `The apps use ${count} of the ${most} database connections that they share.`,
+        advice: 'Make their pools smaller, or run fewer processes.',
+      }
+    : {
+        cause: `App ${name} uses ${count} of its ${most} database connections.`,
+        advice:
+          'Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak.',
+      };
+}

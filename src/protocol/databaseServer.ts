@@ -25,7 +25,7 @@ export const ASIDE_FOLDER = `${DATABASE_FOLDER}/aside`;
 export const DATABASE_SETTINGS = '/run/deis-database-settings';
 export const POSTGRES_PROGRAMS = '/usr/lib/postgresql/17/bin';
 export const POSTGRES_SOCKETS = '/run/deis-database';
-/** Its members log in with a password: through the proxy to the database of their own name, and through the socket to any that admits them. */
+/** Its members log in with a password: through the proxy to the database named after their role, and through the socket to any that admits them. */
 export const APPS_ROLE = 'apps';
 
 /** The smallest node, the connections that each such amount of memory allows, and the size beyond which they no longer grow. */

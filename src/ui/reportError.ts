@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { ClusterError, isCancelled, type Remedy } from '../core/model/errors';
+import { ClusterError, isCancelled, leavesReleaseCommand, type Remedy } from '../core/model/errors';
 import type { Log } from '../core/ports/host';
-import { showError } from './dialogs';
+import { showError, showWarning } from './dialogs';
 import type { Target } from './target';
 
 /** Further actions stay reachable in the tree and the palette: a notification with more buttons is hard to read. */
@@ -54,6 +54,14 @@ async function openSettings(): Promise<void> {
   });
 }
 
+async function offerToStop(target: Target | undefined): Promise<void> {
+  const stop = 'Stop Release Command…';
+  const message =
+    'The release command goes on, because a migration that is killed can be left half done. If it waits for a lock, the queries of the app wait behind it.';
+  if ((await showWarning(message, stop)) === stop)
+    await vscode.commands.executeCommand('deis.app.stopReleaseCommand', target);
+}
+
 /**
  * Shows an error with its remedy, further remedies (`others`) and Show Log, as far as there is room. Commands don't await it: a
  * notification may stay open for hours.
@@ -65,6 +73,7 @@ export async function reportError(
   others: readonly Remedy[] = [],
 ): Promise<void> {
   if (isCancelled(error)) {
+    if (leavesReleaseCommand(error)) await offerToStop(target);
     return; // The user cancelled.
   }
   log.error('A command failed', error);

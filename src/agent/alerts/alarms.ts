@@ -13,6 +13,8 @@ const DELAYS = {
   restoreGaps: { begin: 0, end: 0 },
   job: { begin: 0, end: 0 },
   app: { begin: 60, end: 120 },
+  connections: { begin: 120, end: 120 },
+  locks: { begin: 30, end: 0 },
   disk: { begin: 60, end: 60 },
   // The error of an order is not known while the next one runs.
   certificate: { begin: 120, end: 240 },

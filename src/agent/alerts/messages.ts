@@ -34,6 +34,8 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     removed: `The failed scheduled job ${name} has been changed or removed.`,
   }),
   app: (name) => ({ ended: `App ${name} is no longer failing.`, removed: `App ${name} has been destroyed.` }),
+  connections: (name) => `${name === '' ? 'The apps have' : `App ${name} has`} free database connections again.`,
+  locks: (name) => `The release command of ${name} no longer makes statements wait.`,
   disk: (name) => ({
     ended: `The disk of ${name} has enough free space again.`,
     removed: `Node ${name}, whose disk was nearly full, has been removed.`,

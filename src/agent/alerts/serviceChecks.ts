@@ -5,8 +5,9 @@ import { capitalize } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import type { AppRecord, State } from '../cluster/records';
 import { readReported, type Reported } from '../cluster/reported';
+import { describeTrouble } from '../database/apps/connections';
 import { describeBackups } from '../database/backups/settings';
-import { readDatabaseStatus } from '../database/server/status';
+import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';
 import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
 import { allHosts } from '../routing/routes';
@@ -50,6 +51,17 @@ function checkDatabase(agent: Agent, isSuspended: boolean): Check[] {
   const advice = status.isReadOnly ? 'The disks are nearly full. Run Open psql to delete data.' : remedy;
   const problem = trouble === undefined ? undefined : { cause: `${capitalize(trouble)}.`, advice };
   return [{ kind: 'database', subject: '', problem, isSuspended }];
+}
+
+function checkDatabaseClients(agent: Agent, isDisturbed: boolean): Check[] {
+  const troubles = readCopies(agent).find(({ appTroubles }) => appTroubles !== undefined)?.appTroubles;
+  return ['', ...agent.view.known.state.apps.map(({ name }) => name)].flatMap((subject) =>
+    (['connections', 'locks'] as const).map((kind) => {
+      const trouble = troubles?.find((each) => each.app === subject && each.kind === kind);
+      const problem = trouble && describeTrouble(trouble, plainName(subject));
+      return { kind, subject, problem, isSuspended: isDisturbed || troubles === undefined };
+    }),
+  );
 }
 
 function checkBackups({ backups, alerts }: State): Check[] {
@@ -155,6 +167,7 @@ export function checkServices(agent: Agent): Check[] {
   const isDisturbed = findMaintenance(state) !== undefined || !agent.view.hasQuorum;
   return [
     ...checkDatabase(agent, isDisturbed),
+    ...checkDatabaseClients(agent, isDisturbed),
     ...checkBackups(state),
     ...checkStoredBackups(state),
     ...checkReservedIp(state),

@@ -42,6 +42,10 @@ export const PrimaryReport = v.object({
 });
 export type PrimaryReport = v.InferOutput<typeof PrimaryReport>;
 
+/** `app` is empty for all apps together. `kind` is `connections` or `locks`. */
+const AppTrouble = v.object({ app: v.string(), kind: v.string(), count: v.number(), most: v.optional(v.number()) });
+export type AppTrouble = v.InferOutput<typeof AppTrouble>;
+
 export const CopyReport = v.object({
   /** Absent until the node has the packages. */
   name: v.optional(Word),
@@ -67,5 +71,6 @@ export const CopyReport = v.object({
   problem: v.optional(v.string()),
   /** Present on the primary. */
   primary: v.optional(PrimaryReport),
+  appTroubles: v.optional(v.array(AppTrouble)),
 });
 export type CopyReport = v.InferOutput<typeof CopyReport>;

@@ -54,6 +54,8 @@ const AppRecord = v.looseObject({
   checkConnects: v.optional(v.boolean()),
   /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */
   database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
+  /** The same for the databases `APP.NAME`. */
+  furtherDatabases: v.optional(v.array(v.looseObject({ name: v.string(), url: v.optional(v.string()) }))),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
@@ -65,6 +67,8 @@ const AppRecord = v.looseObject({
       job: v.string(),
       tag: v.optional(v.string()),
       container: v.optional(v.string()),
+      /** The user wants that release command killed. */
+      isStopRequested: v.optional(v.boolean()),
     }),
   ),
 });
@@ -166,7 +170,12 @@ const Build = v.object({
 });
 export type Build = v.InferOutput<typeof Build>;
 
-const ReleaseData = v.object({ config: v.record(v.string(), v.string()), build: v.optional(Build) });
+const ReleaseData = v.object({
+  config: v.record(v.string(), v.string()),
+  /** The names of the values in which references to databases count. All others are plain text, whatever they look like. */
+  templates: v.optional(v.array(v.string())),
+  build: v.optional(Build),
+});
 export type ReleaseData = v.InferOutput<typeof ReleaseData>;
 
 export const newId = (): string => randomBytes(12).toString('hex');
@@ -174,7 +183,8 @@ export const newId = (): string => randomBytes(12).toString('hex');
 const CLUSTER_NAME = 'deis.cluster';
 const GIT_NAME = 'deis.git';
 const appName = (app: string): string => `deis.app.${app}`;
-export const databaseRecordName = (app: string): string => `deis.app-database.${app}`;
+/** The id of a further database is too long for the released prefix. */
+export const databaseRecordName = (id: string): string => `deis.${id.includes('.') ? 'db' : 'app-database'}.${id}`;
 const releaseName = (id: string): string => `deis.release.${id}`;
 /** A name has 64 characters at most. */
 const domainName = (domain: string): string =>

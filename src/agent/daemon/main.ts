@@ -9,6 +9,7 @@ import { findMisfits } from '../limits/misfits';
 import { applyFirewall } from '../node/firewall';
 import { install } from '../node/install';
 import { Command, STREAM_PATH, SOCKET_PATH, VERSION, type AgentEvent } from '../../protocol';
+import { DatabaseId } from '../../protocol/appDatabases';
 import { Address, AppName } from '../../protocol/schemas';
 import { closeFence } from '../routing/portFence';
 import { parseInput } from './requests';
@@ -87,7 +88,7 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'terminal':
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
       case 'psql':
-        return await runPsql(...parseInput(v.tuple([AppName]), words));
+        return await runPsql(...parseInput(v.tuple([DatabaseId]), words));
       default:
         throw new Error(
           'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, psql APP, serve ADDRESS USER, update ADDRESS, firewall',

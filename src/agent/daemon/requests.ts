@@ -5,6 +5,7 @@ import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from 
 import { sendLogs } from '../apps/logs';
 import { runCommand } from '../apps/oneOff';
 import { setSettings, setTrustedProxies } from '../apps/settings';
+import { stopReleaseCommand } from '../apps/stopReleaseCommand';
 import { visitApp } from '../apps/visit';
 import {
   changeMembers,
@@ -42,10 +43,12 @@ import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
 import {
   addDatabase,
+  addFurtherDatabases,
   destroyDatabase,
   enableVector,
   readAppDatabases,
   readDatabaseLogin,
+  setUrlScheme,
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
 import { downloadBackup, dumpDatabase, listBackups } from '../database/backups/backupStreams';
@@ -87,6 +90,9 @@ const HANDLERS: Handlers = {
   appDatabases: async () => ({ databases: await readAppDatabases() }),
   databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),
   addDatabase,
+  addFurtherDatabases,
+  setUrlScheme,
+  stopReleaseCommand: (agent, _, { app }) => stopReleaseCommand(agent, app),
   destroyDatabase,
   enableVector: (agent, _, { app }) => enableVector(agent, app),
   beginDrillRows,

@@ -8,6 +8,7 @@ import { Peers } from '../cluster/peers';
 import { serveGit } from './gitSocket';
 import { createPeerServer } from './peerServer';
 import { Reconciler } from './reconcile';
+import { watchConnections } from '../database/apps/connections';
 import { keepDatabase } from '../database/server/ownCopy';
 import { messageOf } from '../errors';
 import { Issuer } from '../https/issuer';
@@ -138,6 +139,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
+  repeat('database connections', 2 * SECOND, () => watchConnections(agent));
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));

@@ -17,6 +17,7 @@ import {
   type Process,
   type Result,
 } from '../../protocol';
+import { groupByApp } from '../../protocol/appDatabases';
 import { planRoutes, type NodeContainers } from '../routing/routes';
 import { readDisk } from '../system/files';
 import { answersOk } from '../system/http';
@@ -53,7 +54,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     recoveredAt: known.state.cluster?.recoveredAt,
     parts: { docker: containers.dockerAnswers, router, registry, agent: true },
     containers: containers.dockerAnswers ? containers.list : [],
-    appDatabases: known.state.databaseServer && listAppDatabases(known.state),
+    appDatabases: known.state.databaseServer && groupByApp(listAppDatabases(known.state)),
     missingImages: images.missing,
     disk,
     upkeep,

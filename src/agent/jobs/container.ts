@@ -2,8 +2,9 @@
 import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import { JOB_HOURS } from '../../core/model/scheduledJobs';
+import { withDatabase } from '../apps/databaseValues';
 import { createContainer } from '../apps/oneOff';
-import { procfileCommand, withDatabase } from '../apps/serviceSpec';
+import { procfileCommand } from '../apps/serviceSpec';
 import type { ClusterView } from '../cluster/clusterView';
 import { isUnderstood, readRelease, settingsOf, type AppRecord } from '../cluster/records';
 import { ignoreMissing, readDocker, tellDocker } from '../docker/api';

@@ -10,7 +10,8 @@ import type { Run } from '../ports/step';
 const Note = v.object({ apps: v.array(v.string()), lastBackupAt: v.optional(v.number()) });
 type Note = v.InferOutput<typeof Note>;
 
-const tagOf = (clusterId: string, app: string): string => `deis-database:${clusterId}:${app}`;
+/** Tags allow no dot, so `shop.cache` becomes `shop:cache`. */
+const tagOf = (clusterId: string, id: string): string => `deis-database:${clusterId}:${id.replace('.', ':')}`;
 
 /**
  * Remembers the databases of each cluster, so that Destroy Cluster can name them when the nodes are unreachable or the journal is
@@ -82,7 +83,10 @@ export class DatabaseNotes {
       const cloud = (await this.parts.deps.openProvider(name).catch(() => undefined))?.cloud;
       const tags = (await cloud?.listTags?.(signal).catch(this.#warn)) ?? [];
       for (const tag of tags.filter((each) => each.startsWith(prefix)))
-        found.push({ app: tag.slice(prefix.length), remove: () => cloud?.deleteTag?.(tag, signal).catch(this.#warn) });
+        found.push({
+          app: tag.slice(prefix.length).replace(':', '.'),
+          remove: () => cloud?.deleteTag?.(tag, signal).catch(this.#warn),
+        });
     }
     return found;
   }

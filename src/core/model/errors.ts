@@ -134,6 +134,16 @@ export function isCancelledByDestroy(error: unknown): boolean {
   return isCancelled(error) && error instanceof Error && 'isByDestroy' in error;
 }
 
+/** Marks the reason of a cancel that came while a release command ran, because that command goes on. */
+export function noteReleaseCommand(reason: unknown): void {
+  if (reason instanceof Error) Object.assign(reason, { leavesReleaseCommand: true });
+}
+
+export const leavesReleaseCommand = (error: unknown): boolean =>
+  error instanceof Error &&
+  !isCancelledByDestroy(error) &&
+  ('leavesReleaseCommand' in error || leavesReleaseCommand(error.cause));
+
 export const invalidInput = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
 
 /** For `catch`: errors with these codes become undefined. */

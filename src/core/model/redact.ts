@@ -10,6 +10,8 @@ const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, HIDDEN],
   // The token with which a node joins Docker's cluster.
   [/\bSWMTKN-[\w-]+/g, HIDDEN],
+  // The password of an app's database, alone or in a URL.
+  [/(?<![0-9a-z])[0-9a-f]{48}(?![0-9a-z])/g, HIDDEN],
   // A discovery URL ends in 32 hex digits, or in a UUID for a private discovery service.
   [/(https?:\/\/[^\s"'<>]*\/)[0-9a-f]{32}(?![0-9a-f])/g, `$1${HIDDEN}`],
   [/(\/registry\/)[0-9a-f-]{32,36}/g, `$1${HIDDEN}`],

@@ -11,6 +11,7 @@ import { scaleApp } from './scale';
 import { runJob } from './scheduledJobs';
 import { setConfig } from './setConfig';
 import { showLogs } from './showLogs';
+import { stopReleaseCommand } from './stopReleaseCommand';
 import { trustProxy } from './trustProxy';
 
 export const appCommands: Readonly<Record<string, Command>> = {
@@ -26,6 +27,7 @@ export const appCommands: Readonly<Record<string, Command>> = {
   'deis.https.disable': disableHttps,
   'deis.https.showCertificates': showCertificates,
   'deis.app.rollBack': rollBack,
+  'deis.app.stopReleaseCommand': stopReleaseCommand,
   'deis.app.showLogs': showLogs,
   'deis.app.run': runInApp,
   'deis.app.runJob': runJob,

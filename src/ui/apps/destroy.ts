@@ -1,3 +1,4 @@
+import { appOfDatabase } from '../../core/model/databaseNames';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
 import { tell } from '../dialogs';
@@ -9,8 +10,9 @@ export const destroyApp: Command = async (services, call) => {
   const found = await findApp(services, call, 'destroy', 'confirmed');
   if (found === undefined) return;
   const { core, cluster, app } = found;
-  const hasDatabase = cluster.database?.databases.some((each) => each.app === app) === true;
-  const kept = hasDatabase ? ' Its database is kept until you run Destroy Database.' : '';
+  const { length } = cluster.database?.databases.filter((each) => appOfDatabase(each.app) === app) ?? [];
+  const subject = length === 1 ? 'database is' : `${length} databases are`;
+  const kept = length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`;
   const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { beforeEach, describe, it, type TestContext } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
+import { createSpareScript, sparePasswordOf } from '../../../src/agent/database/apps/spareLogin';
 import { dropKept, dropLeftovers, listKept } from '../../../src/agent/database/restores/keptData';
 import { atPaceOfStandbys } from '../../../src/agent/database/restores/pace';
 import { load, restoreKept } from '../../../src/agent/database/restores/restore';
@@ -29,7 +30,8 @@ describe('the switch', () => {
     await runSql(`ALTER ROLE "${shop.name}" CONNECTION LIMIT 2; ALTER DATABASE "${shop.name}" SET work_mem = '5MB'`);
     const sessions = [connect('SELECT 42'), connect('BEGIN; LOCK notes')];
     await Promise.all([sessionAppears("query = 'SELECT 42;'"), sessionAppears("query = 'LOCK notes;'")]);
-    await restoreFrom(shop, 'CREATE TABLE other AS SELECT 8;');
+    await runSql(createSpareScript(shop.name, 'key'));
+    await restoreFrom({ ...shop, sparePassword: sparePasswordOf('key', shop.name) }, 'CREATE TABLE other AS SELECT 8;');
     assert.deepEqual(await Promise.all(sessions.map(({ end }) => end())), [2, 2]);
     assert.equal(await query(shop, "TABLE other; SHOW work_mem; SELECT to_regclass('notes') IS NULL"), '8\n5MB\nt');
     await assert.rejects(restoreKept(former.name), /nothing to undo/);

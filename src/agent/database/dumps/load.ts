@@ -2,9 +2,10 @@
 import { newId } from '../../cluster/records';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
+import { chooseLogin } from '../apps/spareLogin';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { runInBackground, unprivileged } from '../programs';
-import { quoteName, quoteText, runSql, SOCKET_ENV } from '../sql';
+import { quoteName, runSql, SOCKET_ENV } from '../sql';
 import { Adapter } from './adaptSql';
 import { listTables } from './countRows';
 import { readSql } from './dumpFile';
@@ -17,6 +18,7 @@ import { splitSql, type Piece } from './splitSql';
 export interface Login {
   readonly name: string;
   readonly password: string;
+  readonly sparePassword?: string | undefined;
 }
 
 export interface Target {
@@ -37,14 +39,6 @@ export interface Loaded {
   /** The value of search_path that the database needs, if not the default. It is a list of names, quoted as in SQL. */
   readonly searchPath?: string;
 }
-
-/** The app's pools may hold every connection that its role is allowed. */
-const freeOneConnection = (role: string): string => `
-SELECT pg_terminate_backend(pid, 5000) FROM (
-  SELECT pid FROM pg_stat_activity JOIN pg_roles ON usesysid = oid
-  WHERE rolname = ${quoteText(role)} AND state = 'idle'
-    AND rolconnlimit BETWEEN 0 AND (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname)
-  ORDER BY state_change LIMIT 1) oldest;`;
 
 function explainPsql(lines: string[]): AgentError {
   const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
@@ -69,15 +63,14 @@ async function runPsql(
     // The last commit waits until all earlier ones are on the disks.
     '--command=SET synchronous_commit = on; CREATE TEMPORARY TABLE done ()',
   ];
+  const server = { ...SOCKET_ENV, ...(sockets !== undefined && { PGHOST: sockets }) };
+  const { user, password } = await chooseLogin(server, { ...login, user: login.name }, login.sparePassword);
   const env = {
-    ...{
-      ...SOCKET_ENV,
-      ...(sockets !== undefined && { PGHOST: sockets }),
-      PGDATABASE: database,
-      PGUSER: login.name,
-      PGPASSWORD: login.password,
-      PGCLIENTENCODING: 'UTF8',
-    },
+    ...server,
+    PGDATABASE: database,
+    PGUSER: user,
+    PGPASSWORD: password,
+    PGCLIENTENCODING: 'UTF8',
     PGOPTIONS: [
       '-c synchronous_commit=off -c client_min_messages=error',
       ...['statement', 'lock', 'transaction', 'idle_session', 'idle_in_transaction_session'].map(
@@ -134,7 +127,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     { sockets, timeoutMs: 5 * MINUTE },
   );
   const place = { database, sockets, signal, timeoutMs: 5 * MINUTE };
-  await runSql(ADD_LOCALE_NAMES + CREATE_HELPER + freeOneConnection(login.name), place);
+  await runSql(ADD_LOCALE_NAMES + CREATE_HELPER, place);
   try {
     await runPsql(target, adapter.adapt(whole), signal);
   } catch (error) {

@@ -66,7 +66,7 @@ async function loadInTurn(
   stream: Stream,
   { app, source, deleteKept = [], ...choices }: Choices & { app: string; source: Dump; deleteKept?: readonly string[] },
 ): Promise<string> {
-  const login = { name: databaseNameOf(app), password: (await readDatabaseLogin(agent, app)).password };
+  const login = { ...(await readDatabaseLogin(agent, app)), name: databaseNameOf(app) };
   if (loads.length > 0) stream.send({ event: 'step', step: 'start', text: 'Waiting for another restore' });
   return await loads.run(async () => {
     const { bytes, chunks } = await openDump(stream, source);

@@ -1,8 +1,6 @@
 /** What the agent of the primary does. */
 import * as v from 'valibot';
-import { connectionsOfApp } from '../../../core/model/databases';
 import { quorumSize } from '../../../core/model/quorum';
-import { DATABASE_PREFIX } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
 import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { APPS_ROLE } from '../../../protocol/databaseServer';
@@ -32,10 +30,6 @@ GRANT CONNECT ON DATABASE postgres TO rewinder;
 -- pg_rewind refuses a read-only server.
 ALTER DATABASE postgres SET default_transaction_read_only = off;`;
 
-const limitRoles = (connections: number): string =>
-  String.raw`SELECT format('ALTER ROLE %I CONNECTION LIMIT ${connections}', rolname) FROM pg_roles
-    WHERE starts_with(rolname, '${DATABASE_PREFIX}') AND rolconnlimit <> ${connections} \gexec`;
-
 /** The sessions that go on filling the disks. The user's own psql, on the socket, is never among them. */
 const FILLERS = {
   readOnly: 'client_addr IS NOT NULL AND backend_xid IS NOT NULL',
@@ -52,7 +46,6 @@ export class PrimaryWork {
   #renewedAt = -Infinity;
   #switchedAt = -Infinity;
   #settings = '';
-  #limitedTimeline = 0;
 
   constructor(private readonly agent: Agent) {}
 
@@ -69,11 +62,7 @@ export class PrimaryWork {
     );
   }
 
-  async run(
-    server: DatabaseServerRecord,
-    { standbys, timeline, connections }: PrimaryReport,
-    access: Access,
-  ): Promise<void> {
+  async run(server: DatabaseServerRecord, { standbys, timeline }: PrimaryReport, access: Access): Promise<void> {
     const { agent } = this;
     if (server.isSetUp && access !== 'open') {
       await runSql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
@@ -84,11 +73,6 @@ export class PrimaryWork {
     if (settings !== this.#settings) await tellPatroni(server, agent.address, '/config', sharedSettings(server));
     this.#settings = settings;
     if (server.isSetUp) {
-      // The previous primary may have had another size. Without a standby, the commit would hang.
-      if (timeline !== this.#limitedTimeline && standbys.length > 0) {
-        await runSql(limitRoles(connectionsOfApp(connections)));
-        this.#limitedTimeline = timeline;
-      }
       await this.#handOver(server, standbys, access);
       await this.#renewSlots(standbys);
     } else if (standbys.length + 1 >= quorumSize(server.nodes)) {

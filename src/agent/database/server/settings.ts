@@ -163,7 +163,7 @@ export const patroniSettings = (
         ...nodes.flatMap((node) => [
           `hostssl replication replicator ${node}/32`,
           `hostssl postgres rewinder ${node}/32`,
-          ...(access === 'closed' ? [] : [`host sameuser +${APPS_ROLE} ${node}/32`]),
+          ...(access === 'closed' ? [] : [`host samerole +${APPS_ROLE} ${node}/32`]),
         ]),
       ].map((rule) => `${rule} scram-sha-256`),
     ],

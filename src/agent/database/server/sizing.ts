@@ -3,6 +3,7 @@ import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../../protocol/databaseServer';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
+import { SPARE_CONNECTIONS } from '../apps/spareLogin';
 
 /** Connections reserved for Patroni, the agent and backups, which usually have at most `OWN_CONNECTIONS` open. */
 const RESERVED_CONNECTIONS = 10;
@@ -23,7 +24,8 @@ export const readNodeMb = (): number =>
  * the connections of apps to what its memory allows by reserving the rest for the superuser.
  */
 export const memoryParameters = (nodeMb: number) => ({
-  superuser_reserved_connections: MAX_CONNECTIONS - appConnections(nodeMb) - OWN_CONNECTIONS,
+  superuser_reserved_connections: MAX_CONNECTIONS - appConnections(nodeMb) - OWN_CONNECTIONS - SPARE_CONNECTIONS,
+  reserved_connections: SPARE_CONNECTIONS,
   shared_buffers: `${nodeMb / 32}MB`,
   effective_cache_size: `${nodeMb / 8}MB`,
 });

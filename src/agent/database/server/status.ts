@@ -6,6 +6,7 @@ import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseSer
 import { findCopyShortage } from '../../../protocol/databaseCopies';
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../../protocol/databaseServer';
 import { megabytes } from '../../system/files';
+import { describeTrouble } from '../apps/connections';
 import { appConnections, readNodeMb, ROOM } from './sizing';
 
 export type Copy = CopyReport & { readonly address: string; readonly hostname: string };
@@ -89,6 +90,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     warnings: [
       ...(server.isSetUp && leader !== undefined ? warnOfWrites(current.length - 1, awaited, behind, areAllUp) : []),
       ...warnOfDisks(all, isReadOnly),
+      ...(leader?.appTroubles ?? []).map((trouble) => Object.values(describeTrouble(trouble)).join(' ')),
       ...all.flatMap(warnOfCopy),
     ],
   };

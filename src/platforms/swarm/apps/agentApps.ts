@@ -1,6 +1,6 @@
 /** Helpers for the calls and streams that concern apps. */
-import type { App } from '../../../protocol';
-import { ClusterError } from '../../../core/model/errors';
+import type { App, Step } from '../../../protocol';
+import { ClusterError, noteReleaseCommand } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
@@ -25,13 +25,18 @@ export async function runChange<T>(
 ): Promise<T> {
   run.signal.throwIfAborted();
   const end = new AbortController();
-  const cancel = (): void => end.abort(run.signal.reason);
+  let step: Step | undefined;
+  const cancel = (): void => {
+    if (step === 'releaseCommand') noteReleaseCommand(run.signal.reason);
+    end.abort(run.signal.reason);
+  };
   run.signal.addEventListener('abort', cancel, { once: true });
   try {
     return await start({
       signal: end.signal,
       onEvent(event) {
-        if (event.event === 'step' && event.step === 'route') run.signal.removeEventListener('abort', cancel);
+        if (event.event === 'step') step = event.step;
+        if (step === 'route') run.signal.removeEventListener('abort', cancel);
         onEvent(event);
       },
     });

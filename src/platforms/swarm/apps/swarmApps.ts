@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rollBackSummary, terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../protocol';
+import { REFERENCES_VERSION } from '../../../protocol/appDatabases';
+import { isTemplate } from '../../../protocol/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
@@ -9,6 +11,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { AppCommand, CommandOutput, LogFollower, PlatformApps } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import {
+  AgentFailure,
   callAgent,
   callCluster,
   failedWith,
@@ -147,7 +150,13 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     if (event.event === 'warning') onWarning?.(event.text);
     if (event.event === 'warning') run.log.warn(`${run.clusterId}: ${event.text}`);
   };
-  await routeStream(run, name, (node) => runChange(run, onEvent, (options) => runStream(node, name, input, options)));
+  const hasTemplate = 'values' in input && Object.values(input.values).some((value) => isTemplate(value ?? ''));
+  await routeStream(run, name, (node, { agent }) => {
+    // An older agent would store the reference as text.
+    if (hasTemplate && agent.version < REFERENCES_VERSION)
+      throw new AgentFailure('oldAgents', rules.oldAgentsMessage('A reference to a database', 'every node'));
+    return runChange(run, onEvent, (options) => runStream(node, name, input, options));
+  });
 }
 
 async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promise<CommandOutput> {

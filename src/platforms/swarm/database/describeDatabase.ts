@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { databaseNameOf } from '../../../protocol/appDatabases';
+import { databaseNameOf, ungroup } from '../../../protocol/appDatabases';
 import { NodeStatus } from '../../../protocol';
 import type { DatabaseSnapshot } from '../../../core/model/databases';
 
@@ -47,9 +47,9 @@ export function describeDatabase(
     isReadOnly,
     warnings,
     ...(backups !== undefined && { backups }),
-    databases: appDatabases.map(({ app, state }) => {
-      const sizeBytes = database.sizes[databaseNameOf(app)];
-      return { app, state, ...(sizeBytes !== undefined && { sizeBytes }) };
+    databases: ungroup(appDatabases).map((each) => {
+      const sizeBytes = database.sizes[databaseNameOf(each.app)];
+      return { ...each, ...(sizeBytes !== undefined && { sizeBytes }) };
     }),
   };
 }

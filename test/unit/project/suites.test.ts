@@ -280,7 +280,7 @@ describe('The plan of a run', () => {
       ['lint', 'types', 'format'],
     );
     assert.deepEqual(
-      steps.flatMap(({ name, isDuringOutages }) => (isDuringOutages ? name : [])),
+      steps.flatMap(({ suites, isDuringOutages }) => (isDuringOutages ? suites.map(({ name }) => name) : [])),
       ['unit', 'compat', 'create', 'backup-lab'],
     );
     assert.equal(steps.filter(({ part, isDuringOutages }) => part === 'cluster' && !isDuringOutages).length, 1);

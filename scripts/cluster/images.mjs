@@ -37,6 +37,7 @@ const IMAGES = {
   'public/library/python:3.13-slim': { layers: ['busybox', 'dash', 'python', 'pip'], Cmd: ['python3'] },
   'public/library/golang:1-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
   'public/library/httpd:latest': { layers: ['busybox'], Cmd: HTTPD, ExposedPorts: { '80/tcp': {} } },
+  'public/debian/programs:13': { layers: ['minimal', 'programs'], Cmd: ['bash'] },
   'private/team/site:1': {
     layers: ['busybox'],
     Cmd: ['sh', '-c', `echo private > /www/index.html; exec ${HTTPD.join(' ')}`],
@@ -45,15 +46,24 @@ const IMAGES = {
 };
 
 /** Gives a folder with `public` and `private`, `key.pem`, and `trust`: a layer that makes Docker accept both registries. */
-export function prepareImages({ minimal, node, droplet, python, go }) {
+export function prepareImages({ minimal, node, droplet, python, go, programs }) {
   const typescript = path.join(ROOT, 'node_modules', 'typescript');
   const npm = path.join(path.dirname(process.execPath), '../lib/node_modules/npm');
   const script = source(new URL('images.sh', import.meta.url));
   const versions = [typescript, npm].map((folder) => fs.readFileSync(path.join(folder, 'package.json')));
-  const programs = [prepareWebServers(minimal), ...(go?.slice(0, 1) ?? []), ...python];
+  const languages = [prepareWebServers(minimal), ...(go?.slice(0, 1) ?? []), ...python];
   const npmPackages = prepareNpmPackages();
   const mirror = prepareMirrorClient(REGISTRIES.public.address);
-  const inputs = [mirror, ...droplet, ...programs, npmPackages, script, source(import.meta.url), ...versions];
+  const inputs = [
+    mirror,
+    ...droplet,
+    ...languages,
+    ...(programs ?? []),
+    npmPackages,
+    script,
+    source(import.meta.url),
+    ...versions,
+  ];
   return cached('images', inputs, (folder) => {
     console.log('Making base images (once) …');
     const names = Object.values(REGISTRIES).flatMap((registry) => registry.names.map((name) => `DNS:${name}`));
@@ -65,12 +75,13 @@ export function prepareImages({ minimal, node, droplet, python, go }) {
       minimal[0],
       typescript,
       names.join(','),
-      programs.join(':'),
+      languages.join(':'),
       npm,
       mirror,
+      programs?.[0] ?? '',
     );
-    for (const [name, image] of Object.entries(IMAGES))
-      if (go !== undefined || !image.layers.includes('golang')) store(folder, name, image);
+    const isPacked = (layer) => fs.existsSync(path.join(folder, `${layer}.tar`));
+    for (const [name, image] of Object.entries(IMAGES)) if (image.layers.every(isPacked)) store(folder, name, image);
     // Tests find it at /srv/public/npm of the rig's computer.
     fs.symlinkSync(npmPackages, path.join(folder, 'public/npm'));
     for (const file of fs.readdirSync(folder).filter((name) => name.endsWith('.tar')))

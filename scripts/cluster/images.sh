@@ -1,6 +1,7 @@
 # Makes the certificate of the rig's registries and the layers of their images, as tar files in the current folder.
 # Arguments: the layers of a droplet, the layer with a node's packages, the minimal Debian, TypeScript's package, the names of the registries,
-# the layers with pip, nginx and perhaps Go, npm's package, the layer that leads apt to the database's mirror.
+# the layers with pip, nginx and perhaps Go, npm's package, the layer that leads apt to the database's mirror, and perhaps the
+# layer with real programs.
 mkdir root; mount -t overlay overlay -o "lowerdir=$1" root; mount -t proc proc root/proc; mount --rbind /dev root/dev
 mkdir -p files trust/etc/ssl/certs; mount -t tmpfs tmpfs files; mount --bind . root/mnt
 chroot root openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=rig \
@@ -11,7 +12,9 @@ pack minimal "$3"
 pack trust trust
 pack mirror "$8"
 # The overlay marks a removed file with a device.
-(cd "$2" && find . ! -type c -print0 | tar --null --no-recursion -T - -c) > packages.tar
+packUpper() { (cd "$2" && find . ! -type c -print0 | tar --null --no-recursion -T - -c) > "$1.tar"; }
+packUpper packages "$2"
+[ -z "$9" ] || packUpper programs "$9"
 
 mkdir -p files/busybox/{etc,usr/{bin,lib,lib64},root,www}; mkdir -m 1777 files/busybox/tmp
 for name in bin lib lib64; do ln -s "usr/$name" "files/busybox/$name"; done

@@ -34,6 +34,15 @@ const FOR_PYTHON = 'rm usr/lib/python3*/EXTERNALLY-MANAGED';
 const FOR_GO = `ln -s "$(basename usr/lib/go-1.*)" usr/lib/golang
 chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build -tags timetzdata net/http`;
 
+/** Real clients of the database. Without dbconfig-no-thanks, Miniflux would ask for a database while it is installed. */
+const PROGRAMS = [
+  ...['miniflux', 'dbconfig-no-thanks', 'python3-flask-sqlalchemy', 'python3-psycopg2', 'gunicorn'],
+  ...['rails', 'ruby-pg', 'puma', 'php-cli', 'php-pgsql', 'php-illuminate-database'],
+];
+/** Java's package fails without the folder for its manual. */
+const FOR_PROGRAMS = `mkdir -p usr/share/man/man1
+chroot . apt-get install -y --no-install-recommends default-jre-headless libpostgresql-jdbc-java`;
+
 /** A vendor's Debian, without sudo and with the busybox that busybox-static conflicts with. */
 const OF_SERVERS = 'systemd systemd-sysv dbus openssh-server iproute2 procps busybox nftables cloud-init'.split(' ');
 
@@ -50,7 +59,7 @@ chroot . sh -euc 'cd /var/cache/apt/archives; apt-get download busybox; mkdir /s
   done'
 echo 'deb [trusted=yes] file:/srv/debs ./' > etc/apt/sources.list`;
 
-/** Gives the layers of each kind of machine, the top one first. `server`, `firewalls` and `go` exist only if `needs` asks for them. */
+/** Gives the layers of each kind of machine, the top one first. `server`, `firewalls`, `go` and `programs` exist only if `needs` asks for them. */
 export async function prepareLayers(nodePackages, needs) {
   const minimal = [minimalTree()];
   // Another thread makes the layers of the languages meanwhile.
@@ -71,6 +80,7 @@ export async function prepareLayers(nodePackages, needs) {
 const addLanguages = (needs) => ({
   python: addLayer('python', [minimalTree()], PYTHON, FOR_PYTHON),
   go: needs.includes('go') ? addLayer('go', [minimalTree()], ['golang-go'], FOR_GO) : undefined,
+  programs: needs.includes('programs') ? addLayer('programs', [minimalTree()], PROGRAMS, FOR_PROGRAMS) : undefined,
 });
 
 if (!isMainThread) addLanguages(workerData);

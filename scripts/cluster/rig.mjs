@@ -22,7 +22,7 @@ const UNSET = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG', 'DOCKER_TLS_VER
 );
 
 /** The images that only some suites need (scripts/test/suites.mjs). */
-const OPTIONAL_IMAGES = ['servers', 'go'];
+const OPTIONAL_IMAGES = ['servers', 'go', 'programs'];
 
 /** Builds what the cache lacks, and gives its folders. */
 export async function prepareRig(needs = OPTIONAL_IMAGES) {

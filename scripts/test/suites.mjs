@@ -171,6 +171,8 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/core/database src/core/lifecycle/access' },
     { name: 'older-server', minutes: 2, needs: 'servers history', files: 'olderServer',
       covers: `${SERVERS} ${UPGRADE}` },
+    { name: 'real-programs', minutes: 9, needs: 'programs', files: 'realPrograms',
+      covers: 'src/agent/database/apps src/agent/database/dumps test/fixtures/programs' },
     { name: 'releases', minutes: 4, mayRetry: true, files: 'releases',
       covers: 'src/agent/apps src/agent/images' },
     { name: 'scheduled-jobs', minutes: 5.5, files: 'scheduledJobs',

@@ -6,10 +6,10 @@ import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import { MOST_TITLE_CHARACTERS, type Shortage } from '../model/restores';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Dump, RestoreChoices, StoredBackup, Undo } from '../ports/restores';
+import type { Dump, RestoreChoices, BackupSource, Undo } from '../ports/restores';
 import { cannot, checked } from './backupInput';
 
-export type DumpSource = StoredBackup | { readonly kind: 'file'; readonly path: string };
+export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: string };
 export type RestoreSource = DumpSource | Undo;
 
 /** `Restores` says what the calls of the same names do. The steps after `loadRestore` go through `operator.ask`. */

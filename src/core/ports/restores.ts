@@ -3,7 +3,7 @@ import type { Bucket } from '../model/backups';
 import type { Shortage } from '../model/restores';
 import type { Run } from './step';
 
-export interface StoredBackup {
+export interface BackupSource {
   readonly kind: 'backup';
   readonly id: string;
   readonly bucket?: Bucket | undefined;
@@ -15,7 +15,7 @@ export interface Undo {
   readonly id?: string | undefined;
 }
 
-export type Dump = StoredBackup | { readonly kind: 'file'; readonly bytes: number; readonly open: () => Readable };
+export type Dump = BackupSource | { readonly kind: 'file'; readonly bytes: number; readonly open: () => Readable };
 
 export interface RestoreChoices {
   /** Switches although objects without rows could not be created. */

@@ -5,7 +5,7 @@ import { capitalize } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import type { AppRecord, State } from '../cluster/records';
 import { readReported, type Reported } from '../cluster/reported';
-import { describeTrouble } from '../database/apps/connections';
+import { describeTrouble } from '../database/server/appTroubles';
 import { describeBackups } from '../database/backups/settings';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';

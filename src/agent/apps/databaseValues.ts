@@ -7,7 +7,7 @@ import { joinNames } from '../../core/model/format';
 import { FIELDS, fillTemplate, isTemplate, referencesIn, type Reference } from '../../protocol/references';
 import { configValueProblem } from '../../protocol/rules';
 import type { AppRecord, ReleaseData } from '../cluster/records';
-import { urlsOf, type Linked } from '../database/apps/links';
+import { urlsOf, type Linked } from '../cluster/databaseLinks';
 import { AgentError } from '../errors';
 import { changeConfig } from './releases';
 

@@ -190,7 +190,7 @@ function releasesRow(cluster: ClusterSnapshot, app: string, details: AppDetails 
     label: 'Releases',
     description: details === undefined ? READING : newest === undefined ? 'none' : `v${newest.version}`,
     icon: new vscode.ThemeIcon('history'),
-    context: 'appReleases',
+    context: `appReleases${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app }),
     tooltip: 'Every deploy and every configuration change creates a release. Roll Back runs an earlier one again.',
     ...(details === undefined || newest === undefined

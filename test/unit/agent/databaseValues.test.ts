@@ -13,7 +13,7 @@ import {
   updateApp,
 } from '../../../src/agent/cluster/records';
 import { addFurtherDatabases, setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
-import { withLink } from '../../../src/agent/database/apps/links';
+import { withLink } from '../../../src/agent/cluster/databaseLinks';
 import { findFurtherNames } from '../../../src/core/database/findFurtherNames';
 import { Redactor } from '../../../src/core/model/redact';
 import type { FolderReader } from '../../../src/core/ports/tools';

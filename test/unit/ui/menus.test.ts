@@ -189,7 +189,8 @@ describe('The palette', () => {
     const onRows = rows.flatMap((row) => menuOf(row));
 
     assert.deepEqual(hidden.map(({ command }) => command.replace('deis.', '')).sort(), [
-      ...['alerts.sendTest', 'dashboard.export', 'database.disconnect', 'https.showCertificates'],
+      ...['alerts.sendTest', 'dashboard.export', 'database.disconnect', 'database.listKeptData'],
+      ...['database.setUrlScheme', 'https.showCertificates'],
       ...['node.copyAddress', 'node.copyId', 'node.copySshCommand', 'node.openInControlPanel'],
       ...['unit.openTerminal', 'unit.restart', 'unit.showFile', 'unit.showJournal', 'unit.start', 'unit.stop'],
     ]);

@@ -37,9 +37,9 @@ import type { Stream } from '../../stream';
 import type { Input, Result } from '../../../protocol';
 import { appConnections, readNodeMb } from '../server/sizing';
 import { runSql } from '../sql';
-import { linkOf, schemeOf, withLink } from './links';
+import { linkOf, schemeOf, withLink } from '../../cluster/databaseLinks';
 import { createRoleScript, dropRoleScript } from './roles';
-import { sparePasswordOf, spareRoleOf } from './spareLogin';
+import { sparePasswordOf, spareRoleOf } from '../../apps/spareLogin';
 
 const findLink = ({ apps }: State, id: string) =>
   linkOf(

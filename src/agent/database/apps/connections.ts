@@ -6,11 +6,11 @@ import { DATABASE_PREFIX, databaseIdFrom } from '../../../protocol/appDatabases'
 import type { Agent } from '../../apps/agent';
 import type { AppTrouble } from '../../cluster/databaseServerRecord';
 import { log } from '../../system/timing';
+import { LOCK_SECONDS } from '../server/appTroubles';
 import { quoteName, quoteText, readRows, runSql } from '../sql';
-import { createSpareScript, HAS_CURRENT_SPARE } from './spareLogin';
+import { createSpareScript, HAS_CURRENT_SPARE } from './spareRole';
 
 const NEARLY_ALL = 0.9;
-const LOCK_SECONDS = 10;
 
 /** Neither standbys that are down nor an app that locks its own role may hold up the other apps. The next round makes up for what fails. */
 const NEVER_WAIT = `SET synchronous_commit = local; SET lock_timeout = '500ms';\n\\set ON_ERROR_STOP off`;
@@ -90,23 +90,4 @@ export async function watchConnections({ database, view }: Agent): Promise<void>
   }
   const releasing = apps.flatMap(({ name, change }) => (change?.container === undefined ? [] : name));
   database.appTroubles = await shareConnections(database.primary.connections, cluster.secret, releasing);
-}
-
-/** For the tree and for alerts. `name` is how the app's name is to be written. */
-export function describeTrouble({ app, kind, count, most }: AppTrouble, name = app): { cause: string; advice: string } {
-  if (kind === 'locks')
-    return {
-      cause: `The release command of ${name} is running, and ${count === 1 ? 'a statement has' : `${count} statements have`} waited for a lock for more than ${LOCK_SECONDS} seconds.`,
-      advice: 'If that blocks the app, run Stop Release Command.',
-    };
-  return app === ''
-    ? {
-        cause: `The apps use ${count} of the ${most} database connections that they share.`,
-        advice: 'Make their pools smaller, or run fewer processes.',
-      }
-    : {
-        cause: `App ${name} uses ${count} of its ${most} database connections.`,
-        advice:
-          'Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak.',
-      };
 }

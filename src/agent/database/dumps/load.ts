@@ -2,7 +2,7 @@
 import { newId } from '../../cluster/records';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
-import { chooseLogin } from '../apps/spareLogin';
+import { chooseLogin } from '../../apps/spareLogin';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { runInBackground, unprivileged } from '../programs';
 import { quoteName, runSql, SOCKET_ENV } from '../sql';

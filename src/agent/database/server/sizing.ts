@@ -3,7 +3,7 @@ import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../../protocol/databaseServer';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
-import { SPARE_CONNECTIONS } from '../apps/spareLogin';
+import { SPARE_CONNECTIONS } from '../../apps/spareLogin';
 
 /** Connections reserved for Patroni, the agent and backups, which usually have at most `OWN_CONNECTIONS` open. */
 const RESERVED_CONNECTIONS = 10;

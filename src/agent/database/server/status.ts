@@ -6,7 +6,7 @@ import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseSer
 import { findCopyShortage } from '../../../protocol/databaseCopies';
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../../protocol/databaseServer';
 import { megabytes } from '../../system/files';
-import { describeTrouble } from '../apps/connections';
+import { describeTrouble } from './appTroubles';
 import { appConnections, readNodeMb, ROOM } from './sizing';
 
 export type Copy = CopyReport & { readonly address: string; readonly hostname: string };

@@ -1,6 +1,6 @@
 /** Which databases belong to an app, according to its record. */
-import type { UrlScheme } from '../../../core/model/databases';
-import type { AppRecord } from '../../cluster/records';
+import type { UrlScheme } from '../../core/model/databases';
+import type { AppRecord } from './records';
 
 export type Linked = Pick<AppRecord, 'database' | 'furtherDatabases'>;
 

@@ -1,0 +1,23 @@
+import type { AppTrouble } from '../../cluster/databaseServerRecord';
+
+/** A statement that has waited longer for a lock is reported. */
+export const LOCK_SECONDS = 10;
+
+/** For the tree and for alerts. `name` is how the app's name is to be written. */
+export function describeTrouble({ app, kind, count, most }: AppTrouble, name = app): { cause: string; advice: string } {
+  if (kind === 'locks')
+    return {
+      cause: `The release command of ${name} is running, and ${count === 1 ? 'a statement has' : `${count} statements have`} waited for a lock for more than ${LOCK_SECONDS} seconds.`,
+      advice: 'If that blocks the app, run Stop Release Command.',
+    };
+  return app === ''
+    ? {
+        cause: `The apps use ${count} of the ${most} database connections that they share.`,
+        advice: 'Make their pools smaller, or run fewer processes.',
+      }
+    : {
+        cause: `App ${name} uses ${count} of its ${most} database connections.`,
+        advice:
+          'Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak.',
+      };
+}

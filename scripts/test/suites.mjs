@@ -32,7 +32,7 @@ export const SUITES = [
   ...inPart('ui', { folder: 'test/ui', needs: 'browser', mayRetry: true }, [
     { name: 'guide', runs: 'always', minutes: 1, files: 'guide',
       covers: 'src/ui src/platforms/deis' },
-    { name: 'ui-lesson', minutes: 4, files: 'lesson guideWatches',
+    { name: 'ui-lesson', minutes: 6, files: 'lesson guideWatches',
       covers: 'src/ui/lesson src/ui/drill src/core/faultTolerance/lesson media/walkthrough' },
     { name: 'ui-create', minutes: 5, files: 'story account preflight input platform',
       covers: 'src/ui/create src/ui/commands src/ui/terminals src/core/plan src/core/preflight' },
@@ -44,7 +44,7 @@ export const SUITES = [
       covers: 'scripts/serve scripts/build src/extension.ts package.json' },
     { name: 'ui-servers', minutes: 0.5, files: 'servers',
       covers: 'src/ui/servers src/adapters/ssh' },
-    { name: 'ui-faults', minutes: 4, isDrill: true, files: 'breakSomething lostNode resume',
+    { name: 'ui-faults', minutes: 7, isDrill: true, files: 'breakSomething lostNode resume',
       covers: 'src/ui/faults src/ui/practice src/core/faultTolerance/practice' },
   ]),
 
@@ -103,9 +103,9 @@ export const SUITES = [
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/maintenance test/cluster/observers test/cluster/rig' },
     { name: 'upgrade', runs: 'always', minutes: 5, needs: 'history', files: '0-upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/0-upgrade' },
-    { name: 'swarm-story', runs: 'always', minutes: 3.5, needs: 'browser', files: '0-window/story',
+    { name: 'swarm-story', runs: 'always', minutes: 3, needs: 'browser', files: '0-window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
-    { name: 'backup-lab', runs: 'always', minutes: 2, isPatient: true, files: '0-backups',
+    { name: 'backup-lab', runs: 'always', minutes: 3.5, isPatient: true, files: '0-backups',
       covers: 'src/agent/database' },
 
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',

@@ -43,7 +43,7 @@ describe('a backup', () => {
       const extensions = ['unaccent', 'citext', 'vector'].map((name) => `CREATE EXTENSION ${name} SCHEMA ${place};`);
       await runSql(ADD_LOCALE_NAMES + extensions.join(''), source);
       const scripts = recipes.map(([, recipe], index) => {
-        const { schema, prefix, rows } = uses[index]!;
+        const { schema, prefix, rows } = uses[index] ?? assert.fail();
         const bare = (suffix: string): string => quoteName(`${prefix}${index}${suffix}`);
         const name = (suffix: string): string => `${quoteName(schema)}.${bare(suffix)}`;
         return `SET search_path = ${quoteName(schema)}, public, extensions; ${recipe(name, rows, bare)}`;

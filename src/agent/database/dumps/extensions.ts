@@ -31,6 +31,7 @@ const CALLED = new RegExp(String.raw`(?:${PLACE}|(?<![\w."]))${oneOf(FUNCTIONS)}
 const OF_EXTENSION = KNOWN.map(([name, names]) => [name, starting(`(?:${Object.values(names).join('|')})$`)] as const);
 
 const CREATING = starting(`CREATE EXTENSION (?:IF NOT EXISTS )?(${NAME})(?:.*\\sSCHEMA (${NAME}))?`);
+const CREATING_ROUTINE = starting('CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) ');
 const KINDS = 'TABLE|VIEW|SEQUENCE|TYPE|DOMAIN|FUNCTION|PROCEDURE|AGGREGATE|CLASS|FAMILY|DICTIONARY|CONFIGURATION';
 const DEFINING = starting(`CREATE (?:[a-z]+ ){0,3}?(?:${KINDS}) (?:IF NOT EXISTS )?(${FULL_NAME})`);
 
@@ -61,7 +62,7 @@ export class Extensions {
   prepare(text: string): string {
     const defined = bytesOfParts(DEFINING.exec(text)?.[1] ?? '').at(-1) ?? '';
     if (extensionWith(defined) !== undefined) this.own.add(defined);
-    if (/^CREATE\s+(?:OR\s+REPLACE\s+)?(?:FUNCTION|PROCEDURE)\s/i.test(text))
+    if (CREATING_ROUTINE.test(text))
       for (const [name = '', schema = 'public'] of (text.match(CALLED) ?? []).map((each) =>
         bytesOfParts(each).reverse(),
       ))

@@ -40,13 +40,17 @@ export interface Loaded {
   readonly searchPath?: string;
 }
 
+/** PostgreSQL has not found an object that the dump names. */
+class UnknownObject extends AgentError {}
+
 function explainPsql(lines: string[]): AgentError {
   const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
   const [line, reason] = [/^psql:<stdin>:(\d+):/.exec(first)?.[1], first.replace(/^.*?(?:error|fatal):\s*/i, '')];
   if (reason.includes('too many connections'))
     return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
   const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
-  return new AgentError('failed', `The restore failed${place}: ${reason.replace(/ at character \d+$/, '')}.`);
+  const Failure = reason.includes('does not exist') ? UnknownObject : AgentError;
+  return new Failure('failed', `The restore failed${place}: ${reason.replace(/ at character \d+$/, '')}.`);
 }
 
 async function runPsql(
@@ -131,7 +135,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
   try {
     await runPsql(target, adapter.adapt(whole), signal);
   } catch (error) {
-    if (!(error instanceof AgentError) || !error.message.includes('does not exist')) throw error;
+    if (!(error instanceof UnknownObject)) throw error;
     throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(() => '')));
   }
   const missing = await readMissing(place, adapter.notes);

@@ -126,6 +126,8 @@ export const SUITES = [
       covers: 'src/agent/git src/agent/jobs src/core/apps/git' },
     { name: 'app-health', minutes: 3, mayRetry: true, files: '2-apps/health',
       covers: 'src/agent/health src/agent/apps' },
+    { name: 'private-apps', minutes: 1.5, files: '2-apps/private',
+      covers: 'src/agent/routing src/agent/node/firewall.ts src/agent/limits/limitFiles.ts src/agent/apps/settings.ts' },
     { name: 'templates', minutes: 2.5, needs: 'go', mayRetry: true, files: '2-apps/templates',
       covers: 'src/core/apps/templates test/fixtures/frameworks' },
     { name: 'agent', minutes: 3, mayRetry: true, files: '1-setup/shared 3-agent',
@@ -143,7 +145,7 @@ export const SUITES = [
   ]),
 
   ...inPart('cluster', { folder: 'test/cluster/drills', needs: 'machines', isDrill: true }, [
-    { name: 'app-databases', minutes: 5, files: 'appDatabases',
+    { name: 'app-databases', minutes: 3.5, files: 'appDatabases',
       covers: DATABASE },
     { name: 'backups', minutes: 3.5, files: 'backups',
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
@@ -171,7 +173,7 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/core/database src/core/lifecycle/access' },
     { name: 'older-server', minutes: 2, needs: 'servers history', files: 'olderServer',
       covers: `${SERVERS} ${UPGRADE}` },
-    { name: 'real-programs', minutes: 9, needs: 'programs', files: 'realPrograms',
+    { name: 'real-programs', minutes: 5, needs: 'programs', files: 'realPrograms',
       covers: 'src/agent/database/apps src/agent/database/dumps test/fixtures/programs' },
     { name: 'releases', minutes: 4, mayRetry: true, files: 'releases',
       covers: 'src/agent/apps src/agent/images' },

@@ -126,6 +126,7 @@ export const Settings = v.object({
   compression: v.exactOptional(v.boolean()),
   primaryDomain: v.exactOptional(v.nullable(Domain)),
   refuseStalePushes: v.exactOptional(v.boolean()),
+  isPrivate: v.exactOptional(v.boolean()),
 });
 
 export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));

@@ -57,6 +57,12 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       description: onOrOff(settings.refuseStalePushes),
       detail: 'A git push that lacks the last pushed commit needs -o force.',
     },
+    {
+      name: 'isPrivate',
+      label: 'Visibility',
+      description: settings.isPrivate ? 'private' : 'public',
+      detail: 'A private app answers only the other apps of its cluster.',
+    },
   ];
   return all.map((each) => ({
     ...each,

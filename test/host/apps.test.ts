@@ -84,6 +84,11 @@ class FakeApps {
       destroy: note('destroy'),
       run: (...args) => this.runCommand(...args),
       addresses: {
+        isPrivate: (_id, app) => Promise.resolve(app === 'inner'),
+        tunnelToRouter: (_id, client) =>
+          new Promise((resolve) =>
+            client.once('data', () => client.write('HTTP/1.0 200 OK\r\n\r\nthrough SSH', () => resolve())),
+          ),
         findLocal: () => Promise.resolve(undefined),
         findPublic: (_id, _app, host) => Promise.resolve(`http://${host}`),
         connectToRouter: () =>
@@ -241,6 +246,18 @@ describe('Apps in the window', () => {
       assert.equal(await page.text(), `for 127.0.0.1:${url.port}`);
     } finally {
       router.close();
+      apps.subscriptions.forEach((one) => one.dispose());
+    }
+  });
+
+  it('a private app opens through SSH, also while port 80 is closed', async () => {
+    apps.clusters = [{ ...cluster, exposure: { bare: [], opened: [], publicPorts: [22] } }];
+    try {
+      const args = { cluster: cluster.id, app: 'inner', openBrowser: false };
+      const url = new URL(String(await apps.run('deis.app.open', args)));
+      assert.equal(url.hostname, 'inner.localhost');
+      assert.equal(await (await fetch(`http://127.0.0.1:${url.port}/`)).text(), 'through SSH');
+    } finally {
       apps.subscriptions.forEach((one) => one.dispose());
     }
   });

@@ -1,3 +1,4 @@
+import { internalHost } from '../../core/model/names';
 import type { Agent } from './agent';
 import {
   claimDomain,
@@ -17,6 +18,7 @@ import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { withLock } from './change';
 import { removeServices } from './services';
+import { hasNoDomains } from './settings';
 
 const domainTaken = (domain: string, owner: string): AgentError =>
   new AgentError('taken', `${domain} belongs to the app ${owner}. Remove it there first.`);
@@ -49,7 +51,14 @@ export async function destroyApp(agent: Agent, app: string, signal: AbortSignal)
 
 export async function addDomain({ peers }: Agent, { app, domain }: Input<'addDomain'>): Promise<void> {
   const state = await readState();
-  if (!state.apps.some(({ name }) => name === app)) throw noSuchApp(app);
+  const record = state.apps.find(({ name }) => name === app);
+  if (record === undefined) throw noSuchApp(app);
+  if (record.settings?.isPrivate === true) throw hasNoDomains(app);
+  if (domain === internalHost(domain.replace(/\..*/, '')))
+    throw new AgentError(
+      'invalidInput',
+      `Names such as ${domain} are for requests between apps, and never answer from outside. Choose another domain.`,
+    );
   const named = state.apps.find(({ name }) => defaultHost(state, name) === domain);
   if (named !== undefined)
     throw new AgentError('taken', `${domain} is the address of the app ${named.name}. Choose another domain.`);

@@ -17,6 +17,7 @@ import {
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Stream } from '../stream';
+import { routedSettings } from '../routing/routes';
 import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
@@ -168,7 +169,7 @@ async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Pr
   const web = (await tasksOf(app).catch(() => undefined))?.filter(({ type }) => type === 'web');
   if (web === undefined) return;
   const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
-  const wanted = JSON.stringify(settingsOf(app));
+  const wanted = routedSettings(settingsOf(app));
   const late = await waitForRouters(
     agent.peers,
     app.name,

@@ -8,6 +8,7 @@ import { defaultHost } from '../routing/routes';
 import { jobsIgnoredMessage, oldAgentsMessage } from '../../protocol/rules';
 import type { Agent } from './agent';
 import { serviceTargets } from './services';
+import { internalHost } from '../../core/model/names';
 
 const CONNECTING_CHECK_VERSION = 3;
 
@@ -35,9 +36,10 @@ export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): 
   if (webGeneration(app) === webGeneration(old)) return app;
   const { state } = agent.view.known;
   const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
+  const { isPrivate, primaryDomain } = settingsOf(app);
   return {
     ...app,
-    checkHost: settingsOf(app).primaryDomain ?? own[0] ?? defaultHost(state, app.name),
+    checkHost: isPrivate ? internalHost(app.name) : (primaryDomain ?? own[0] ?? defaultHost(state, app.name)),
     checkConnects: findOlderAgents(agent, CONNECTING_CHECK_VERSION).length === 0,
   };
 }

@@ -4,14 +4,22 @@ import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { SETTINGS_VERSION, type Input } from '../../protocol';
+import { PRIVATE_VERSION } from '../../protocol/internalRouter';
 import { planRoutes } from '../routing/routes';
 import { waitForRouters } from '../routing/waitForRouters';
 import type { Agent } from './agent';
 import { changeApp } from './change';
 import { withRestart } from './releases';
 
+export const hasNoDomains = (app: string): AgentError =>
+  new AgentError(
+    'invalidInput',
+    `${app} is private, so it answers at no domain. Make it public in App Settings first.`,
+  );
+
 async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
   const hosts = planRoutes(await readState(), []).routes.find((route) => route.app === app)?.hosts ?? [];
+  if (hosts.length === 0) throw hasNoDomains(app);
   if (!hosts.includes(domain))
     throw new AgentError('notFound', `${app} answers at ${joinNames(hosts)}, not at ${domain}. Run Add Domain first.`);
 }
@@ -20,6 +28,8 @@ async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
 export async function setSettings(agent: Agent, stream: Stream, input: Input<'setSettings'>): Promise<void> {
   requireAgents(agent, SETTINGS_VERSION, 'App Settings');
   const { settings: changes } = input;
+  // An older router would go on serving the app to everyone.
+  if (changes.isPrivate === true) requireAgents(agent, PRIVATE_VERSION, 'A private app');
   await changeApp(agent, stream, { ...input, what: 'settings' }, async ({ old, data }) => {
     if (typeof changes.primaryDomain === 'string') await checkPrimaryDomain(old.name, changes.primaryDomain);
     const app = { ...old, settings: { ...old.settings, ...changes } };

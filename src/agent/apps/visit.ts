@@ -2,8 +2,9 @@
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/apps/deployNotes';
-import { LOCAL_DOMAIN } from '../../core/model/names';
+import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
 import { PORTS } from '../../protocol';
+import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
 import { planRoutes } from '../routing/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
@@ -31,14 +32,17 @@ function ask([router, ...others]: readonly string[], url: URL, signal: AbortSign
 /** The status of the page, or undefined without an answer. Redirects are followed while they lead to the same app. */
 export async function visitApp({ address, router, peers, view }: Agent, app: string): Promise<number | undefined> {
   const { routes, tls } = router.served ?? planRoutes(view.known.state, []);
-  const hosts = routes.find((route) => route.app === app)?.hosts;
-  if (hosts === undefined) return undefined;
+  const route = routes.find((each) => each.app === app);
+  if (route === undefined) return undefined;
+  const [hosts, routers] = route.settings.isPrivate
+    ? [[internalHost(app)], [INTERNAL_ROUTER.forNode]]
+    : [route.hosts, [address, ...peers.living]];
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
   const signal = AbortSignal.timeout(VISIT_MS);
 
   async function follow(url: URL, redirects: number): Promise<number> {
-    const { statusCode = 0, headers } = (await ask([address, ...peers.living], url, signal)).destroy();
+    const { statusCode = 0, headers } = (await ask(routers, url, signal)).destroy();
     const isRedirect = statusCode >= 300 && statusCode < 400 && redirects < MAX_REDIRECTS;
     const { location = '' } = headers;
     const next = isRedirect && URL.canParse(location, url.href) ? new URL(location, url) : undefined;

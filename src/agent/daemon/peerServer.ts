@@ -10,6 +10,7 @@ import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
 import { inviteOldManager } from '../cluster/rejoin';
 import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
+import { routedSettings } from '../routing/routes';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -48,7 +49,7 @@ async function readProgress({ containers, images, router }: Agent, app: string):
       hosts: [...(route?.hosts ?? [])],
       ids: route?.servers.map(({ id }) => id) ?? [],
       hasHttps: served.tls !== undefined,
-      settings: route && JSON.stringify(route.settings),
+      settings: route && routedSettings(route.settings),
       trustedProxies: [...(served.trustedProxies ?? [])],
     },
   };

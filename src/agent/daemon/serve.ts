@@ -19,6 +19,7 @@ import { applyFirewall } from '../node/firewall';
 import { keepFirewall } from '../node/keepFirewall';
 import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../../protocol';
+import { InternalNames } from '../routing/internalNames';
 import { OwnContainers } from '../routing/ownContainers';
 import { Router } from '../routing/router';
 import { allHosts, planRoutes } from '../routing/routes';
@@ -120,6 +121,13 @@ export async function serve(address: string, user: string): Promise<void> {
     if (view.hasQuorum) await health.run(readReported(peers));
   });
   repeat('router', SECOND, () => route(agent, certificates), routeHints);
+  const names = new InternalNames();
+  const addNames = () =>
+    names.run(
+      view.known.state.apps.map(({ name }) => name),
+      containers.list.map(({ id }) => id),
+    );
+  repeat('internal names', 2 * SECOND, addNames, routeHints);
   repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
   repeat('issuer', 2 * SECOND, () => issuer.run());
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);

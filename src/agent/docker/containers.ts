@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { RUN_FOLDER } from '../system/files';
 import { ignoreMissing, Labels, readDocker, removeFromDocker, tellDocker } from './api';
 
 /** Nanoseconds per second. Docker gives durations in nanoseconds. */
@@ -7,6 +8,8 @@ export const NANOSECONDS = 1e9;
 export const BUSYBOX = '/.deis/busybox';
 /** The node's static busybox checks health and stands in for a missing shell, so an image needs no tool of its own. */
 export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
+/** The lines that every container of an app gets in its /etc/hosts. */
+export const INTERNAL_HOSTS = `${RUN_FOLDER}/internal-hosts`;
 /** The exit code after SIGKILL. */
 export const KILLED = 137;
 /** Makes Docker's init signal a command and all that it has started. */
@@ -47,6 +50,8 @@ export const listContainers = (labels: readonly string[], { all = false } = {}):
   readDocker(v.array(Listed), '/containers/json', { query: { all }, filters: { label: labels }, idleMs: 4_000 });
 
 const Inspected = v.object({
+  /** Its /etc/hosts, as a path of the node. */
+  HostsPath: v.optional(v.string()),
   State: v.object({
     Pid: v.number(),
     Health: v.nullish(

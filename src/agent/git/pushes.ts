@@ -15,6 +15,7 @@ import { AppName } from '../../protocol/schemas';
 import { defaultHost } from '../routing/routes';
 import { checkPush } from './checkPush';
 import { CommitId, PushHistory } from './history';
+import { internalAddress } from '../../core/model/names';
 
 const { source, port, publicValues, appJson } = STREAMS.deployArchive.input.entries;
 
@@ -47,7 +48,7 @@ async function readCurrentState({ view, peers }: Agent, stream: Stream): Promise
 
 /** `status` is that of the app's first page. */
 export function describeRelease(state: State, app: string, version: number, status?: number): string[] {
-  const scale = state.apps.find(({ name }) => name === app)?.scale ?? {};
+  const { scale = {}, settings } = state.apps.find(({ name }) => name === app) ?? {};
   const released = `Released v${version} of ${app}`;
   if (scale['web'] === undefined) return [`${released}. It has no web process, so it has no address.`];
   const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
@@ -55,7 +56,9 @@ export function describeRelease(state: State, app: string, version: number, stat
   const answer = isGoodAnswer(status) ? '.' : `, but it ${describeBadAnswer(status)}. Run Show App Logs.`;
   return [
     scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : released + answer,
-    ...hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`)),
+    ...(settings?.isPrivate === true
+      ? [`The app is private. Other apps reach it at ${internalAddress(app)}`]
+      : hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`))),
   ];
 }
 

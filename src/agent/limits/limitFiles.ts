@@ -1,5 +1,5 @@
 /** The files of a node that put apps under the limits and protect its services. */
-import { BUSYBOX_MOUNT } from '../docker/containers';
+import { BUSYBOX_MOUNT, INTERNAL_HOSTS } from '../docker/containers';
 import { UNITS } from '../../protocol';
 import { SERVICES_BYTES, type NodeKind } from './budget';
 import { APPS_SLICE, BUILD_GROUP, BUILD_SLICE } from './groups';
@@ -13,7 +13,8 @@ const MOST_TASKS = 1024;
  * this script. Quotes inside JSON strings are escaped, so no value of an app matches these patterns.
  */
 const RUNTIME = String.raw`#!/bin/sh
-# Runs runc. Apps and their builds are put under the limits of ${APPS_SLICE} first. Other containers stay as they are.
+# Runs runc. Apps and their builds are put under the limits of ${APPS_SLICE} first, and apps get each other's names. Other containers
+# stay as they are.
 previous= spec=
 for word; do
   [ "$previous" != --bundle ] || spec=$word/config.json
@@ -28,6 +29,8 @@ elif grep -qF '"destination":"${BUSYBOX_MOUNT.Target}"' "$spec"; then
   sed -Ei 's#("cgroupsPath":")[^":]*:#\1${APPS_SLICE}:#; s#("cgroupsPath":")[^":]*/#\1/${APPS_SLICE}/#
     s#("oomScoreAdj":)0#\11000#; s#,"pids":\{"limit":-?[0-9]+\}##
     s#("resources":\{)"#\1"pids":{"limit":'$tasks'},"#' "$spec" || exit
+  hosts=$(grep -oP '"destination":"/etc/hosts","type":"bind","source":"\K[^"]+' "$spec")
+  [ ! -f "$hosts" ] || [ ! -f ${INTERNAL_HOSTS} ] || cat ${INTERNAL_HOSTS} >> "$hosts"
 fi
 exec runc "$@"
 `;

@@ -6,6 +6,7 @@ import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { raiseConnectionLimit } from '../limits/connections';
 import { PORTS } from '../../protocol';
+import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
 import { fenceRules } from '../routing/portFence';
 import { mustRun, runProgram } from '../system/program';
 import { log } from '../system/timing';
@@ -30,6 +31,13 @@ const DOWNLOADS: Chain = {
   table: 'filter',
   name: 'DEIS-DOWNLOADS',
   entry: ['OUTPUT', '-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', REGISTRY_USER, '--suppl-groups'],
+};
+
+/** Whatever port an app names, it gets the router's. */
+const INTERNAL: Chain = {
+  table: 'nat',
+  name: 'DEIS-INTERNAL',
+  entry: ['PREROUTING', '-i', 'docker0', '-d', INTERNAL_ROUTER.forApps],
 };
 
 const DATABASE_IN: Chain = { table: 'mangle', name: 'DEIS-DATABASE-IN', entry: ['INPUT', '-p', 'tcp', '--syn'] };
@@ -125,6 +133,9 @@ export async function applyFirewall(members: readonly string[]): Promise<void> {
   }
   if (existsSync(DATABASE_SETTINGS)) await applyDatabaseRules(members);
   await raiseConnectionLimit();
+  await applyChain(INTERNAL, [`-p tcp -j REDIRECT --to-ports ${PORTS.router}`]).catch((error: unknown) =>
+    log(`Apps can't reach each other by their internal names: ${messageOf(error)}`),
+  );
   // Debian's kernel has the owner match. The kernel under a local node may lack it, and Docker must start there too.
   await applyChain(DOWNLOADS, downloadRules(members)).catch((error: unknown) =>
     log(`Docker's downloads are not restricted: ${messageOf(error)}`),

@@ -6,10 +6,12 @@
  * repeats only the connect. A request moves from one backend to another through a local socket.
  */
 import { MOST_CONNECTIONS } from '../../adapters/net/haproxyLimits';
+import { internalHost } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing, type Server } from './routes';
 
 export const HOST_MAP = `${RUN_FOLDER}/hosts.map`;
+export const INTERNAL_MAP = `${RUN_FOLDER}/internal.map`;
 export const PROCESS_MAP = `${RUN_FOLDER}/processes.map`;
 
 const COOKIE = 'deis-process';
@@ -48,8 +50,13 @@ const idsOf = (servers: readonly Server[]): string => servers.map(({ id }) => id
 /** APP.localhost is for a tunnel to the routers, while the cluster's domain has no address. */
 export function hostMap({ routes }: Routing): Map<string, string> {
   const own = routes.flatMap(({ app, hosts }) => hosts.map((host) => [host, app] as const));
-  return new Map([...routes.map(({ app }) => [`${app}.localhost`, app] as const), ...own]);
+  const open = routes.filter(({ settings }) => !settings.isPrivate);
+  return new Map([...open.map(({ app }) => [`${app}.localhost`, app] as const), ...own]);
 }
+
+/** For connections from inside the cluster. Here APP.localhost is for the owner's browser, through an SSH tunnel. */
+export const internalMap = ({ routes }: Routing): Map<string, string> =>
+  new Map(routes.flatMap(({ app }) => [internalHost(app), `${app}.localhost`].map((host) => [host, app])));
 
 /** The fields of an app's entry in `PROCESS_MAP`. Ids are joined without a separator. */
 const FIELDS = ['count', 'ring', 'releases', 'sticky'] as const;

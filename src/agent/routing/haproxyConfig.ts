@@ -2,6 +2,7 @@ import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapt
 import { JOINED_PATH } from '../../core/model/routers';
 import { OWN_REGISTRY } from '../images/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
+import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
 import { RUN_FOLDER } from '../system/files';
 import {
   appBackends,
@@ -9,6 +10,8 @@ import {
   HOST_MAP,
   hostMap,
   INNER_PROXIES,
+  INTERNAL_MAP,
+  internalMap,
   PROCESS_MAP,
   processMap,
   reply,
@@ -90,13 +93,19 @@ frontend apps
   bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
   ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
-  http-request set-var(txn.app) var(txn.host),map(${HOST_MAP})
+  # After a redirect of the firewall, dst is still the address that the client has asked for.
+  http-request set-var(txn.inside) bool(1) if { dst ${INTERNAL_ROUTER.forApps} } || { dst ${INTERNAL_ROUTER.forNode} } { src 127.0.0.0/8 }
+  acl inside var(txn.inside) -m found
+  http-request set-var(txn.app) var(txn.host),map(${HOST_MAP}) if !inside
+  http-request set-var(txn.app) var(txn.host),map(${INTERNAL_MAP}) if inside
+  ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if inside !{ var(txn.app) -m found }
   acl https req.hdr(x-forwarded-proto) -m str https
   # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
   http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if ${PROXY_HEADERS.map((name) => `{ req.hdr(${name}) -m found }`).join(' || ')}
   acl https var(txn.proxyProto) -m str https
   acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
-  acl plain path ${HEALTH_PATH}`;
+  acl plain path ${HEALTH_PATH}
+  acl plain var(txn.inside) -m found`;
 
 const FORWARDED_RULES = `  http-request del-header Forwarded
   http-request set-header X-Forwarded-For %[src]
@@ -191,6 +200,7 @@ export const haproxyFiles = (address: string, routing: Routing): Map<string, str
   new Map([
     [CERTIFICATE_LIST, table(routing.tls?.certificates.map(({ file, host }) => [file, host]) ?? [])],
     [HOST_MAP, table(hostMap(routing))],
+    [INTERNAL_MAP, table(internalMap(routing))],
     [PROCESS_MAP, table(processMap(routing))],
     [HAPROXY_CONFIG, haproxyConfig(address, routing)],
   ]);

@@ -13,6 +13,7 @@ export interface Server {
 
 export interface Route {
   readonly app: string;
+  /** The names under which visitors reach it. A private app has none. */
   readonly hosts: readonly string[];
   /** The rotation. */
   readonly servers: readonly Server[];
@@ -22,6 +23,10 @@ export interface Route {
 }
 
 export const allProcesses = ({ servers, spares }: Route): Server[] => [...servers, ...spares];
+
+/** Agents compare this text to learn whether a router has a change. For a public app, it is that of agents without `isPrivate`. */
+export const routedSettings = (settings: AppSettings): string =>
+  JSON.stringify({ ...settings, isPrivate: settings.isPrivate || undefined });
 
 export interface ServedCertificate {
   readonly host: string;
@@ -84,10 +89,11 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
     );
     // After a change of the cluster's domain, an own domain can be another app's default host.
     const domains = state.domains.filter(({ app, domain }) => app === name && !defaults.has(domain));
+    const hosts = [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat();
     return {
       app: name,
       settings: settingsOf({ settings }),
-      hosts: [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat(),
+      hosts: settings?.isPrivate === true ? [] : hosts,
       servers: toServers(current),
       spares: toServers(spares),
     };

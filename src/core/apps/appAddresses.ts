@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
-import { hasAbility } from '../model/abilities';
+import { hasAbility, required } from '../model/abilities';
+import type { AppDetails } from '../model/apps';
 import { addressOfHost } from '../model/certificates';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/routers';
@@ -13,6 +14,10 @@ import type { Run } from '../ports/step';
 export interface AppAddresses {
   /** Opens a connection to any router that answers. @throws ClusterError sshUnreachable, unitFailed */
   connectToRouter(clusterId: string, signal: AbortSignal): Promise<Duplex>;
+  /** False if the cluster does not tell within some seconds. */
+  isPrivate(clusterId: string, app: string, signal: AbortSignal): Promise<boolean>;
+  /** Connects `client` to a router through SSH, so that it also reaches private apps. Resolves when that has ended. */
+  tunnelToRouter(clusterId: string, client: Duplex, signal: AbortSignal): Promise<void>;
   /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
   findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
   /** `http://HOST`, or `https://HOST` if this name of the app has a certificate. */
@@ -32,16 +37,27 @@ export function localAddressOf(run: Run, app: string): string | undefined {
 
 const DETAILS_MS = 5_000;
 
-/** If the cluster does not answer, `http://` is right too: it redirects. */
-export async function publicAddressOf(run: PlatformRun, app: string, host: string): Promise<string> {
-  if (run.platform.https === undefined) return addressOfHost(host);
+/** Undefined if the cluster does not answer in time. */
+async function tryDetails(run: PlatformRun, app: string): Promise<AppDetails | undefined> {
   const limit = run.provider.clock.deadline(DETAILS_MS, run.signal);
   const details = await run.platform.apps.readDetails({ ...run, signal: limit.signal }, app).catch(() => undefined);
   limit.dispose();
-  return addressOfHost(host, details?.certificates);
+  return details;
 }
 
+/** If the cluster does not answer, `http://` is right too: it redirects. */
+export const publicAddressOf = async (run: PlatformRun, app: string, host: string): Promise<string> =>
+  addressOfHost(host, run.platform.https && (await tryDetails(run, app))?.certificates);
+
 export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
+  async isPrivate(clusterId, app, signal) {
+    const run = await parts.runner.open(clusterId, signal);
+    return run.platform.appSettings !== undefined && (await tryDetails(run, app))?.settings?.isPrivate === true;
+  },
+  async tunnelToRouter(clusterId, client, signal) {
+    const run = await parts.runner.open(clusterId, signal);
+    await required(run.platform, 'appSettings').tunnel(run, client);
+  },
   findLocal: async (clusterId, app, signal) => localAddressOf(await parts.runner.open(clusterId, signal), app),
   findPublic: async (clusterId, app, host, signal) =>
     publicAddressOf(await parts.runner.open(clusterId, signal), app, host),

@@ -1,5 +1,6 @@
 import { refuse, type AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
+import { internalAddress } from '../model/names';
 import type { OperatorParts } from '../operations/operatorParts';
 import { readDomain } from '../ssh/readDomain';
 import type { PlatformRun } from '../ports/platform';
@@ -146,7 +147,10 @@ async function findAnswer(
   const isAnswering = isGoodAnswer(status);
   return {
     app,
-    address: localAddressOf(run, app) ?? (await publicAddressOf(run, app, host)),
+    address:
+      released.isPrivate === true
+        ? internalAddress(app)
+        : (localAddressOf(run, app) ?? (await publicAddressOf(run, app, host))),
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
     ...released,

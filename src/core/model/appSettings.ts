@@ -13,6 +13,8 @@ export interface AppSettings {
   readonly primaryDomain: string | null;
   /** Whether a git push that lacks the last pushed commit needs `-o force`. Otherwise it only gets a warning. */
   readonly refuseStalePushes: boolean;
+  /** Only the other apps of the cluster reach it. */
+  readonly isPrivate: boolean;
 }
 
 export const DEFAULT_SETTINGS: AppSettings = {
@@ -23,6 +25,7 @@ export const DEFAULT_SETTINGS: AppSettings = {
   compression: false,
   primaryDomain: null,
   refuseStalePushes: false,
+  isPrivate: false,
 };
 
 export const SETTING_LIMITS = {

@@ -15,6 +15,8 @@ export interface App {
   /** All processes of a type fail their health check or keep ending. */
   readonly isFailing?: true;
   readonly jobs?: readonly ScheduledJob[];
+  /** Only the other apps of the cluster reach it. */
+  readonly isPrivate?: true;
 }
 
 export interface AppProcess {

@@ -60,3 +60,7 @@ export function freePrefix(wanted: string, machineNames: readonly string[]): str
     if (!taken.has(prefix)) return prefix;
   }
 }
+
+/** The name under which the other apps of a Docker Swarm cluster reach an app. */
+export const internalHost = (app: string): string => `${app}.internal`;
+export const internalAddress = (app: string): string => `http://${internalHost(app)}`;

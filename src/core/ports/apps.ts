@@ -1,3 +1,4 @@
+import type { Duplex } from 'node:stream';
 import type { AppRules } from '../model/appRules';
 import type { App, AppDetails, ConfigChanges } from '../model/apps';
 import type { ErrorCode } from '../model/errors';
@@ -80,6 +81,8 @@ export interface CommandTerminal {
 export interface AppSettingsSupport {
   /** Settings that are not named keep their value. @throws ClusterError invalidInput */
   set(app: string, changes: Partial<AppSettings>): AppChange;
+  /** Connects `client` to a router as if it were an app, so that it also reaches private apps. Resolves when that has ended. */
+  tunnel(run: Run, client: Duplex): Promise<void>;
   networkProblem(network: string): string | undefined;
   /** The networks whose X-Forwarded-* headers the routers pass on. */
   readTrustedProxies(run: Run): Promise<readonly string[]>;
@@ -143,6 +146,8 @@ export interface Released {
   readonly isScaledToZero?: boolean;
   /** Processes run, but the app has no type that serves requests. Absent: false. */
   readonly hasOnlyWorkers?: boolean;
+  /** Only the other apps of the cluster reach it. Absent: false. */
+  readonly isPrivate?: boolean;
   /** What the user should know of the release. Absent: nothing. */
   readonly warnings?: readonly string[];
   /** Present after the first deploy of an app whose requests rotate. */

@@ -58,6 +58,7 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     compression: (name) => args.boolean(name, false),
     primaryDomain: (name) => cleanDomain(args.string(name)),
     refuseStalePushes: (name) => args.boolean(name, false),
+    isPrivate: (name) => args.boolean(name, false),
   };
   const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
   return Object.fromEntries(

@@ -53,14 +53,16 @@ async function findUrl(
   { core, cluster, app }: FoundApp,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  const throughThisComputer = async (isPrivate: boolean): Promise<string> =>
+    `http://${app}.localhost:${await openLocalRouter({ operator: core, clusterId: cluster.id, isPrivate, log, context })}/`;
+  if (await core.apps.addresses.isPrivate(cluster.id, app, signal)) return await throughThisComputer(true);
   const local = await core.apps.addresses.findLocal(cluster.id, app, signal);
   if (local !== undefined) return `${local}/`;
   if (isClosed(cluster) && !(await isReachable(core, cluster.id, signal))) return undefined;
   const host = cluster.domain === undefined || !isPublic(cluster) ? undefined : `${app}.${cluster.domain}`;
   if (host !== undefined && (await hasAddress(host)))
     return `${await core.apps.addresses.findPublic(cluster.id, app, host, signal)}/`;
-  const port = await openLocalRouter({ operator: core, clusterId: cluster.id, log, context });
-  return `http://${app}.localhost:${port}/`;
+  return await throughThisComputer(false);
 }
 
 const isClosed = ({ exposure }: ClusterSnapshot): boolean => exposure?.publicPorts?.includes(HTTP_PORT) === false;
@@ -77,34 +79,41 @@ async function isReachable({ apps }: Operator, clusterId: string, signal: AbortS
   }
 }
 
-/** The forwarding ports of this window, by cluster. */
+/** The forwarding ports of this window. A cluster has one for its public apps, and one for its private apps. */
 const servers = new Map<string, Promise<Server>>();
 
 interface Options {
   readonly operator: Pick<Operator, 'apps'>;
   readonly clusterId: string;
+  /** Goes through SSH, because the routers' public port does not know a private app. */
+  readonly isPrivate: boolean;
   readonly log: Log;
   readonly context: Pick<vscode.ExtensionContext, 'subscriptions'>;
 }
 
 /** Opens a port on loopback that forwards each connection to a running router. Resolves with the port. */
 async function openLocalRouter(options: Options): Promise<number> {
-  const { clusterId, context } = options;
-  let server = servers.get(clusterId);
+  const { clusterId, isPrivate, context } = options;
+  const key = `${clusterId} ${isPrivate}`;
+  let server = servers.get(key);
   if (server === undefined) {
     server = listen(options);
-    servers.set(clusterId, server);
-    server.catch(() => servers.delete(clusterId));
-    context.subscriptions.push(new vscode.Disposable(() => void servers.get(clusterId)?.then((open) => open.close())));
+    servers.set(key, server);
+    server.catch(() => servers.delete(key));
+    context.subscriptions.push(new vscode.Disposable(() => void servers.get(key)?.then((open) => open.close())));
   }
   return ((await server).address() as AddressInfo).port; // Listens on TCP.
 }
 
-function listen({ operator, clusterId, log }: Options): Promise<Server> {
+function listen({ operator, clusterId, isPrivate, log }: Options): Promise<Server> {
   const forward = async (socket: Socket): Promise<void> => {
     const ended = new AbortController();
-    socket.on('close', () => ended.abort());
+    socket.on('close', () => ended.abort()).on('error', () => socket.destroy());
     try {
+      if (isPrivate) {
+        await operator.apps.addresses.tunnelToRouter(clusterId, socket, ended.signal);
+        return socket.destroySoon();
+      }
       const router = await operator.apps.addresses.connectToRouter(clusterId, ended.signal);
       await Promise.all([pipeline(socket, router), pipeline(router, socket)]);
     } catch (error) {

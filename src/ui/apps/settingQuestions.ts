@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { healthCheckProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
+import { internalAddress } from '../../core/model/names';
 import { choose, showInfo, showInputBox } from '../dialogs';
 
 export interface SettingsOfApp {
@@ -81,6 +82,16 @@ export const SETTING_QUESTIONS: {
   compression: ({ app, settings }) => chooseValue(`Compression for ${app}`, settings.compression, ON_OR_OFF),
   refuseStalePushes: ({ app, settings }) =>
     chooseValue(`Refuse Stale Pushes to ${app}`, settings.refuseStalePushes, ON_OR_OFF),
+
+  isPrivate: ({ app, settings }) =>
+    chooseValue(`Who may reach ${app}?`, settings.isPrivate, [
+      { label: 'Public', detail: 'Visitors reach it at its address and its domains.', value: false },
+      {
+        label: 'Private',
+        detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering.`,
+        value: true,
+      },
+    ]),
 
   primaryDomain: ({ app, settings, hosts }) =>
     chooseValue(`To which domain should the other domains of ${app} redirect?`, settings.primaryDomain, [

@@ -117,7 +117,8 @@ async function deploy(
 }
 
 /** Where a browser on this computer reaches the app: the platform's domain may have no address yet. */
-async function findAddress(cluster: string, { app, address }: Deployed): Promise<string> {
+async function findAddress(cluster: string, { app, address, isPrivate }: Deployed): Promise<string> {
+  if (isPrivate === true) return address;
   try {
     const found = await vscode.commands.executeCommand('deis.app.open', { cluster, app, openBrowser: false });
     return typeof found === 'string' ? found : address;

@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
+import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { menuSuffix } from '../needs';
@@ -100,6 +102,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   const processes = processesOf(cluster, app.id);
   const healths = healthsOf(app, processes);
   const port = operator.apps.appsOf(cluster.id)?.localPort;
+  const address = cluster.domain && `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
   const isBuilding = operator.deploys.building(cluster.id).includes(app.id);
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
@@ -109,6 +112,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeIncidents(app),
       ...describeJobTrouble(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
+      ...(app.isPrivate === true ? ['private'] : []),
     ].join(' · '),
     icon: isBuilding
       ? BUILDING_ICON
@@ -118,10 +122,8 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Owner', app.owner === '' ? undefined : app.owner],
-      [
-        'Address',
-        cluster.domain === undefined ? undefined : `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`,
-      ],
+      ['Address', app.isPrivate === true ? 'none, because the app is private' : address],
+      ['For other apps', hasAbility(cluster, 'appSettings') ? internalAddress(app.id) : undefined],
     ]),
     screenReaderText: 'App',
     // The details are read while the row is open.

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { AppDetails } from '../../core/model/apps';
 import type { Certificate } from '../../core/model/certificates';
+import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPublic } from '../../core/model/providers';
 import { describeCertificate } from '../describeCertificate';
@@ -15,8 +16,9 @@ export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDe
   const { domains: own = [], certificates = [] } = details ?? {};
   const possible = certificates.filter((certificate) => httpsSuffix(cluster, certificate) !== '');
   const domains = [...new Set([...possible.map(({ domain }) => domain).filter((one) => !own.includes(one)), ...own])];
+  const isPrivate = details?.settings?.isPrivate === true;
   const troubled = certificates.filter(hasProblem).length;
-  const number = domains.length === 0 ? 'none of its own' : String(domains.length);
+  const number = isPrivate ? 'off while private' : domains.length === 0 ? 'none of its own' : String(domains.length);
   const address = cluster.domain === undefined ? "the app's address" : `${app}.${cluster.domain}`;
   const rowOf = (domain: string): Row =>
     domainRow(
@@ -31,8 +33,9 @@ export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDe
     icon: new vscode.ThemeIcon('globe'),
     context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}`,
     target: appTarget(cluster, { name: app }),
-    tooltip:
-      domains.length > own.length
+    tooltip: isPrivate
+      ? `${app} is private, so only the other apps reach it, at ${internalAddress(app)}. Its domains answer again when it is public.`
+      : domains.length > own.length
         ? `The names of ${app}, and their certificates.`
         : `Domains in addition to ${address}.`,
     ...(domains.length === 0 ? {} : { children: () => domains.map(rowOf) }),

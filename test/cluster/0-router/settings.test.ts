@@ -6,6 +6,7 @@ import { describe, it } from 'node:test';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { CHALLENGE_PATH } from '../../../src/agent/routing/haproxyConfig';
 import { readStatus } from '../../../src/core/ssh/readStatus';
+import { INTERNAL_ROUTER } from '../../../src/protocol/internalRouter';
 import { INTERNET } from '../rig/stage';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 
@@ -81,6 +82,30 @@ describe('A running router', { timeout: 300_000 }, () => {
     assert.equal(await target('www.shop.test/a'), 'https://shop.test/a');
     assert.equal((await router.visit(`www.shop.test${CHALLENGE_PATH}a`)).text, 'a.print');
     assert.equal(await follow(), 200);
+  });
+
+  it('lets no visitor reach a private app, whatever names it', async (t) => {
+    const [router, api, shop] = [await startRouter(t), await startProcesses(t, 1), await startProcesses(t, 1)];
+    const routes = [
+      { ...routeOf('api', api, { isPrivate: true }), hosts: [] },
+      routeOf('shop', shop, { stickySessions: true }),
+    ];
+    await router.serve(routes, { trustedProxies: [`${INTERNET}/24`], tls: tlsFor('www.shop.test') });
+    for (const host of ['api.internal', 'API.internal.:80', 'api.localhost', 'api.test', 'shop.internal']) {
+      const headers = { host, 'x-forwarded-for': '127.0.0.1', 'x-forwarded-host': 'api.internal' };
+      for (const path of ['/', `http://${host}/`])
+        assert.equal((await router.visit('shop.test', { headers, path })).status, 404, `${host} ${path}`);
+    }
+    const cookie = `deis-process=${api[0]?.server.id}`;
+    assert.equal((await router.visit('shop.test', { headers: { cookie } })).text, shop[0]?.server.id);
+    const ask = (address: string, host: string) =>
+      router.run('busybox', 'wget', '-qO-', '--header', `Host: ${host}`, `http://${address}/`);
+    // A proxy on the node passes its visitors to the usual loopback address.
+    await assert.rejects(ask('127.0.0.1', 'api.internal'), /404/);
+    assert.equal(api[0]?.requests.length, 0);
+
+    assert.equal(await ask(INTERNAL_ROUTER.forNode, 'api.internal'), api[0]?.server.id);
+    await assert.rejects(ask(INTERNAL_ROUTER.forNode, 'shop.test'), /404/);
   });
 
   it('believes X-Forwarded-* only from a trusted proxy', async (t) => {

@@ -10,6 +10,7 @@ import { observeAlerts } from '../observers/alerts';
 import { deployApps } from '../observers/apps';
 import { observeBackups } from '../observers/backups';
 import { observeHealth, waitForHealth } from '../observers/health';
+import { observeInternalNames } from '../observers/internalNames';
 import { observeIsolation } from '../observers/isolation';
 import { observeJobRuns } from '../observers/jobRuns';
 import type { Observer, Outage } from '../observers/observer';
@@ -39,6 +40,7 @@ async function startObservers(cluster: OpenCluster, story: TestContext) {
     observeHealth(cluster),
     observeBackups(cluster, s3),
     observeIsolation(cluster),
+    observeInternalNames(cluster),
   ]);
   return { observers, writers, holdRun: job.holdRun };
 }

@@ -81,7 +81,10 @@ export async function prepareDrill(
   const { drill } = run.platform;
   const units = toDrillUnits(cluster, cluster);
   const running = { ...cluster, units, drill };
-  const apps = findApps(units.filter(({ isRunning }) => isRunning));
+  const hidden = await listPrivateApps(run);
+  if (request.app !== undefined && hidden.includes(request.app))
+    throw invalidInput(`${request.app} is private, so the drill can't request it. Choose an app that uses it.`);
+  const apps = findApps(units.filter(({ isRunning }) => isRunning)).filter(({ name }) => !hidden.includes(name));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);
   const { database } = cluster;
@@ -182,6 +185,11 @@ function findRouters(cluster: ClusterSnapshot, { staying, leaving }: RouterSites
   const all = nodesWithRouter(cluster).flatMap(({ publicAddress }) => publicAddress ?? []);
   const routers = all.filter((address) => !leaving.includes(address));
   return { routers, others: [...staying.filter((address) => !all.includes(address)), ...leaving] };
+}
+
+async function listPrivateApps(run: PlatformRun): Promise<string[]> {
+  const apps = run.platform.appSettings === undefined ? [] : await run.platform.apps.list(run);
+  return apps.flatMap(({ id, isPrivate }) => (isPrivate === true ? id : []));
 }
 
 /** Without an app, the name `deis` leads to the routers. */

@@ -58,7 +58,7 @@ export function createHistoryOperations(parts: OperatorParts): HistoryOperations
   };
 }
 
-/** The names of the apps that have processes. Undefined: the platform does not answer, or this computer can't log in. */
+/** The names of the public apps that have processes. Undefined: the platform does not answer, or this computer can't log in. */
 async function listRunningApps(
   { deps, runner }: OperatorParts,
   { id, platform }: ClusterSnapshot,
@@ -70,7 +70,7 @@ async function listRunningApps(
     const apps = await run.platform.apps.list(run);
     const hasProcess = (structure: Readonly<Record<string, number>>): boolean =>
       Object.values(structure).some((count) => count > 0);
-    return apps.filter(({ structure }) => hasProcess(structure)).map((app) => app.id);
+    return apps.filter(({ structure, isPrivate }) => hasProcess(structure) && isPrivate !== true).map((app) => app.id);
   } catch (error) {
     signal.throwIfAborted();
     if (!ClusterError.is(error, 'loginRejected')) {

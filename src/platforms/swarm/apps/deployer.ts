@@ -149,6 +149,7 @@ async function release(run: Run, request: Request, send: SendDeploy, onImage?: (
     release: version,
     ...(rotation !== undefined && old?.scale['web'] === undefined && { rotation }),
     ...(hasOnlyWorkers ? { hasOnlyWorkers } : (scale['web'] ?? 0) === 0 ? { isScaledToZero: true } : {}),
+    ...(old?.settings?.isPrivate === true && { isPrivate: true }),
     ...(warnings.size === 0 ? {} : { warnings: [...warnings] }),
   };
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rollBackSummary, terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../protocol';
 import { REFERENCES_VERSION } from '../../../protocol/appDatabases';
+import { PRIVATE_VERSION } from '../../../protocol/internalRouter';
 import { isTemplate } from '../../../protocol/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
@@ -113,7 +114,8 @@ const appOf = ({
   incidents = [],
   isFailing,
   jobs = [],
-}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs'>): App => ({
+  settings,
+}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'settings'>): App => ({
   id: name,
   owner: '',
   structure: scale,
@@ -127,6 +129,7 @@ const appOf = ({
   }),
   ...(isFailing === true && { isFailing }),
   ...(jobs.length > 0 && { jobs }),
+  ...(settings?.isPrivate === true && { isPrivate: true }),
 });
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({
@@ -152,9 +155,12 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
   };
   const hasTemplate = 'values' in input && Object.values(input.values).some((value) => isTemplate(value ?? ''));
   await routeStream(run, name, (node, { agent }) => {
-    // An older agent would store the reference as text.
-    if (hasTemplate && agent.version < REFERENCES_VERSION)
-      throw new AgentFailure('oldAgents', rules.oldAgentsMessage('A reference to a database', 'every node'));
+    const need = (version: number, feature: string): void => {
+      if (agent.version < version) throw new AgentFailure('oldAgents', rules.oldAgentsMessage(feature, 'every node'));
+    };
+    // An older agent would store the reference as text, and ignore the setting.
+    if (hasTemplate) need(REFERENCES_VERSION, 'A reference to a database');
+    if ('settings' in input && input.settings.isPrivate === true) need(PRIVATE_VERSION, 'A private app');
     return runChange(run, onEvent, (options) => runStream(node, name, input, options));
   });
 }

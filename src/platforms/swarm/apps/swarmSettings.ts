@@ -1,7 +1,9 @@
+import { PORTS } from '../../../protocol';
+import { INTERNAL_ROUTER } from '../../../protocol/internalRouter';
 import { configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
 import { refuse } from '../../../core/model/appRules';
 import type { AppSettingsSupport } from '../../../core/ports/apps';
-import { callCluster } from '../client';
+import { callCluster, onOneAgent } from '../client';
 import { changeApp } from './swarmApps';
 
 export const swarmSettings: AppSettingsSupport = {
@@ -11,6 +13,11 @@ export const swarmSettings: AppSettingsSupport = {
     const settings = { ...others, ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }) };
     return (run) => changeApp(run, 'setSettings', { app, settings });
   },
+
+  tunnel: (run, client) =>
+    onOneAgent(run, (node) => node.tunnel({ host: INTERNAL_ROUTER.forNode, port: PORTS.router }, client, run.signal), {
+      needsQuorum: false,
+    }),
 
   networkProblem,
   readTrustedProxies: async (run) => (await callCluster(run, 'status', {})).trustedProxies ?? [],

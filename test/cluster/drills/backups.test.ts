@@ -81,8 +81,11 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
 
   await t.test('a large file that fails early is refused with its cause', async () => {
     const path = `${folder}/bad.sql`;
-    writeFileSync(path, `CREATE EXTENSION postgis;\n${'SELECT 1;\n'.repeat(2e6)}`);
-    await assert.rejects(backups.restore(id, app, { kind: 'file', path }, context), /line 1 .*postgis.*not changed/);
+    writeFileSync(path, `CREATE EXTENSION postgis;\nCREATE TABLE places (at geometry);\n${'SELECT 1;\n'.repeat(2e6)}`);
+    await assert.rejects(
+      backups.restore(id, app, { kind: 'file', path }, context),
+      /line 2 .*geometry.*postgis.*not changed/,
+    );
     truncateSync(path, 2 ** 43); // The file is sparse.
     await assert.rejects(backups.restore(id, app, { kind: 'file', path }, context), /no room/);
   });

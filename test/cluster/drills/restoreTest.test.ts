@@ -61,7 +61,8 @@ it('A cluster proves its backups', { timeout: 900_000 }, async (t) => {
       CREATE INDEX ON entries (slow(n))`);
     await backUp();
     const killed = assert.rejects(backups.testRestore(id, context));
-    const SESSIONS = "grep -ls 'deis_restore_tes[t] .* CREATE INDEX' /proc/[0-9]*/cmdline || true";
+    // The restore builds each index in a procedure.
+    const SESSIONS = "grep -ls 'deis_restore_tes[t] .* CALL' /proc/[0-9]*/cmdline || true";
     const sessionsOn = (node: string) => cluster.onNode(node, 'sudo', 'sh', '-c', SESSIONS);
     const tester = await eventually(async () => {
       for (const node of standbys) if ((await sessionsOn(node)) !== '') return node;

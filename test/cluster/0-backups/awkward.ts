@@ -32,6 +32,13 @@ export const RECIPES: Readonly<Record<string, Recipe>> = {
     CREATE FUNCTION ${name('f')}(t text) RETURNS boolean LANGUAGE sql AS $f$ SELECT t IN (TABLE ${bare('z')}) $f$;
     CREATE TABLE ${name('a')} (a text CONSTRAINT known CHECK (${name('f')}(a))); COMMENT ON CONSTRAINT known ON ${name('a')} IS 'why';
     INSERT INTO ${name('a')} TABLE ${name('z')};`,
+  generatedFromLaterTable: (name, rows, bare) => `CREATE TABLE ${name('z')} (a) AS ${WORDS(rows)};
+    CREATE FUNCTION ${name('f')}(t text) RETURNS text IMMUTABLE LANGUAGE sql AS $f$ SELECT upper(a) FROM ${bare('z')} WHERE a = t $f$;
+    CREATE TABLE ${name('a')} (a text, b varchar(99) COLLATE "C" GENERATED ALWAYS AS (${name('f')}(a)) STORED PRIMARY KEY);
+    CREATE TABLE ${name('b')} () INHERITS (${name('a')});
+    CREATE TABLE ${name('p')} (LIKE ${name('a')} INCLUDING GENERATED) PARTITION BY LIST (a); CREATE TABLE ${name('c')} PARTITION OF ${name('p')} DEFAULT;
+    ${['a', 'b', 'p'].map((table) => `INSERT INTO ${name(table)} TABLE ${name('z')};`).join(' ')}
+    CREATE MATERIALIZED VIEW ${name('m')} AS TABLE ${name('p')};`,
   inheritance: (
     name,
     rows,

@@ -84,6 +84,19 @@ describe('a backup', () => {
       await assert.rejects(again.ask(`INSERT INTO ${table} VALUES ('2020-01-01')`), /violates check constraint/);
   });
 
+  it('keeps the rows of a table whose generated column can no longer be computed', async () => {
+    const source = await create('');
+    const define = (value: string) =>
+      `CREATE OR REPLACE FUNCTION f(k int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT ${value}';`;
+    await source.ask(`${define('1')} CREATE TABLE t (k int, v int GENERATED ALWAYS AS (f(k)) STORED);
+      INSERT INTO t VALUES (0), (1); ${define('1 / k')}`);
+    const loaded = await load(await backUp(source));
+    assert.equal(await loaded.ask('TABLE t'), '0|\n1|');
+    assert.deepEqual(loaded.missing, [
+      'The expression that fills the column public.t.v could not be created: division by zero. To create it later, run: ALTER TABLE public.t ALTER COLUMN v SET EXPRESSION AS (public.f(k));',
+    ]);
+  });
+
   it("keeps the rows under an index that needs too much memory, and uses the role's own limit", async () => {
     const source = await create('');
     await runSql('CREATE EXTENSION vector SCHEMA public', source);

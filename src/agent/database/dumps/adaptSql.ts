@@ -6,6 +6,7 @@ import { takeApart } from './createTable';
 import { badDump } from './dumpFile';
 import { DumpedRows } from './dumpedRows';
 import { Extensions } from './extensions';
+import { AFTER_ROWS, GeneratedColumns } from './generatedColumns';
 import { call } from './helper';
 import { bytesOfParts, FULL_NAME, literal, NAME, starting } from './names';
 import { RowGuards } from './rowGuards';
@@ -109,6 +110,7 @@ export class Adapter {
   private readonly extensions = new Extensions(this.path, this.notes);
   private readonly supabase = new Supabase(this.notes);
   private readonly guards = new RowGuards();
+  private readonly generated = new GeneratedColumns();
   private readonly seen = { dumps: 0, ends: 0, hasCreated: false, hasDumpedTables: false, hasRows: false };
   private readonly collations = new Set<string>();
   private readonly databases = new Set<string>();
@@ -131,7 +133,7 @@ export class Adapter {
       this.notes.add(`The file has tables, but no rows. ${JOIN_FILES.replace('schema is', 'data is')}`);
     // Neither --schema-only nor --data-only fills materialized views.
     const refresh = this.hasSeparateData ? call('refresh_later') : '';
-    const ending = this.extensions.prepareBodies() + call('silence_triggers', false) + refresh;
+    const ending = this.fillGenerated() + this.extensions.prepareBodies() + call('silence_triggers', false) + refresh;
     yield Buffer.from(ending + call('finish', ...this.path.lists.map(literal)), 'latin1');
   }
 
@@ -143,9 +145,10 @@ export class Adapter {
     this.rows.see(piece, breaks);
     if (kind === 'command') return this.adaptCommand(text);
     if (kind === 'statement') {
+      const filling = AFTER_ROWS.test(text) ? this.fillGenerated() : '';
       const [before, instead] = this.adaptStatement(text, line);
       // The line breaks stay, so that an error names the line of the user's file.
-      return before + (instead === undefined ? text : '\n'.repeat(breaks) + instead);
+      return filling + before + (instead === undefined ? text : '\n'.repeat(breaks) + instead);
     }
     const comment = kind === 'gap' ? text.trimEnd() : '';
     if (comment === '-- PostgreSQL database dump') {
@@ -221,14 +224,22 @@ export class Adapter {
     // PostgreSQL looks into the functions of a generated column when it creates the table.
     const ready =
       before + (text.includes(' GENERATED ALWAYS AS (') ? this.prepareFunctions(name) : this.path.prepare());
-    const { bare, parts = [], hasVirtualColumns = false } = takeApart(text) ?? {};
+    const whole = this.generated.defer(text, line);
+    const { bare = whole, parts = [], hasVirtualColumns = false } = takeApart(whole) ?? {};
     if (hasVirtualColumns)
       this.notes.add('Virtual generated columns are stored now, because PostgreSQL 17 has no others.');
-    if (bare === undefined) return [ready];
+    if (bare === text) return [ready];
     return [
       ready,
-      call('create_table', line, literal(text), literal(bare), `ARRAY[${parts.map(literal).join()}]::text[]`),
+      call('create_table', line, literal(whole), literal(bare), `ARRAY[${parts.map(literal).join()}]::text[]`),
     ];
+  }
+
+  private fillGenerated(): string {
+    const deferred = this.generated.take();
+    return deferred
+      .map(({ table, line, statement }) => this.prepareFunctions(table) + call('attempt', line, literal(statement)))
+      .join('');
   }
 
   private prepareFunctions(table: string): string {

@@ -2,8 +2,8 @@
 import { FULL_NAME, NAME, starting } from './names';
 import { blankOut } from './splitSql';
 
-const HEAD = starting(String.raw`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(${FULL_NAME}) \(`);
-const COLUMN = starting(NAME);
+export const HEAD = starting(String.raw`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(${FULL_NAME}) \(`);
+export const COLUMN = starting(NAME);
 const CHECK = starting(`CONSTRAINT ${NAME} CHECK\\b`);
 /** PostgreSQL 18 writes these forms, which 17 does not know. */
 const NOT_NULL_OF_INHERITED = starting(`(?:CONSTRAINT ${NAME} )?NOT NULL (${NAME})`);
@@ -20,7 +20,7 @@ export interface Table {
 }
 
 /** The items of the list that starts at `from`. In `shape`, each character within strings, quoted names and parentheses is hidden. */
-function splitList(text: string, from: number): { items: { item: string; shape: string }[]; end: number } {
+export function splitList(text: string, from: number): { items: { item: string; shape: string }[]; end: number } {
   const blanked = blankOut(text, 'x');
   const items: { item: string; shape: string }[] = [];
   let [depth, start, shape] = [0, from, ''];

@@ -42,6 +42,8 @@ const CONSTRAINT = starting(`${RELATION} ADD CONSTRAINT ${FULL}`);
 const REPEATABLE: readonly (readonly [RegExp, string])[] = [
   [CONSTRAINT, 'The constraint $2 of $1'],
   [starting(`${RELATION} ALTER (?:COLUMN )?${FULL} SET DEFAULT`), 'The default of $1.$2'],
+  [starting(`${RELATION} ALTER COLUMN ${FULL} SET EXPRESSION`), 'The expression that fills the column $1.$2'],
+  [starting(`${RELATION} ALTER COLUMN ${FULL} SET NOT NULL`), 'The NOT NULL constraint of $1.$2'],
   [starting(`CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?${FULL} ON (?:ONLY )?${FULL}`), 'The index $1 on $2'],
   [starting(`CREATE POLICY ${FULL} ON ${FULL}`), 'The policy $1 on $2'],
   [starting(`REFRESH MATERIALIZED VIEW ${FULL}`), 'The content of the materialized view $1'],

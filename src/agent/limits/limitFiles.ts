@@ -7,6 +7,7 @@ import { LOW_WEIGHT } from './processor';
 
 export const RUNTIME_PATH = '/usr/local/lib/deis/runc';
 const MOST_TASKS = 1024;
+const OF_APP = `"destination":"${BUSYBOX_MOUNT.Target}"`;
 
 /**
  * Swarm can't give a task a parent group, and Docker's own setting would also move the user's containers. So Docker calls runc through
@@ -15,22 +16,27 @@ const MOST_TASKS = 1024;
 const RUNTIME = String.raw`#!/bin/sh
 # Runs runc. Apps and their builds are put under the limits of ${APPS_SLICE} first, and apps get each other's names. Other containers
 # stay as they are.
-previous= spec=
+previous= spec= log= starting=
 for word; do
+  [ "$previous" != --log ] || log=$word
+  [ "$previous" != start ] || starting=$(dirname "$log")/config.json
   [ "$previous" != --bundle ] || spec=$word/config.json
   previous=$word
 done
+# Docker writes a container's /etc/hosts between the calls that create and start it.
+if [ -n "$starting" ] && grep -qsF '${OF_APP}' "$starting"; then
+  hosts=$(grep -oP '"destination":"/etc/hosts","type":"bind","source":"\K[^"]+' "$starting")
+  [ ! -f "$hosts" ] || cat ${INTERNAL_HOSTS} 2> /dev/null >> "$hosts"
+fi
 [ -n "$spec" ] || exec runc "$@"
 if grep -qF '"cgroupsPath":"/${BUILD_GROUP}/' "$spec"; then
   echo 1000 > /proc/self/oom_score_adj
-elif grep -qF '"destination":"${BUSYBOX_MOUNT.Target}"' "$spec"; then
+elif grep -qF '${OF_APP}' "$spec"; then
   tasks=$(($(cat /proc/sys/kernel/threads-max) / 8))
   [ $tasks -le ${MOST_TASKS} ] || tasks=${MOST_TASKS}
   sed -Ei 's#("cgroupsPath":")[^":]*:#\1${APPS_SLICE}:#; s#("cgroupsPath":")[^":]*/#\1/${APPS_SLICE}/#
     s#("oomScoreAdj":)0#\11000#; s#,"pids":\{"limit":-?[0-9]+\}##
     s#("resources":\{)"#\1"pids":{"limit":'$tasks'},"#' "$spec" || exit
-  hosts=$(grep -oP '"destination":"/etc/hosts","type":"bind","source":"\K[^"]+' "$spec")
-  [ ! -f "$hosts" ] || [ ! -f ${INTERNAL_HOSTS} ] || cat ${INTERNAL_HOSTS} >> "$hosts"
 fi
 exec runc "$@"
 `;

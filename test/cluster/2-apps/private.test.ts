@@ -42,9 +42,9 @@ it('An app that is private from its first release', async (t) => {
 CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec httpd -f -h /page\n`,
     });
     assert.equal(await visit((await deploy(cluster, 'eager', eager)).address), '200 secret');
-    const asked = await onAllNodes(`kill -STOP $(systemctl show --value -p MainPID deis-agent)
+    const asked = await onAllNodes(`sudo kill -STOP $(systemctl show --value -p MainPID deis-agent)
       for id in $(docker ps -q --filter label=deis.app=eager); do docker exec $id wget -T 10 -qO- http://inner.internal; echo; done
-      kill -CONT $(systemctl show --value -p MainPID deis-agent)`);
+      sudo kill -CONT $(systemctl show --value -p MainPID deis-agent)`);
     assert.deepEqual(asked, ['secret', 'secret', 'secret']);
   });
 
@@ -67,7 +67,7 @@ CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec
   });
 
   await t.test('keeps working when a firewall is reloaded', async () => {
-    await onAllNodes('iptables -t nat -F; iptables -t mangle -F');
+    await onAllNodes('sudo iptables -t nat -F; sudo iptables -t mangle -F');
     await eventually(async () =>
       assert.deepEqual(await inCallers('wget -T 2 -qO- http://inner.internal'), ['secret', 'secret', 'secret']),
     );

@@ -157,7 +157,7 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     await assertEntries('first');
     await beginRestore('Undo or Finish a Restore…');
     await ui.question(page, 'Which data should guestbook on deis get?');
-    await ui.pick(page, /in use until.*2 rows/);
+    await ui.pick(page, /in use until.*2 tables, 3 rows/);
     await finishRestore();
     await assertEntries('first', 'second');
   });
@@ -189,6 +189,7 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     const expired = `CREATE TABLE public.sessions AS SELECT '2001-01-01'::date AS expires;
 ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now());`;
     fs.writeFileSync(file, [...tables, expired].join('\n'));
+    await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await beginRestore('From a File…');
     await chooseFile('Choose a Dump', file);
     await ui.dialog(page).waitFor();

@@ -160,9 +160,10 @@ describe('The commands for backups and sizes', () => {
         says(['passed', 1], ['skipped', 0]),
         says(['skipped', 0], ['failed', 1]),
       ],
-      ['not tested yet', 'tested 2 days ago', 'test skipped', 'test failed'].map(
-        (text) => `just now · restore ${text}`,
-      ),
+      [
+        ...['just now · restore not tested yet', 'just now · restore tested 2 days ago'],
+        ...['restore test skipped · just now', 'restore test failed · just now'],
+      ],
     );
   });
 

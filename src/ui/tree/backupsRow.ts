@@ -55,8 +55,11 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
   const trouble = findBackupTrouble(backups, Date.now()) ?? (expiryProblem === undefined ? undefined : 'not expiring');
   const state = isCurrent ? trouble : 'unknown';
   const tests = (databases ?? []).flatMap(({ app, restoreTest }) => (restoreTest ? { app, ...restoreTest } : []));
-  const isWell = trouble === undefined && tests.every(({ outcome }) => outcome === 'passed');
-  const parts = [state, ago(lastAt), (databases?.length ?? 0) > 0 ? summarizeTests(tests) : undefined];
+  const havePassed = tests.every(({ outcome }) => outcome === 'passed');
+  const isWell = trouble === undefined && havePassed;
+  const tested = (databases?.length ?? 0) > 0 ? summarizeTests(tests) : undefined;
+  // A problem comes first, because a narrow sidebar cuts off the end.
+  const parts = [state, ...(havePassed ? [ago(lastAt), tested] : [tested, ago(lastAt)])];
   return new Row({
     ...facts,
     label: 'Backups',

@@ -1,0 +1,49 @@
+/** How a container gets the shared folder of its app. */
+import path from 'node:path';
+import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/model/sharedFolders';
+import type { FolderRecord } from '../../protocol/sharedFolders';
+import type { AppRecord, ReleaseData } from '../cluster/records';
+import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
+import { AgentError } from '../errors';
+
+/** A release, with what its app adds when it runs. */
+export type RunData = ReleaseData & Pick<AppRecord, 'folder'>;
+
+export const withFolder = ({ folder }: AppRecord, data: ReleaseData): RunData => ({ ...data, folder });
+
+/** This path exists only while the files are behind it, and Docker starts no container whose source is missing. */
+export const sourceOf = ({ id, app, bucket }: FolderRecord): string =>
+  bucket === undefined ? `${LOCAL_VOLUME}/${app}` : `${FOLDER_MOUNTS}/${id}`;
+
+export const folderMounts = (folder: FolderRecord | undefined) =>
+  folder === undefined ? [] : [{ Type: 'bind', Source: sourceOf(folder), Target: folder.path }];
+
+export const folderLabel = (folder: FolderRecord | undefined) => folder && { [LABEL.folder]: folder.id };
+
+/** Whether Docker has refused a container because this node has not mounted its folder. */
+export const isMissingFolder = (error: string): boolean =>
+  [FOLDER_MOUNTS, LOCAL_VOLUME].some((place) => error.includes(`${place}/`));
+
+/** `values` are environment variables. Relative paths count only with `workDir`. @throws AgentError invalidInput */
+export function refuseSqlite(folder: string, values: Readonly<Record<string, string | null>>, workDir?: string): void {
+  for (const [key, value] of Object.entries(values)) {
+    const [, scheme = '', file = ''] =
+      /^((?:jdbc:)?(?:sqlite[\w+]*|file):|data source=)?([^?;]*)/i.exec(value ?? '') ?? [];
+    // In sqlite:///data/app.db, some libraries see an absolute path and others a relative one.
+    const places = [file, ...(workDir === undefined || /^\/(?!\/)/.test(file) ? [] : [`${workDir}/${file}`])];
+    const isDatabase = /sqlite/i.test(scheme + key) || isSqliteName(file);
+    if (isDatabase && places.some((place) => isInFolder(folder, path.posix.normalize(place))))
+      throw new AgentError(
+        'invalidInput',
+        `${key} puts an SQLite database in ${folder}, so nothing was changed. ${NO_SQLITE}`,
+      );
+  }
+}
+
+/** `sign` is what shows that the app stores uploads, such as `multer`. */
+export const warnOfUploads = ({ folder }: AppRecord, sign: string | undefined): string[] =>
+  sign === undefined || folder !== undefined
+    ? []
+    : [
+        `The app uses ${sign}. Files that it stores are seen by one process only, and are lost when that process is replaced. Run Add Shared Folder to keep them.`,
+      ];

@@ -1,0 +1,176 @@
+/** Adds and removes the shared folder of an app. Neither makes a release, so a rollback keeps the folder. */
+import { chmod, mkdir } from 'node:fs/promises';
+import { adviseOnService, parseBucketUrl } from '../../core/model/backups';
+import { joinNames } from '../../core/model/format';
+import {
+  describeFolderProblem,
+  FOLDER_LIMITS,
+  isInFolder,
+  isSqliteName,
+  NO_SQLITE,
+  type FolderProblem,
+} from '../../core/model/sharedFolders';
+import { stepEvent, type Input, type Result } from '../../protocol';
+import { FOLDERS_FEATURE, FOLDERS_VERSION, type FolderRecord } from '../../protocol/sharedFolders';
+import type { Agent } from '../apps/agent';
+import { changeApp, withLock } from '../apps/change';
+import { refuseSqlite, sourceOf } from '../apps/folderMount';
+import { withRestart } from '../apps/releases';
+import { readState, type AppRecord, type ReleaseData, type State } from '../cluster/records';
+import { requireAgents } from '../cluster/versions';
+import { AgentError } from '../errors';
+import type { Stream } from '../stream';
+import { mustRun } from '../system/program';
+import { Durations, every, MINUTE, SECOND } from '../system/timing';
+import { listObjects, locate, markFolder, type BucketProblem, type Place } from './bucket';
+import { hasVolume, inspectImageAt, listLocalApps, listLocalFiles, MOST_NAMES } from './contents';
+import { findMountProblems, reportsOn } from './status';
+
+/** restic, which takes the backups, never uses this name. */
+const PREFIX = 'shared-folders';
+const RESTIC_FOLDERS = ['data', 'index', 'keys', 'locks', 'snapshots'];
+
+const refuse = (message: string): AgentError => new AgentError('invalidInput', message);
+
+function failure(app: string, problem: FolderProblem): AgentError {
+  const { cause, advice } = describeFolderProblem(app, problem);
+  return new AgentError('failed', `${cause} Nothing was changed. ${advice}`);
+}
+
+function refuseBucket(url: string, problem: BucketProblem): AgentError {
+  const reason = {
+    unreachable: 'does not answer. Check the address and its certificate, then try again.',
+    keyRejected: 'rejects the key. Enter a key that may list, read and write the bucket.',
+    noBucket: 'is not an existing bucket. Check the address, or create the bucket first.',
+  }[problem];
+  return refuse(`${url} ${reason}${adviseOnService(url)}`);
+}
+
+async function choosePlace(state: State, old: AppRecord, { storage }: Input<'addFolder'>): Promise<Place | undefined> {
+  if (storage.kind === 'same' && old.folder === undefined)
+    throw refuse(`${old.name} has no shared folder yet. Give a bucket.`);
+  if (storage.kind === 'same') return old.folder?.bucket;
+  if (storage.kind === 'local') return undefined;
+  const given = storage.kind === 'bucket' ? storage.bucket : state.backups?.bucket;
+  if (given === undefined) throw refuse('The cluster has no backup bucket. Give a bucket and its key.');
+  const { accessKeyId, secretAccessKey, region } = given;
+  const own = `/${PREFIX}/${old.name}`;
+  // The user may enter the address that the tree shows.
+  const base = `${parseBucketUrl(given.url) ?? ''}\n`.replace(`${own}\n`, '').trim();
+  const backups = parseBucketUrl(state.backups?.bucket.url ?? '');
+  const foreign = backups === undefined ? [] : RESTIC_FOLDERS.map((name) => `${backups}/${name}`);
+  if (
+    base.split('/').slice(4).includes(PREFIX) ||
+    foreign.some((url) => isInFolder(url, base) || isInFolder(base + own, url))
+  )
+    throw refuse(`${base} overlaps the backups or another shared folder. Enter the address of the bucket itself.`);
+  if (!/^[\x21-\x7e]+$/.test(accessKeyId))
+    throw refuse('The access key ID has a character that no key has. Copy it again.');
+  return await locate({ url: base + own, accessKeyId, secretAccessKey, region });
+}
+
+/** The names of some of the files that are there already. */
+async function openStorage(folder: FolderRecord): Promise<string[]> {
+  const { bucket } = folder;
+  if (bucket === undefined) {
+    // Without the volume, `waitForMounts` names all nodes that lack it.
+    if (!(await hasVolume())) return [];
+    await mkdir(sourceOf(folder), { recursive: true });
+    await chmod(sourceOf(folder), 0o777);
+    return await listLocalFiles(sourceOf(folder));
+  }
+  const listed = await listObjects(bucket);
+  const problem = listed.problem ?? (await markFolder(bucket, { always: true }));
+  if (problem !== undefined) throw refuseBucket(bucket.url.replace(/(?:\/[^/]+){2}$/, ''), problem);
+  return listed.names;
+}
+
+async function checkPath(stream: Stream, data: ReleaseData, path: string): Promise<void> {
+  if (data.build === undefined) return refuseSqlite(path, data.config);
+  const { workDir, values, files } = await inspectImageAt(data, path, stream.signal);
+  refuseSqlite(path, values, workDir);
+  const database = files.find(isSqliteName);
+  if (database !== undefined)
+    throw refuse(`The image has the database ${database}, so nothing was changed. ${NO_SQLITE}`);
+  const hidden = files.filter((name) => !/\/\.(?:git)?(?:keep|ignore)$/.test(name));
+  if (hidden.length === 0) return;
+  if (isInFolder(path, workDir))
+    throw refuse(`${path} holds the app itself, which the folder would hide. Choose a folder that holds only uploads.`);
+  stream.send({
+    event: 'warning',
+    text: `The shared folder hides the files that the image has in ${path}: ${files.length < MOST_NAMES ? joinNames(hidden, 3) : `at least ${MOST_NAMES}`}. If the app needs them, run Copy to Shared Folder.`,
+  });
+}
+
+/** A node that is down mounts the folder when it returns. */
+async function waitForMounts(agent: Agent, stream: Stream, { id, app }: FolderRecord): Promise<void> {
+  const lasting = new Durations();
+  let shown = '';
+  for await (const waited of every(250, stream.signal)) {
+    const reports = reportsOn(agent, id);
+    const late = reports.flatMap(({ hostname, report }) => (report?.isReady === true ? [] : hostname));
+    if (late.length === 0 && reports.length > 0) return;
+    const detail = `${reports.length - late.length} of ${reports.length} nodes`;
+    if (detail !== shown) stream.send(stepEvent('copy', 'Mounting the folder', (shown = detail)));
+    const problems = findMountProblems(agent, id);
+    const kinds = problems.map(({ kind }) => kind);
+    // A node tries again after some seconds. The others that lack the volume need a moment to say so.
+    const final = [
+      ...lasting.longerThan(25 * SECOND, kinds),
+      'appDatabase',
+      ...(waited > 6 * SECOND ? ['noVolume'] : []),
+    ];
+    const problem = problems.find(({ kind }) => final.includes(kind));
+    if (problem !== undefined) throw failure(app, problem);
+    if (waited > 15 * MINUTE) throw failure(app, { kind: 'noMount', nodes: late });
+  }
+}
+
+export async function addFolder(agent: Agent, stream: Stream, input: Input<'addFolder'>): Promise<Result<'addFolder'>> {
+  requireAgents(agent, FOLDERS_VERSION, FOLDERS_FEATURE);
+  const { app, path, inherit } = input;
+  let existing: string | undefined;
+  await changeApp(agent, stream, { app, what: 'shared folder' }, async ({ id, old, data, edit }) => {
+    const state = await readState();
+    if (state.apps.filter(({ name, folder }) => name !== app && folder).length >= FOLDER_LIMITS.ofCluster)
+      throw refuse(`The cluster has ${FOLDER_LIMITS.ofCluster} shared folders, which is the limit. Remove one first.`);
+    const bucket = await choosePlace(state, old, input);
+    const folder: FolderRecord = { id, app, path, ...(bucket && { bucket: { ...bucket } }) };
+    if (JSON.stringify({ ...folder, id: '' }) === JSON.stringify({ ...old.folder, id: '' })) return undefined;
+    const isSamePlace = old.folder !== undefined && old.folder.bucket?.url === bucket?.url;
+    if (old.folder !== undefined && !isSamePlace)
+      throw refuse(
+        `The files of ${app} are in ${old.folder.bucket?.url ?? 'a volume on this computer'}, and would not move along. Copy them to the new place, run Remove Shared Folder, then add it again.`,
+      );
+    await checkPath(stream, data, path);
+    if ((await openStorage(folder)).length > 0 && !isSamePlace && !inherit) {
+      existing = bucket?.url ?? 'The volume on this computer';
+      return undefined;
+    }
+    await edit((record) => ({ ...record, change: record.change && { ...record.change, folder } }));
+    await waitForMounts(agent, stream, folder);
+    return { app: withRestart({ ...old, folder }, Object.keys(old.scale)), data };
+  });
+  return { existing };
+}
+
+export async function removeFolder(
+  agent: Agent,
+  stream: Stream,
+  { app, deleteFiles }: Input<'removeFolder'>,
+): Promise<void> {
+  await changeApp(agent, stream, { app, what: 'shared folder' }, ({ old, data }) =>
+    old.folder === undefined
+      ? undefined
+      : { app: withRestart({ ...old, folder: undefined }, Object.keys(old.scale)), data },
+  );
+  if (!deleteFiles || !(await hasVolume())) return;
+  await withLock(agent, { app, what: 'shared folder', signal: stream.signal }, async (id, { folder }) => {
+    if (folder === undefined) await mustRun(['rm', '-rf', '--one-file-system', sourceOf({ id, app, path: '' })]);
+  });
+}
+
+export const readFolderStorage = async ({ view }: Agent): Promise<Result<'folderStorage'>> => ({
+  localApps: await listLocalApps(),
+  locations: view.known.state.apps.flatMap(({ folder }) => folder?.bucket?.url ?? []),
+});

@@ -1,0 +1,74 @@
+/** What is in a folder, or at its path in the app's image. */
+import { readdir } from 'node:fs/promises';
+import { isSqliteName, LOCAL_VOLUME } from '../../core/model/sharedFolders';
+import type { FolderRecord } from '../../protocol/sharedFolders';
+import { sourceOf } from '../apps/folderMount';
+import { createContainer } from '../apps/oneOff';
+import type { ReleaseData } from '../cluster/records';
+import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';
+import { runProgram } from '../system/program';
+import { SECOND } from '../system/timing';
+import { listObjects } from './bucket';
+import { readMounts } from './mounts';
+
+export const MOST_NAMES = 1000;
+
+export const hasVolume = async (): Promise<boolean> => (await readMounts()).some(({ point }) => point === LOCAL_VOLUME);
+
+/** The apps that have files in the volume on this computer. */
+export async function listLocalApps(): Promise<string[]> {
+  const apps = [];
+  for (const app of await readdir(LOCAL_VOLUME).catch(() => []))
+    if ((await listLocalFiles(`${LOCAL_VOLUME}/${app}`)).length > 0) apps.push(app);
+  return apps;
+}
+
+/** The first files, and those of the top level in any case. */
+export async function listLocalFiles(folder: string): Promise<string[]> {
+  const names: string[] = [];
+  const script = `for depth in 1 20; do find "$0" -maxdepth $depth ! -type d 2> /dev/null | head -n ${MOST_NAMES}; done`;
+  await runProgram(['sh', '-c', script, folder], { onLine: (name) => void names.push(name) });
+  return names;
+}
+
+/** Undefined if the bucket does not tell. */
+export async function hasSqliteFile(folder: FolderRecord): Promise<boolean | undefined> {
+  const { bucket } = folder;
+  if (bucket === undefined) return (await listLocalFiles(sourceOf(folder))).some(isSqliteName);
+  const { problem, names, isCut } = await listObjects(bucket);
+  if (problem !== undefined) return undefined;
+  return [...names, ...(isCut ? (await listObjects(bucket, { isFlat: true })).names : [])].some(isSqliteName);
+}
+
+/** Whether a process on this node has made an SQLite file at the path that the folder is about to take. */
+export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolean> {
+  const processes = await listContainers([LABEL.type, `${LABEL.app}=${app}`]);
+  const process = processes.find(({ Labels }) => !(LABEL.folder in Labels));
+  if (process === undefined) return false;
+  const names: string[] = [];
+  await runProgram(['docker', 'exec', process.Id, BUSYBOX, 'find', `${path}/`, '-maxdepth', '3', '-type', 'f'], {
+    signal: AbortSignal.timeout(30 * SECOND),
+    onLine: (name) => void (isSqliteName(name) && names.length === 0 && names.push(name)),
+  });
+  return names.length > 0;
+}
+
+const INSPECT = `echo "dir $PWD"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
+${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MOST_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
+
+/** Looks into a container of the release that has no shared folder. */
+export async function inspectImageAt(data: ReleaseData, path: string, signal: AbortSignal) {
+  const id = await createContainer(data, {
+    entrypoint: [BUSYBOX, 'sh', '-c', INSPECT, path],
+    labels: { [LABEL.owner]: `${process.pid}` },
+    hostConfig: { LogConfig: { Type: 'none' } },
+  });
+  const lines: string[] = [];
+  await runProgram(['docker', 'start', '--attach', id], { signal, onLine: (line) => void lines.push(line) }).finally(
+    () => removeContainer(id),
+  );
+  const after = (word: string): string[] =>
+    lines.flatMap((line) => (line.startsWith(word) ? line.slice(word.length) : []));
+  const values = after('env ').map((line) => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')] as const);
+  return { workDir: after('dir ')[0] ?? '/', values: Object.fromEntries(values), files: after('file ') };
+}

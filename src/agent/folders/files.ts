@@ -1,0 +1,148 @@
+/**
+ * The user's access to the files. A program does the work, so that a bucket that hangs blocks no thread of the agent. It sees nothing
+ * but the folder, because the app may have made links that lead anywhere.
+ */
+import path from 'node:path';
+import { describeFolderProblem, FOLDER_LIMITS, type FolderEntry } from '../../core/model/sharedFolders';
+import type { Input, Result } from '../../protocol';
+import type { FolderRecord } from '../../protocol/sharedFolders';
+import type { Agent } from '../apps/agent';
+import { sourceOf } from '../apps/folderMount';
+import { newId, readApp } from '../cluster/records';
+import { BUSYBOX_MOUNT } from '../docker/containers';
+import { AgentError } from '../errors';
+import type { Stream } from '../stream';
+import { runProgram, type RunOptions } from '../system/program';
+import { MINUTE } from '../system/timing';
+import { findMountProblems } from './status';
+
+const NOT_FOUND = 40;
+/** Arguments: the folder, a script and its arguments. With this umask, the app's user may change what is copied in. */
+const JAIL = `mount -t tmpfs -o size=4k jail /mnt; cd /mnt; mkdir files; : > busybox
+mount --bind -o ro ${BUSYBOX_MOUNT.Source} busybox; mount --bind "$0" files; mount -o remount,ro /mnt
+umask 0; script=$1; shift; exec chroot . /busybox sh -ec "$script" sh "$@"`;
+/** A missing file must not be confused with a mount that fails. */
+const MUST_EXIST = `said=$(/busybox stat -c '' "$1" 2>&1) || case $said in
+  *': No such file or directory' | *': Not a directory') exit ${NOT_FOUND} ;; *) echo "$said" >&2; exit 1 ;; esac`;
+
+async function folderOf({ view }: Agent, app: string): Promise<FolderRecord> {
+  const { folder } = view.hasQuorum
+    ? await readApp(app)
+    : (view.known.state.apps.find(({ name }) => name === app) ?? {});
+  if (folder === undefined)
+    throw new AgentError('invalidInput', `${app} has no shared folder. Run Add Shared Folder first.`);
+  return folder;
+}
+
+async function inFolder(
+  agent: Agent,
+  app: string,
+  [script, ...names]: readonly [script: string, name: string, ...string[]],
+  options: Omit<RunOptions, 'onLine'>,
+): Promise<void> {
+  const folder = await folderOf(agent, app);
+  let last = '';
+  const code = await runProgram(
+    ['unshare', '--mount', 'sh', '-ec', JAIL, sourceOf(folder), script, ...names.map((name) => `/files/${name}`)],
+    { ...options, env: { LC_ALL: 'C' }, onLine: (line) => void (last = line) },
+  );
+  if (code === 0) return;
+  if (code === NOT_FOUND) throw new AgentError('notFound', `The shared folder of ${app} has no ${names[0]}.`);
+  const [problem] = findMountProblems(agent, folder.id);
+  const known = problem && describeFolderProblem(app, problem);
+  throw new AgentError(
+    'failed',
+    known === undefined
+      ? `The shared folder of ${app} reports an error: ${last.replaceAll('/files/', '').slice(0, 300)}`
+      : `${known.cause} ${known.advice}`,
+  );
+}
+
+const KINDS: Readonly<Record<string, FolderEntry['kind']>> = { 4: 'folder', 8: 'file' };
+
+export async function listFiles(
+  agent: Agent,
+  { signal }: Stream,
+  input: Input<'listFiles'>,
+): Promise<Result<'listFiles'>> {
+  const { app, name, isListing } = input;
+  const script = isListing
+    ? `cd "$1"; /busybox find . -mindepth 1 -maxdepth 1 -exec /busybox stat -c '%f %s %Y %n/' {} +`
+    : `/busybox stat -c '%f %s %Y .//' "$1"`;
+  const [chunks, tooMany] = [[] as Buffer[], new AbortController()];
+  let lines = 0;
+  await inFolder(agent, app, [`${MUST_EXIST}\n${script}`, name], {
+    signal: AbortSignal.any([signal, tooMany.signal]),
+    onData(chunk) {
+      chunks.push(chunk);
+      lines += chunk.filter((byte) => byte === 0x0a).length;
+      const message = `The folder /${name} has more than ${FOLDER_LIMITS.entries} entries. Use a client for S3, or Run Command in App.`;
+      if (lines > FOLDER_LIMITS.entries) tooMany.abort(new AgentError('invalidInput', message));
+      return Promise.resolve();
+    },
+  });
+  // A name may contain anything but a slash.
+  const found = Buffer.concat(chunks)
+    .toString()
+    .matchAll(/([0-9a-f])[0-9a-f]{3} (\d+) (-?\d+) \.\/([^/]*)\/\n/g);
+  return {
+    entries: [...found].map(([, type = '', bytes, seconds, own = '']) => ({
+      name: own,
+      kind: KINDS[type] ?? 'other',
+      bytes: Number(bytes),
+      changedAt: Number(seconds) * 1000,
+    })),
+  };
+}
+
+export const readFile = (agent: Agent, stream: Stream, { app, name }: Input<'readFile'>): Promise<void> =>
+  inFolder(
+    agent,
+    app,
+    [`${MUST_EXIST}\n[ -f "$1" ] || { echo "$1 is not a file." >&2; exit 1; }; /busybox cat "$1"`, name],
+    {
+      signal: stream.signal,
+      async onData(chunk) {
+        stream.send({ event: 'output', text: chunk.toString('base64') });
+        await stream.drained();
+      },
+    },
+  );
+
+export async function writeFile(agent: Agent, { body, signal }: Stream, input: Input<'writeFile'>): Promise<void> {
+  const { app, name, bytes } = input;
+  const partial = path.posix.join(path.posix.dirname(name), `.deis-upload-${newId()}`);
+  async function* whole(): AsyncGenerator<Buffer> {
+    let got = 0;
+    for await (const chunk of body) {
+      if ((got += chunk.length) > bytes) break;
+      yield chunk;
+    }
+    if (got !== bytes)
+      throw new AgentError('interrupted', `${name} changed or was cut off while it was copied. Copy it again.`);
+  }
+  // Unlike a redirection, dd reports an upload that fails when the file is closed.
+  const script =
+    '/busybox mkdir -p "${1%/*}"; /busybox dd of="$1" bs=128k conv=fsync status=none; /busybox mv -fT "$1" "$2"';
+  try {
+    await inFolder(agent, app, [script, partial, name], { stdin: whole(), signal });
+  } catch (error) {
+    await inFolder(agent, app, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(
+      () => undefined,
+    );
+    throw error;
+  }
+}
+
+const CHANGES = {
+  makeFolder: '/busybox mkdir -p "$1"',
+  remove: `${MUST_EXIST}\n/busybox rm -rf "$1"`,
+  rename: `${MUST_EXIST}\n/busybox mv -fT "$1" "$2"`,
+};
+
+export const changeFile = (
+  agent: Agent,
+  { signal }: Stream,
+  { app, name, change }: Input<'changeFile'>,
+): Promise<void> =>
+  inFolder(agent, app, [CHANGES[change.kind], name, ...(change.kind === 'rename' ? [change.to] : [])], { signal });

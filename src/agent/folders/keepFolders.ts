@@ -1,0 +1,155 @@
+/** Makes this node follow the shared folders of the apps, and tells the other nodes how far it is. */
+import type { FolderRecord, FolderReport } from '../../protocol/sharedFolders';
+import type { Agent } from '../apps/agent';
+import { isUnderstood } from '../cluster/records';
+import { readReported } from '../cluster/reported';
+import { describeProcess, inspectContainer, LABEL, listContainers, type ListedContainer } from '../docker/containers';
+import { messageOf } from '../errors';
+import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
+import { hasSqliteFile, hasVolume, holdsDatabase } from './contents';
+import { listMounted, readMounts, unmount } from './mounts';
+import { OwnMount } from './ownMount';
+import { reportsOn } from './status';
+
+/** After this time, a process is replaced although other nodes are replacing theirs, or although it must move to another node. */
+const PATIENCE_MS = 20 * SECOND;
+
+interface Kept {
+  readonly folder: FolderRecord;
+  readonly mount: OwnMount | undefined;
+  isBusy: boolean;
+  scannedAt: number;
+  hasSqlite: boolean;
+  /** Whether the path may be taken. Only a folder that is being added needs this check. */
+  path: 'checking' | 'free' | 'appDatabase';
+}
+
+export class FolderKeeper {
+  readonly #kept = new Map<string, Kept>();
+  /** By container: the devices of its mounts. */
+  #devices = new Map<string, string[]>();
+  #stale: ListedContainer[] = [];
+  readonly #waiting = new Durations();
+  readonly #stranded = new Durations();
+
+  constructor(private readonly agent: Agent) {}
+
+  async run(): Promise<void> {
+    const { state } = this.agent.view.known;
+    // A folder that is being added is in the lock, so it goes if the change fails.
+    const wanted = state.apps.flatMap(({ folder, change }) => [folder ?? [], change?.folder ?? []].flat());
+    for (const folder of wanted) if (!this.#kept.has(folder.id)) this.#keep(folder);
+    const known = [...new Set([...this.#kept.keys(), ...(await listMounted())])];
+    if (known.length === 0) return;
+    try {
+      // After a reboot, Docker may answer much later than the buckets.
+      const users = await listContainers([LABEL.folder]);
+      await this.#replaceStale(users.filter(({ Labels }) => LABEL.type in Labels));
+      const needed = [...wanted.map(({ id }) => id), ...users.map(({ Labels }) => Labels[LABEL.folder])];
+      for (const id of isUnderstood(state) ? known : []) {
+        if (needed.includes(id) || this.#kept.get(id)?.isBusy === true) continue;
+        this.#kept.delete(id);
+        await unmount(id);
+      }
+    } finally {
+      for (const kept of this.#kept.values()) this.#tend(kept);
+      await this.#report();
+    }
+  }
+
+  #keep(folder: FolderRecord): void {
+    const mount = folder.bucket && new OwnMount(folder.id, folder.bucket);
+    const kept: Kept = { folder, mount, isBusy: false, scannedAt: -Infinity, hasSqlite: false, path: 'free' };
+    this.#kept.set(folder.id, kept);
+    if (this.agent.view.known.state.apps.some((app) => app.folder?.id === folder.id)) return;
+    kept.path = 'checking';
+    void holdsDatabase(folder)
+      .catch(() => false)
+      .then((found) => (kept.path = found ? 'appDatabase' : 'free'));
+  }
+
+  /** Never waits, so that one bucket can't hold up the others. */
+  #tend(kept: Kept): void {
+    const { folder, mount } = kept;
+    const complain = (error: unknown): void => log(`The shared folder of ${folder.app}: ${messageOf(error)}`);
+    if (!this.agent.view.isLeader) kept.hasSqlite = false;
+    else if (now() - kept.scannedAt > MINUTE) {
+      kept.scannedAt = now();
+      hasSqliteFile(folder).then((found) => (kept.hasSqlite = found ?? kept.hasSqlite), complain);
+    }
+    if (mount === undefined || kept.isBusy) return;
+    kept.isBusy = true;
+    void mount
+      .run()
+      .catch(complain)
+      .finally(() => (kept.isBusy = false));
+  }
+
+  async #report(): Promise<void> {
+    const isShared = await hasVolume();
+    const reports = [...this.#kept].map(([id, { mount, hasSqlite, path }]): FolderReport => {
+      if (path !== 'free') return { id, isReady: false, problem: path === 'checking' ? undefined : path };
+      const hasStale = this.#stale.some(({ Labels }) => Labels[LABEL.folder] === id);
+      return mount === undefined
+        ? { id, isReady: isShared, problem: isShared ? undefined : 'noVolume', hasSqlite }
+        : { id, isReady: mount.device !== undefined, problem: mount.problem, hasStale, hasSqlite };
+    });
+    if (JSON.stringify(reports) === JSON.stringify(this.agent.folders)) return;
+    this.agent.folders = reports;
+    this.agent.news.announce();
+  }
+
+  /** A container keeps the mount with which it has started, also when that has ended. */
+  async #findStale(processes: readonly ListedContainer[]): Promise<ListedContainer[]> {
+    const [devices, stale] = [new Map<string, string[]>(), [] as ListedContainer[]];
+    for (const process of processes) {
+      const mount = this.#kept.get(process.Labels[LABEL.folder] ?? '')?.mount;
+      if (mount?.isKnown !== true) continue;
+      const own = this.#devices.get(process.Id) ?? (await readDevicesOf(process.Id).catch(() => undefined));
+      if (own === undefined) continue;
+      devices.set(process.Id, own);
+      if (!own.includes(mount.device ?? '')) stale.push(process);
+    }
+    this.#devices = devices;
+    return stale;
+  }
+
+  /** While no node has the folder, its processes stay: they serve what needs no files, and no successor could start. */
+  async #replaceStale(processes: readonly ListedContainer[]): Promise<void> {
+    const { agent } = this;
+    this.#stale = await this.#findStale(processes);
+    const idOf = ({ Labels }: ListedContainer): string => Labels[LABEL.folder] ?? '';
+    const isMounted = (id: string): boolean => this.#kept.get(id)?.mount?.device !== undefined;
+    const ids = agent.view.hasQuorum ? [...new Set(this.#stale.map(idOf))] : [];
+    const overdue = [
+      ...this.#waiting.longerThan(PATIENCE_MS, ids.filter(isMounted)),
+      ...this.#stranded.longerThan(
+        PATIENCE_MS,
+        ids.filter((id) => !isMounted(id) && reportsOn(agent, id).some(({ report }) => report?.isReady)),
+      ),
+    ];
+    for (const process of this.#stale) {
+      const [id, described] = [idOf(process), { id: process.Id.slice(0, 12), ...describeProcess(process) }];
+      if (!overdue.includes(id) && !(ids.includes(id) && isMounted(id) && this.#hasTurn(id, described))) continue;
+      agent.incidents.add(described, 'lostFolder', 'The mount of its shared folder had ended, so it was replaced.');
+      await agent.containers.replace(process.Id);
+    }
+  }
+
+  /** After an outage of the bucket, all processes are stale. One node at a time replaces its own, so that the app keeps answering. */
+  #hasTurn(id: string, { app, type }: { app: string; type: string }): boolean {
+    const { agent } = this;
+    const others = reportsOn(agent, id).filter(({ address, report }) => address !== agent.address && report?.hasStale);
+    const up = readReported(agent.peers).containers.filter(
+      (each) => each.app === app && each.type === type && each.state === 'up',
+    );
+    const wanted = agent.view.known.state.apps.find(({ name }) => name === app)?.scale[type] ?? 0;
+    return up.length >= wanted && others.every(({ address }) => address > agent.address);
+  }
+}
+
+async function readDevicesOf(container: string): Promise<string[] | undefined> {
+  const pid = (await inspectContainer(container))?.State.Pid ?? 0;
+  const mounts = pid === 0 ? [] : await readMounts(pid);
+  return mounts.length === 0 ? undefined : mounts.map(({ device }) => device);
+}

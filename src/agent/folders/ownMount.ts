@@ -1,0 +1,92 @@
+import type { FolderProblemKind } from '../../core/model/sharedFolders';
+import { messageOf } from '../errors';
+import { log, now, Queue, SECOND } from '../system/timing';
+import { answers, markFolder, type BucketProblem, type Place } from './bucket';
+import { hasPackage, hasRoom, installPackage, isLinked, mount, readDevice, unmount } from './mounts';
+
+/** s3fs retries each of its many requests, and serves one lookup at a time. So only its end makes all writes fail in time. */
+const OUTAGE = { ms: 15 * SECOND, probes: 3 };
+const KEY_CHECK_MS = 30 * SECOND;
+const KEY_RECHECK_MS = 5 * SECOND;
+const RETRY_MS = 10 * SECOND;
+
+const installs = new Queue();
+
+/** Keeps one bucket mounted on this node while the bucket answers. */
+export class OwnMount {
+  /** Present while containers can get the mount. */
+  device: string | undefined;
+  /** False until `device` has been read. An agent that has just started must not take the mount for lost. */
+  isKnown = false;
+  problem: FolderProblemKind | undefined;
+  #silence: { readonly since: number; probes: number } | undefined;
+  /** What the last check with the key has found, and how many checks in a row have failed. */
+  #key: { readonly problem: BucketProblem | undefined; readonly failures: number } = {
+    problem: undefined,
+    failures: 0,
+  };
+  #checkedAt = -Infinity;
+  #failedAt = -Infinity;
+
+  constructor(
+    private readonly id: string,
+    private readonly place: Place,
+  ) {}
+
+  async run(): Promise<void> {
+    await this.#readDevice();
+    const askedAt = now();
+    if (!(await answers(this.place))) return await this.#noteSilence(askedAt);
+    this.#silence = undefined;
+    if (this.device !== undefined) {
+      const { problem, failures } = this.#key;
+      // With a key that is rejected, s3fs claims that every file exists.
+      if (problem !== undefined && failures >= OUTAGE.probes) return await this.#end(problem);
+      // Not awaited: a slow answer must not delay the next probe.
+      if (now() - this.#checkedAt > (failures === 0 ? KEY_CHECK_MS : KEY_RECHECK_MS)) void this.#checkKey();
+      this.problem = (await hasRoom()) ? undefined : 'noRoom';
+    } else if (now() - this.#failedAt > RETRY_MS) {
+      this.problem = await this.#start();
+      if (this.problem !== undefined) this.#failedAt = now();
+      await this.#readDevice();
+    }
+  }
+
+  async #readDevice(): Promise<void> {
+    this.device = (await isLinked(this.id)) ? await readDevice(this.id) : undefined;
+    this.isKnown = true;
+  }
+
+  async #checkKey(): Promise<void> {
+    this.#checkedAt = now();
+    const problem = await markFolder(this.place).catch(() => 'keyRejected' as const);
+    this.#key = { problem, failures: problem === undefined ? 0 : this.#key.failures + 1 };
+  }
+
+  async #noteSilence(askedAt: number): Promise<void> {
+    const silence = (this.#silence ??= { since: askedAt, probes: 0 });
+    if (++silence.probes >= OUTAGE.probes && now() - silence.since >= OUTAGE.ms) await this.#end('unreachable');
+  }
+
+  async #end(problem: BucketProblem): Promise<void> {
+    this.problem = problem;
+    if (this.device === undefined) return;
+    log(`Unmounting the shared folder ${this.id} until its bucket works again: ${problem}`);
+    this.device = undefined;
+    await unmount(this.id);
+  }
+
+  async #start(): Promise<FolderProblemKind | undefined> {
+    const failing = (kind: FolderProblemKind) => (error: unknown) => {
+      if (this.problem !== kind) log(`shared folder ${this.id}: ${messageOf(error)}`);
+      return kind;
+    };
+    const noPackage = await installs
+      .run(async () => (hasPackage() ? undefined : await installPackage()))
+      .catch(failing('noPackage'));
+    if (noPackage !== undefined) return noPackage;
+    if (!(await hasRoom())) return 'noRoom';
+    await this.#checkKey();
+    return this.#key.problem ?? (await mount(this.id, this.place).then(() => undefined, failing('noMount')));
+  }
+}

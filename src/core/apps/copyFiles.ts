@@ -1,0 +1,172 @@
+/** Copies files and folders between this computer and a shared folder. Each file arrives whole or not at all, so a copy can be repeated. */
+import { randomUUID } from 'node:crypto';
+import { closeSync, createReadStream, openSync, writeFileSync } from 'node:fs';
+import { lstat, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { refuse } from '../model/appRules';
+import { ignoring, invalidInput } from '../model/errors';
+import { formatSize, joinNames } from '../model/format';
+import type { OperationContext } from '../model/requests';
+import { fileNameProblem, FOLDER_LIMITS, isSqliteName, NO_SQLITE, type FolderEntry } from '../model/sharedFolders';
+import type { SharedFolders } from '../ports/sharedFolders';
+import type { Run } from '../ports/step';
+
+const MOST_FILES = 100_000;
+
+export interface CopyRequest {
+  readonly app: string;
+  /** They keep their names. The empty name is all that the shared folder has. */
+  readonly sources: readonly string[];
+  /** The folder that gets them. */
+  readonly into: string;
+  /** Is asked once, if files exist already. False cancels the copy. */
+  readonly mayReplace: (names: readonly string[]) => Promise<boolean>;
+}
+
+/** `skipped` are links, special files, and names that this computer can't store. */
+export interface Copied {
+  readonly files: number;
+  readonly bytes: number;
+  readonly skipped: readonly string[];
+}
+
+interface Item extends Pick<FolderEntry, 'kind' | 'bytes'> {
+  readonly from: string;
+  readonly to: string;
+}
+
+interface Copier {
+  readonly members: SharedFolders;
+  readonly run: Run;
+  readonly report: OperationContext['report'];
+}
+
+const inside = (folder: string, name: string): string =>
+  folder === '' || name === '' ? folder + name : `${folder}/${name}`;
+
+/** Appends the contents of each folder to the list. */
+async function expand(
+  items: Item[],
+  { run, report }: Copier,
+  childrenOf: (item: Item) => Promise<Item[]>,
+): Promise<Item[]> {
+  for (const item of items) {
+    run.signal.throwIfAborted();
+    if (item.kind !== 'folder') continue;
+    report(`Reading ${item.from}`);
+    for (const child of await childrenOf(item)) items.push(child);
+    if (items.length > MOST_FILES)
+      throw invalidInput(`A copy can have at most ${MOST_FILES} files. Copy fewer at a time.`);
+  }
+  return items;
+}
+
+async function transfer(
+  items: readonly Item[],
+  { run, report }: Copier,
+  copy: (item: Item, advance: (bytes: number) => void) => Promise<unknown>,
+): Promise<Copied> {
+  const files = items.filter(({ kind }) => kind === 'file');
+  const bytes = files.reduce((sum, each) => sum + each.bytes, 0);
+  let [done, number] = [0, 0];
+  for (const item of items.filter(({ kind }) => kind !== 'other')) {
+    run.signal.throwIfAborted();
+    if (item.kind === 'file') number += 1;
+    const advance = (more: number): void => {
+      done += more;
+      const step = `File ${number} of ${files.length}, ${formatSize(done)} of ${formatSize(bytes)}`;
+      report(step, Math.min(1, (done + number) / (bytes + files.length + 1)));
+    };
+    advance(0);
+    await copy(item, advance);
+  }
+  return { files: files.length, bytes, skipped: items.flatMap(({ kind, from }) => (kind === 'other' ? from : [])) };
+}
+
+/** Undefined: `mayReplace` has declined. */
+export async function copyIn(
+  copier: Copier,
+  { app, sources, into, mayReplace }: CopyRequest,
+): Promise<Copied | undefined> {
+  const { members, run } = copier;
+  const itemOf = async (from: string, folder: string, read: typeof stat | typeof lstat): Promise<Item> => {
+    const found = await read(from);
+    const kind = found.isFile() ? 'file' : found.isDirectory() ? 'folder' : 'other';
+    return { from, to: inside(folder, path.basename(from)), kind, bytes: found.size };
+  };
+  const items = await expand(
+    await Promise.all(sources.map((from) => itemOf(from, into, stat))),
+    copier,
+    async ({ from, to }) => Promise.all((await readdir(from)).map((name) => itemOf(path.join(from, name), to, lstat))),
+  );
+  const files = items.filter(({ kind }) => kind === 'file');
+  for (const { from, to, bytes } of files) {
+    refuse(fileNameProblem(to));
+    if (bytes > FOLDER_LIMITS.fileBytes)
+      throw invalidInput(
+        `${from} is larger than ${formatSize(FOLDER_LIMITS.fileBytes)}, which is the limit. Leave it out.`,
+      );
+  }
+  const databases = files.flatMap(({ to }) => (isSqliteName(to) ? to : []));
+  if (databases.length > 0)
+    throw invalidInput(`Nothing was copied, because of ${joinNames(databases, 3)}. ${NO_SQLITE}`);
+
+  const present = new Set<string>();
+  for (const name of [into, ...items.flatMap(({ kind, to }) => (kind === 'folder' ? to : []))]) {
+    if (name !== into && !present.has(name)) continue;
+    for (const entry of (await members.list(run, { app, name, isListing: true }).catch(ignoring('notFound'))) ?? [])
+      present.add(inside(name, entry.name));
+  }
+  const replaced = files.flatMap(({ to }) => (present.has(to) ? to : []));
+  if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
+  return await transfer(items, copier, ({ kind, from, to: name, bytes }, advance) => {
+    if (kind === 'folder') return members.change(run, { app, name, change: { kind: 'makeFolder' } });
+    const open = () => {
+      const stream = createReadStream(from).pause();
+      return stream.on('data', (chunk) => advance(chunk.length));
+    };
+    return members.write(run, { app, name, bytes, open });
+  });
+}
+
+/** Undefined: `mayReplace` has declined. */
+export async function copyOut(
+  copier: Copier,
+  { app, sources, into, mayReplace }: CopyRequest,
+): Promise<Copied | undefined> {
+  const { members, run } = copier;
+  const itemOf = (from: string, folder: string, { kind, bytes }: FolderEntry): Item => {
+    const name = path.posix.basename(from);
+    // On Windows, such a name would lead to another folder, or into a hidden stream of a file.
+    const isStorable = path.sep === '/' || !/[\\:]/.test(name);
+    return { from, to: path.join(folder, name), kind: isStorable ? kind : 'other', bytes };
+  };
+  const tops: Item[] = [];
+  for (const name of sources)
+    for (const entry of await members.list(run, { app, name, isListing: false })) tops.push(itemOf(name, into, entry));
+  const items = await expand(tops, copier, async ({ from, to }) =>
+    (await members.list(run, { app, name: from, isListing: true })).map((entry) =>
+      itemOf(inside(from, entry.name), to, entry),
+    ),
+  );
+  const replaced: string[] = [];
+  for (const { kind, to } of items) if (kind === 'file' && (await lstat(to).catch(() => undefined))) replaced.push(to);
+  if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
+  await mkdir(into, { recursive: true });
+  return await transfer(items, copier, async ({ kind, from: name, to }, advance) => {
+    if (kind === 'folder') return await mkdir(to, { recursive: true });
+    const partial = path.join(path.dirname(to), `.deis-download-${randomUUID()}`);
+    const file = openSync(partial, 'wx');
+    // Writing at once makes the connection wait for a slow disk.
+    const write = (chunk: Buffer): void => {
+      writeFileSync(file, chunk);
+      advance(chunk.length);
+    };
+    try {
+      await members.read(run, { app, name, write }).finally(() => closeSync(file));
+      return await rename(partial, to);
+    } finally {
+      await rm(partial, { force: true });
+    }
+  });
+}

@@ -1,0 +1,155 @@
+import { homedir } from 'node:os';
+import * as vscode from 'vscode';
+import type { CopyRequest } from '../../core/apps/copyFiles';
+import { refuse } from '../../core/model/appRules';
+import { invalidInput } from '../../core/model/errors';
+import { formatSize, joinNames } from '../../core/model/format';
+import { fileNameProblem, type SharedFolder } from '../../core/model/sharedFolders';
+import { findApp, type FoundApp } from '../apps/findApp';
+import { pathOf } from '../apps/localFiles';
+import type { Command, Services } from '../calls/services';
+import { choose, confirm, showInfo, showWarning, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { Target, type Call } from '../target';
+import { count } from '../words';
+import { addFolder, readApp } from './addFolder';
+import { fileOf, FOLDER_SCHEME, uriOf } from './fileSystem';
+
+/** `name` is the file or folder that the user has chosen in the Explorer. */
+async function findFolder(
+  services: Services,
+  call: Call,
+  verb: string,
+  ...allowed: string[]
+): Promise<(FoundApp & { readonly folder: SharedFolder; readonly name: string }) | undefined> {
+  const uri = call.by === 'user' && call.resource?.scheme === FOLDER_SCHEME ? call.resource : undefined;
+  if (call.by === 'user' && uri !== undefined)
+    call.target = new Target(uri.authority, undefined, undefined, { name: fileOf(uri).app });
+  const found = await findApp(services, call, verb, ...allowed);
+  if (found === undefined) return undefined;
+  const folder = (await readApp(found))?.folder;
+  if (folder === undefined) throw invalidInput(`${found.app} has no shared folder. Run Add Shared Folder first.`);
+  return { ...found, folder, name: uri === undefined ? '' : fileOf(uri).name };
+}
+
+const removeFolder: Command = async (services, call) => {
+  const found = await findFolder(services, call, 'remove the shared folder of', 'confirmed', 'deleteFiles');
+  if (found === undefined) return;
+  const { core, cluster, app, folder } = found;
+  const { path, location } = folder;
+  const kept = `The files stay ${location === undefined ? 'on this computer' : `in ${location}`}.`;
+  let deleteFiles: boolean;
+  if (call.by === 'program') {
+    call.args.confirmed('Removing a shared folder');
+    deleteFiles = call.args.boolean('deleteFiles', false);
+    if (deleteFiles && location !== undefined)
+      throw invalidInput(`Files in a bucket are never deleted. Leave out "deleteFiles".`);
+  } else {
+    const [keep, remove] = location === undefined ? ['Remove and Keep Files', 'Remove and Delete Files'] : ['Remove'];
+    const files =
+      remove === undefined ? kept : 'The files are on this computer. If you delete them, they are gone for good.';
+    const detail = `Its processes are replaced, and then each has its own ${path} again. ${files}`;
+    const question = `Remove the shared folder of ${app} on ${cluster.name}?`;
+    const chosen = await showWarning(
+      question,
+      { modal: true, detail },
+      keep,
+      ...(remove === undefined ? [] : [remove]),
+    );
+    if (chosen === undefined) return;
+    deleteFiles = chosen === remove;
+  }
+  await withProgress(`Removing the shared folder of ${app}`, (context) =>
+    core.apps.folders.remove(cluster.id, app, deleteFiles, context),
+  );
+  tell(call, `${app} no longer has a shared folder. ${deleteFiles ? 'Its files are deleted.' : kept}`);
+};
+
+/** A program gets the address for `vscode.workspace.fs`. */
+const browse: Command = async (services, call) => {
+  const found = await findFolder(services, call, 'browse the shared folder of');
+  if (found === undefined) return undefined;
+  const uri = uriOf(found.cluster.id, found.app);
+  if (call.by === 'program') return uri.toString();
+  // A second folder in this window would restart its extensions, and end the work that is under way.
+  await vscode.commands.executeCommand('vscode.openFolder', uri, { forceNewWindow: true, noRecentEntry: true });
+  return undefined;
+};
+
+async function copy(
+  { core, cluster, app }: FoundApp,
+  call: Call,
+  way: 'in' | 'out',
+  places: Pick<CopyRequest, 'sources' | 'into'>,
+) {
+  const mayReplace = async (names: readonly string[]): Promise<boolean> => {
+    if (call.by === 'user')
+      return await confirm(`Replace ${count(names.length, 'existing file')}?`, joinNames(names), 'Replace');
+    if (call.args.boolean('replace', false)) return true;
+    throw invalidInput(`These files exist already: ${joinNames(names, 3)}. To replace them, pass "replace": true.`);
+  };
+  const copied = await withProgress(`Copying ${way === 'in' ? 'to' : 'from'} the shared folder of ${app}`, (context) =>
+    core.apps.folders.copy(cluster.id, way, { app, ...places, mayReplace }, context),
+  );
+  if (copied === undefined || call.by === 'program') return copied;
+  const done = `Copied ${count(copied.files, 'file')} with ${formatSize(copied.bytes)}.`;
+  if (copied.skipped.length === 0) void showInfo(done);
+  else
+    void showWarning(`${done} Links and other special entries were left out: ${joinNames(copied.skipped, 3)}.`, 'OK');
+  if (way === 'in' && call.resource !== undefined)
+    await vscode.commands.executeCommand('workbench.files.action.refreshFilesExplorer');
+  return undefined;
+}
+
+/** Without a place on the disk to start from, the dialog would show the shared folder in its window. */
+const pickOnDisk = async (options: vscode.OpenDialogOptions): Promise<string[] | undefined> => {
+  const isOnDisk = vscode.workspace.workspaceFolders?.[0]?.uri.scheme === 'file';
+  const start = isOnDisk ? {} : { defaultUri: vscode.Uri.file(homedir()) };
+  return (await vscode.window.showOpenDialog({ ...start, ...options }))?.map(pathOf);
+};
+
+const copyIn: Command = async (services, call) => {
+  const found = await findFolder(services, call, 'copy files to', 'from', 'into', 'replace');
+  if (found === undefined) return undefined;
+  if (call.by === 'program') {
+    const into = call.args.has('into') ? call.args.string('into') : '';
+    refuse(fileNameProblem(into));
+    return await copy(found, call, 'in', { sources: [call.args.absolutePath('from')], into });
+  }
+  // On Windows and Linux, one dialog can't offer both.
+  const title = `Copy to ${[found.folder.path, found.name].filter(Boolean).join('/')} of ${found.app}`;
+  const kind = await choose(['Files', 'Folders'], { title });
+  const canSelectFolders = kind === 'Folders';
+  const options = {
+    title,
+    openLabel: 'Copy',
+    canSelectMany: true,
+    canSelectFolders,
+    canSelectFiles: !canSelectFolders,
+  };
+  const sources = kind === undefined ? undefined : await pickOnDisk(options);
+  return sources && (await copy(found, call, 'in', { sources, into: found.name }));
+};
+
+const copyOut: Command = async (services, call) => {
+  const found = await findFolder(services, call, 'copy files from', 'from', 'into', 'replace');
+  if (found === undefined) return undefined;
+  const name = call.by === 'program' && call.args.has('from') ? call.args.string('from') : found.name;
+  refuse(fileNameProblem(name));
+  const options = {
+    title: `Copy from the Shared Folder of ${found.app}`,
+    openLabel: 'Copy Here',
+    canSelectFolders: true,
+    canSelectFiles: false,
+  };
+  const into = call.by === 'program' ? call.args.absolutePath('into') : (await pickOnDisk(options))?.[0];
+  return into === undefined ? undefined : await copy(found, call, 'out', { sources: [name], into });
+};
+
+export const folderCommands: Readonly<Record<string, Command>> = {
+  'deis.folder.add': addFolder,
+  'deis.folder.remove': removeFolder,
+  'deis.folder.browse': browse,
+  'deis.folder.copyIn': copyIn,
+  'deis.folder.copyOut': copyOut,
+};

@@ -4,7 +4,7 @@ import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/mo
 import type { FolderRecord } from '../../protocol/sharedFolders';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
-import { AgentError } from '../errors';
+import { AgentError, messageOf } from '../errors';
 
 /** A release, with what its app adds when it runs. */
 export type RunData = ReleaseData & Pick<AppRecord, 'folder'>;
@@ -24,11 +24,19 @@ export const folderLabel = (folder: FolderRecord | undefined) => folder && { [LA
 export const isMissingFolder = (error: string): boolean =>
   [FOLDER_MOUNTS, LOCAL_VOLUME].some((place) => error.includes(`${place}/`));
 
+export function explainMissingFolder(error: unknown): never {
+  if (!isMissingFolder(messageOf(error))) throw error;
+  throw new AgentError(
+    'failed',
+    "The command can't start, because the app's shared folder is not mounted. The Shared folder row has the cause.",
+  );
+}
+
 /** `values` are environment variables. Relative paths count only with `workDir`. @throws AgentError invalidInput */
 export function refuseSqlite(folder: string, values: Readonly<Record<string, string | null>>, workDir?: string): void {
   for (const [key, value] of Object.entries(values)) {
     const [, scheme = '', file = ''] =
-      /^((?:jdbc:)?(?:sqlite[\w+]*|file):|data source=)?([^?;]*)/i.exec(value ?? '') ?? [];
+      /^(jdbc:sqlite:|sqlite[\w+]*:|file:|data source=|)([^?;]*)/i.exec(value ?? '') ?? [];
     // In sqlite:///data/app.db, some libraries see an absolute path and others a relative one.
     const places = [file, ...(workDir === undefined || /^\/(?!\/)/.test(file) ? [] : [`${workDir}/${file}`])];
     const isDatabase = /sqlite/i.test(scheme + key) || isSqliteName(file);

@@ -81,12 +81,13 @@ async function openStorage(folder: FolderRecord): Promise<string[]> {
   }
   const listed = await listObjects(bucket);
   const problem = listed.problem ?? (await markFolder(bucket, { always: true }));
-  if (problem !== undefined) throw refuseBucket(bucket.url.replace(/(?:\/[^/]+){2}$/, ''), problem);
+  if (problem !== undefined) throw refuseBucket(bucket.url.replace(/\/[^/]+\/[^/]+$/, ''), problem);
   return listed.names;
 }
 
 async function checkPath(stream: Stream, data: ReleaseData, path: string): Promise<void> {
-  if (data.build === undefined) return refuseSqlite(path, data.config);
+  refuseSqlite(path, data.config);
+  if (data.build === undefined) return;
   const { workDir, values, files } = await inspectImageAt(data, path, stream.signal);
   refuseSqlite(path, values, workDir);
   const database = files.find(isSqliteName);

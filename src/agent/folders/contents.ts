@@ -45,12 +45,14 @@ export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolea
   const processes = await listContainers([LABEL.type, `${LABEL.app}=${app}`]);
   const process = processes.find(({ Labels }) => !(LABEL.folder in Labels));
   if (process === undefined) return false;
-  const names: string[] = [];
+  let found = false;
   await runProgram(['docker', 'exec', process.Id, BUSYBOX, 'find', `${path}/`, '-maxdepth', '3', '-type', 'f'], {
     signal: AbortSignal.timeout(30 * SECOND),
-    onLine: (name) => void (isSqliteName(name) && names.length === 0 && names.push(name)),
+    onLine(name) {
+      found ||= isSqliteName(name);
+    },
   });
-  return names.length > 0;
+  return found;
 }
 
 const INSPECT = `echo "dir $PWD"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'

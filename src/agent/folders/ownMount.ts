@@ -36,12 +36,16 @@ export class OwnMount {
   async run(): Promise<void> {
     await this.#readDevice();
     const askedAt = now();
-    if (!(await answers(this.place))) return await this.#noteSilence(askedAt);
+    if (!(await answers(this.place))) {
+      await this.#noteSilence(askedAt);
+      return;
+    }
     this.#silence = undefined;
-    if (this.device !== undefined) {
-      const { problem, failures } = this.#key;
+    const { problem, failures } = this.#key;
+    if (this.device !== undefined && problem !== undefined && failures >= OUTAGE.probes) {
       // With a key that is rejected, s3fs claims that every file exists.
-      if (problem !== undefined && failures >= OUTAGE.probes) return await this.#end(problem);
+      await this.#end(problem);
+    } else if (this.device !== undefined) {
       // Not awaited: a slow answer must not delay the next probe.
       if (now() - this.#checkedAt > (failures === 0 ? KEY_CHECK_MS : KEY_RECHECK_MS)) void this.#checkKey();
       this.problem = (await hasRoom()) ? undefined : 'noRoom';

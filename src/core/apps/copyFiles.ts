@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, createReadStream, openSync, writeFileSync } from 'node:fs';
 import { lstat, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import { refuse } from '../model/appRules';
 import { ignoring, invalidInput } from '../model/errors';
 import { formatSize, joinNames } from '../model/format';
@@ -121,11 +122,13 @@ export async function copyIn(
   if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
   return await transfer(items, copier, ({ kind, from, to: name, bytes }, advance) => {
     if (kind === 'folder') return members.change(run, { app, name, change: { kind: 'makeFolder' } });
-    const open = () => {
-      const stream = createReadStream(from).pause();
-      return stream.on('data', (chunk) => advance(chunk.length));
-    };
-    return members.write(run, { app, name, bytes, open });
+    async function* chunks(): AsyncGenerator<Buffer> {
+      for await (const chunk of createReadStream(from) as AsyncIterable<Buffer>) {
+        advance(chunk.length);
+        yield chunk;
+      }
+    }
+    return members.write(run, { app, name, bytes, open: () => Readable.from(chunks()) });
   });
 }
 
@@ -154,7 +157,10 @@ export async function copyOut(
   if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
   await mkdir(into, { recursive: true });
   return await transfer(items, copier, async ({ kind, from: name, to }, advance) => {
-    if (kind === 'folder') return await mkdir(to, { recursive: true });
+    if (kind === 'folder') {
+      await mkdir(to, { recursive: true });
+      return;
+    }
     const partial = path.join(path.dirname(to), `.deis-download-${randomUUID()}`);
     const file = openSync(partial, 'wx');
     // Writing at once makes the connection wait for a slow disk.
@@ -164,7 +170,7 @@ export async function copyOut(
     };
     try {
       await members.read(run, { app, name, write }).finally(() => closeSync(file));
-      return await rename(partial, to);
+      await rename(partial, to);
     } finally {
       await rm(partial, { force: true });
     }

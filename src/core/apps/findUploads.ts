@@ -23,7 +23,7 @@ interface Rule {
 
 const PACKAGE = /(?:^|\/)package\.json$/;
 const PYTHON = /(?:^|\/)(?:requirements(?:[^/]*|\/[^/]*)\.(?:txt|in)|pyproject\.toml|Pipfile)$/;
-const SETTINGS = /(?:^|\/)settings(?:\/\w+)?\.py$/;
+const SETTINGS = /(?:^|\/)settings(?:\/\w+|)\.py$/;
 const MANIFESTS = new RegExp(`${PACKAGE.source}|${PYTHON.source}|(?:^|/)composer\\.json$`);
 
 const UPLOADS: readonly Rule[] = [

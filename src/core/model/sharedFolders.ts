@@ -97,10 +97,10 @@ export function describeFolderProblem(app: string, { kind, nodes }: FolderProble
   return { brief, cause: `The shared folder of ${app} ${cause}${where}.`, advice };
 }
 
-const SYSTEM_PATH = /^\/(?:(?:proc|sys|dev|\.deis)(?:\/.*)?|bin|sbin|lib|lib64|usr|etc|var|run|tmp)$/;
+const SYSTEM_PATH = /^\/(?:(?:proc|sys|dev|\.deis)(?:\/.*|)|bin|sbin|lib|lib64|usr|etc|var|run|tmp)$/;
 
 export function folderPathProblem(path: string): string | undefined {
-  if (path.length > FOLDER_LIMITS.path || !/^(?:\/(?!\.\.?(?:\/|$))[\w.@+-]+)+$/.test(path))
+  if (path.length > FOLDER_LIMITS.path || !/^\/[\w./@+-]+$/.test(path) || fileNameProblem(path.slice(1)) !== undefined)
     return `Enter an absolute path such as /app/media, with at most ${FOLDER_LIMITS.path} letters, digits and the characters . _ - + @, and without a slash at its end.`;
   return SYSTEM_PATH.test(path) ? `${path} belongs to the system. Choose a folder that holds only uploads.` : undefined;
 }

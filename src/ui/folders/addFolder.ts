@@ -5,6 +5,7 @@ import { folderPathProblem, type SharedFolder } from '../../core/model/sharedFol
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import type { AddedFolder, FolderRequest } from '../../core/ports/sharedFolders';
+import { readApp } from '../apps/appFolder';
 import { findApp, type FoundApp } from '../apps/findApp';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
@@ -16,12 +17,6 @@ type Storage = FolderRequest['storage'];
 
 const KEY_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'region'];
 const TITLE = 'Add Shared Folder';
-
-/** Undefined if the app does not exist. */
-export async function readApp({ core, cluster, app }: FoundApp) {
-  const apps = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.list(cluster.id, signal));
-  return apps.find(({ id }) => id === app);
-}
 
 export const addFolder: Command = async (services, call) => {
   const found = await findApp(

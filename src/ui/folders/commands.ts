@@ -5,6 +5,7 @@ import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize, joinNames } from '../../core/model/format';
 import { fileNameProblem, type SharedFolder } from '../../core/model/sharedFolders';
+import { readApp } from '../apps/appFolder';
 import { findApp, type FoundApp } from '../apps/findApp';
 import { pathOf } from '../apps/localFiles';
 import type { Command, Services } from '../calls/services';
@@ -12,7 +13,7 @@ import { choose, confirm, showInfo, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target, type Call } from '../target';
 import { count } from '../words';
-import { addFolder, readApp } from './addFolder';
+import { addFolder } from './addFolder';
 import { fileOf, FOLDER_SCHEME, uriOf } from './fileSystem';
 
 /** `name` is the file or folder that the user has chosen in the Explorer. */

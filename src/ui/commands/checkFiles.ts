@@ -1,28 +1,19 @@
-/** What becomes of the files when an app or a cluster is destroyed. */
+/** What becomes of the files of shared folders when a cluster is destroyed. */
 import { hasAbility } from '../../core/model/abilities';
+import { hasPlatform } from '../../core/model/apps';
 import { invalidInput, isCancelled } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isOnComputer } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { FoundApp } from '../apps/findApp';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
-import { readApp } from './addFolder';
-
-/** An empty text, or a sentence that begins with a space. */
-export async function describeFilesOfApp(found: FoundApp): Promise<string> {
-  const folder = hasAbility(found.cluster, 'sharedFolders') ? (await readApp(found))?.folder : undefined;
-  if (folder === undefined) return '';
-  return folder.location === undefined
-    ? ' The files of its shared folder stay on this computer until the cluster is destroyed.'
-    : ` The files of its shared folder stay in ${folder.location}.`;
-}
 
 /** An empty text, or sentences that end with a space. @throws ClusterError invalidInput if a program has not agreed to delete files */
 export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapshot, call: Call): Promise<string> {
   const isLocal = isOnComputer(cluster);
-  if (!hasAbility(cluster, 'sharedFolders')) return '';
+  // Files in a bucket stay, so they are not worth the wait for nodes that don't answer.
+  if (!hasAbility(cluster, 'sharedFolders') || !(isLocal || hasPlatform(cluster))) return '';
   if (call.by === 'program' && (call.args.boolean('deleteFiles', false) || !isLocal)) return '';
   const storage = await withProgress(`Looking for shared folders on ${cluster.name}`, ({ signal }) =>
     core.apps.folders.readStorage(cluster.id, signal),

@@ -35,6 +35,7 @@ import { dashboardPanels } from './ui/dashboard/panel';
 import { deployApp, deployAppTo, deployFolder } from './ui/deploy/deploy';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
+import { folderCommands } from './ui/folders/commands';
 import { addGitRemote } from './ui/git/addGitRemote';
 import { addGitKey, removeGitKey } from './ui/git/gitKeys';
 import { openGuide } from './ui/lesson/openGuide';
@@ -106,6 +107,7 @@ export const commands: Readonly<Record<string, Command>> = {
   ...databaseCommands,
   ...backupCommands,
   ...alertCommands,
+  ...folderCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
   'deis.git.removeKey': removeGitKey,

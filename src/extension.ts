@@ -6,6 +6,7 @@ import { showDeployTo } from './ui/apps/lastDeploys';
 import { takeInterruptedDeploys } from './ui/deploy/unfinishedDeploys';
 import type { Services } from './ui/calls/services';
 import { showError, showInfo } from './ui/dialogs';
+import { FOLDER_SCHEME, FolderFileSystem } from './ui/folders/fileSystem';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { followSpeedSetting } from './ui/practice/speedSetting';
 import { migrateSettings } from './ui/settings';
@@ -40,6 +41,9 @@ function start(context: vscode.ExtensionContext): Api {
   context.subscriptions.push(
     registerCommands(services, () => (hasRunCommand = true)),
     registerPanels(services),
+    vscode.workspace.registerFileSystemProvider(FOLDER_SCHEME, new FolderFileSystem(operator), {
+      isCaseSensitive: true,
+    }),
     followLesson(services, () => trackGuideInFront(context, hasRunCommand)),
     registerContextKeys(services),
     followSpeedSetting(services),

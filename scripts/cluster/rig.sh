@@ -31,6 +31,8 @@ mount --bind "$FOLDER/docker" $root/var/lib/docker
 for place in run outside; do mount --bind /run $root/$place; done
 mount -t proc proc $root/proc
 for name in null zero urandom; do mount --bind "/dev/$name" "$root/dev/$name"; done
+# Docker gives a privileged container the devices that it sees. Shared folders need this one.
+[ ! -e /dev/fuse ] || { touch $root/dev/fuse; mount --bind /dev/fuse $root/dev/fuse; }
 echo "nameserver $PUBLIC" > $root/etc/resolv.conf
 cp "$IMAGES/key.pem" $root/etc/docker/registry
 

@@ -32,6 +32,7 @@ import { BACKUP_CALLS, BACKUP_STREAMS, BackupStatus } from './backups';
 import { RESTORE_STREAMS } from './restores';
 import { ALERT_CALLS, AlertStatus } from './alerts';
 import { JobStatus } from './jobs';
+import { FOLDER_CALLS, FOLDER_STREAMS, FolderStatus } from './sharedFolders';
 
 export * from './events';
 
@@ -265,6 +266,7 @@ export const App = v.object({
   /** All processes of a type fail their health check or keep ending. */
   isFailing: v.optional(v.boolean()),
   jobs: v.optional(v.array(JobStatus)),
+  folder: v.optional(FolderStatus),
 });
 export type App = v.InferOutput<typeof App>;
 
@@ -330,6 +332,7 @@ export const CALLS = {
   ...ALERT_CALLS,
   ...APP_DATABASE_CALLS,
   ...BACKUP_CALLS,
+  ...FOLDER_CALLS,
 
   gitAccess: { to: 'anyNode', input: Nothing, result: GitAccess },
   /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */
@@ -390,6 +393,8 @@ export const STREAMS = {
       publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
       /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
       appJson: v.optional(text(LIMITS.textFileBytes)),
+      /** What shows that the app stores uploads, such as `multer`. */
+      uploads: v.optional(text(100)),
     }),
     result: Released,
   },
@@ -407,6 +412,7 @@ export const STREAMS = {
   ...APP_DATABASE_STREAMS,
   ...BACKUP_STREAMS,
   ...RESTORE_STREAMS,
+  ...FOLDER_STREAMS,
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: {
     to: 'anyNode',

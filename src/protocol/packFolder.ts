@@ -1,6 +1,7 @@
 import { lineFailure } from '../core/apps/buildFailure';
 import { findProblem, parseDockerfile, type Instruction } from '../core/apps/dockerfile';
 import { readPorts } from '../core/apps/exposedPorts';
+import { findUploadLibrary, warnOfSqlite } from '../core/apps/findUploads';
 import { findIgnoredRequests } from '../core/apps/ignoredRequests';
 import { readPublicValues } from '../core/apps/publicValues';
 import { findStickyLibrary } from '../core/apps/stickyLibraries';
@@ -17,6 +18,7 @@ export interface PreparedFolder {
   readonly publicValues: Readonly<Record<string, string>>;
   readonly appJson: string;
   readonly stickyLibrary: string | undefined;
+  readonly uploads?: string | undefined;
 }
 
 interface Folder {
@@ -79,7 +81,18 @@ export async function packFolder(
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
   const stickyLibrary = await findStickyLibrary(folders, folder, ownNames);
+  const project = { folders, folder, names: ownNames };
+  if (databases.length === 0) for (const text of await warnOfSqlite(project)) warn(text);
+  const uploads = (await findUploadLibrary(project))?.sign;
   const appJson = await readAppJson(folders, folder, place, warn);
   // The built image does not distinguish its own EXPOSE from that of its base image.
-  return { packed, instructions, publicValues, appJson, stickyLibrary, port: readPorts(dockerfile, true).port };
+  return {
+    packed,
+    instructions,
+    publicValues,
+    appJson,
+    stickyLibrary,
+    uploads,
+    port: readPorts(dockerfile, true).port,
+  };
 }

@@ -19,6 +19,9 @@ export const NODE_PACKAGES: readonly string[] = [
   'xz-utils',
 ];
 
+/** Installed with the first shared folder that is in a bucket. */
+export const FOLDER_PACKAGE = 's3fs';
+
 /** Has the older names of time zones, such as Asia/Calcutta. PostgreSQL refuses a client that sends an unknown one at login. */
 export const OLD_TIME_ZONES = 'tzdata-legacy';
 

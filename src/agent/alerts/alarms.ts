@@ -15,6 +15,9 @@ const DELAYS = {
   app: { begin: 60, end: 120 },
   connections: { begin: 120, end: 120 },
   locks: { begin: 30, end: 0 },
+  folder: { begin: 30, end: 30 },
+  // A new leader needs a moment to look for the file.
+  sqlite: { begin: 0, end: 120 },
   disk: { begin: 60, end: 60 },
   // The error of an order is not known while the next one runs.
   certificate: { begin: 120, end: 240 },

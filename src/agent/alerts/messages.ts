@@ -36,6 +36,11 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
   app: (name) => ({ ended: `App ${name} is no longer failing.`, removed: `App ${name} has been destroyed.` }),
   connections: (name) => `${name === '' ? 'The apps have' : `App ${name} has`} free database connections again.`,
   locks: (name) => `The release command of ${name} no longer makes statements wait.`,
+  folder: (name) => ({
+    ended: `The shared folder of ${name} works again.`,
+    removed: `The failing shared folder of ${name} has been removed.`,
+  }),
+  sqlite: (name) => `${name} no longer has an SQLite file in a shared folder.`,
   disk: (name) => ({
     ended: `The disk of ${name} has enough free space again.`,
     removed: `Node ${name}, whose disk was nearly full, has been removed.`,

@@ -13,6 +13,7 @@ import { activeAccount, describeCertificate, recordOf } from '../https/schedule'
 import { allHosts } from '../routing/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
+import { checkFolders } from './folderChecks';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
 import { describeResult, formatUtc } from '../../core/model/scheduledJobs';
@@ -178,6 +179,7 @@ export function checkServices(agent: Agent): Check[] {
       isSuspended: isDisturbed || app.change !== undefined,
     })),
     ...checkJobs(state, isDisturbed),
+    ...checkFolders(agent, isDisturbed),
     ...checkCertificates(state),
   ];
 }

@@ -1,3 +1,4 @@
+import type { FolderReport } from '../../protocol/sharedFolders';
 import type { ClusterView } from '../cluster/clusterView';
 import type { CopyReport } from '../cluster/databaseServerRecord';
 import type { Peers } from '../cluster/peers';
@@ -25,6 +26,8 @@ export interface Agent {
   readonly database: CopyReport;
   /** What this node reports about its alerts. */
   readonly alerts: { coversQuorum: boolean };
+  /** What this node reports about the shared folders. */
+  folders?: FolderReport[];
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

@@ -9,6 +9,7 @@ import { checkRoom, waitForCopies } from './distribute';
 import type { Stream } from '../stream';
 import { rollBackSummary, type Input, type Result } from '../../protocol';
 import { changeApp, type Change } from './change';
+import { refuseSqlite, warnOfUploads } from './folderMount';
 import { forAllAgents } from './healthOfRelease';
 import { describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
 import { REFERENCES_VERSION } from '../../protocol/appDatabases';
@@ -41,7 +42,7 @@ async function deploy(
       checkRoom(agent, 0);
       const source = await make(change);
       const image = await inspectImage(stagedName(id));
-      const { build, warnings } = describeBuild(image, source, input.port);
+      const { build, warnings } = describeBuild(image, source, input.port, old.folder?.path);
       const { tag } = build;
       warnings.forEach(warn);
       if (!agent.images.stored.has(tag)) checkRoom(agent, image.Size);
@@ -55,6 +56,7 @@ async function deploy(
       const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data, push?.commit);
       warnOfTypes(old.scale, app.scale).forEach(warn);
       warnOfLostJobs(old, app).forEach(warn);
+      warnOfUploads(app, input.uploads).forEach(warn);
       scheduled = jobsOf(app);
       return { app, data };
     } finally {
@@ -92,6 +94,7 @@ export const deployImage = (agent: Agent, stream: Stream, input: Input<'deployIm
 export const setConfig = (agent: Agent, stream: Stream, input: Input<'setConfig'>): Released =>
   changeApp(agent, stream, { ...input, what: 'config' }, ({ id, old, data: before }) => {
     for (const text of checkValues(old, before, input.values)) stream.send({ event: 'warning', text });
+    if (old.folder !== undefined) refuseSqlite(old.folder.path, input.values);
     const changed = withValues(before, input.values);
     if (changed === undefined) return undefined;
     const { data, summary } = changed;

@@ -16,6 +16,7 @@ import { LIMITS } from '../../protocol/rules';
 import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, sleep, within } from '../system/timing';
 import { withDatabase } from './databaseValues';
+import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
 import { environment, shellCommand } from './serviceSpec';
 
 const STALLED_MS = 5 * SECOND;
@@ -33,7 +34,7 @@ interface ContainerOptions {
 
 /** Returns the container's id. The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
 export async function createContainer(
-  { config, build }: ReleaseData,
+  { config, build, folder }: RunData,
   { name = '', entrypoint, env = [], labels, hasTerminal = false, hostConfig }: ContainerOptions,
 ): Promise<string> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
@@ -43,18 +44,18 @@ export async function createContainer(
     Image: image,
     Entrypoint: entrypoint,
     Env: [...environment(config, build), ...env],
-    Labels: labels,
+    Labels: { ...labels, ...folderLabel(folder) },
     Healthcheck: { Test: ['NONE'] },
     ...{ AttachStdout: true, AttachStderr: true },
     ...{ Tty: hasTerminal, OpenStdin: hasTerminal, AttachStdin: hasTerminal, StdinOnce: hasTerminal },
-    HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT], ...hostConfig },
+    HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...hostConfig },
   };
   const ask = { json, query: { name }, idleMs: MINUTE };
-  return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask)).Id;
+  return (await readDocker(v.object({ Id: v.string() }), '/containers/create', ask).catch(explainMissingFolder)).Id;
 }
 
 async function withContainer<T>(
-  data: ReleaseData,
+  data: RunData,
   command: string,
   hasTerminal: boolean,
   work: (id: string) => Promise<T>,
@@ -75,9 +76,9 @@ async function withContainer<T>(
 const withLogins = async (app: AppRecord) =>
   urlsOf(app).size === 0 ? app : await withSpareLogins(app, (await patiently(readState)).cluster?.secret);
 
-async function currentRelease(name: string): Promise<ReleaseData> {
+async function currentRelease(name: string): Promise<RunData> {
   const app = await readApp(name);
-  return withDatabase(await withLogins(app), await readRelease(app.releases[0]));
+  return withFolder(app, withDatabase(await withLogins(app), await readRelease(app.releases[0])));
 }
 
 function runAttached(id: string, stream: Stream, onLine: (text: string) => void): Promise<number> {
@@ -155,7 +156,7 @@ export async function runReleaseCommand(
   const minutes = LIMITS.releaseCommandMinutes;
   const stopped = new AbortController();
   const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: stopped.signal };
-  const code = await withContainer(withDatabase(linked, data), command, false, async (id) => {
+  const code = await withContainer(withFolder(app, withDatabase(linked, data)), command, false, async (id) => {
     await noteContainer(id.slice(0, 12));
     stream.signal.throwIfAborted();
     const ended = new AbortController();

@@ -21,6 +21,7 @@ export function describeBuild(
   image: Image,
   { procfile, exposedPort, appJson = '' }: Source,
   givenPort?: number,
+  folder?: string,
 ): { build: Build; warnings: string[] } {
   const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
   const port = givenPort ?? findPort(image, exposedPort);
@@ -32,9 +33,10 @@ export function describeBuild(
   if (Object.keys(commands).length === 0)
     throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
   const { jobs, warnings } = parseAppJson(appJson);
-  if (Volumes.length > 0)
+  const volumes = Volumes.filter((volume) => volume.replace(/\/+$/, '') !== folder);
+  if (volumes.length > 0)
     warnings.push(
-      `The image has a VOLUME (${joinNames(Volumes)}). Files there are lost whenever a process is replaced. Keep data in a database, which Add Database provides.`,
+      `The image has a VOLUME (${joinNames(volumes)}). Files there are lost whenever a process is replaced. Run Add Shared Folder for uploads, or Add Database for other data.`,
     );
   if (port === undefined && 'web' in commands)
     warnings.push(

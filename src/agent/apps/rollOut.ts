@@ -7,6 +7,7 @@ import { explainUnreachable } from '../health/listeners';
 import type { Stream } from '../stream';
 import { stepEvent, type LogLine } from '../../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
+import { isMissingFolder } from './folderMount';
 import { readLastLines } from './logs';
 import { watchLostTasks } from './lostTasks';
 import { withRestart } from './releases';
@@ -36,11 +37,13 @@ const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
 function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly Task[]) => Promise<Task | undefined> {
   const madeAfter = new Map<string, number>();
   const excused = new Set(earlier.filter(hasEnded).map(({ id }) => id));
-  let [listedAt, replaced] = [now(), 0];
+  let [listedAt, replaced, unmounted] = [now(), 0, 0];
 
   async function isClusterFault(task: Task): Promise<boolean> {
     // The node has yet to copy the image, or its disk has just run full.
     if (/No such image|no space left on device/i.test(task.error)) return true;
+    // Swarm tries other nodes, unless the folder is missing on all of them.
+    if (isMissingFolder(task.error)) return ++unmounted <= MOST_REPLACED;
     const address = addressOf(agent, task);
     if (address === undefined) return false;
     // A node that returns from a loss of power reports its tasks as failed with exit code 255.
@@ -88,6 +91,8 @@ export function countReady(targets: readonly ServiceTarget[], tasks: readonly Ta
 }
 
 function explainEnd({ type = '', state, error, exitCode }: Task): string {
+  if (isMissingFolder(error))
+    return `A new ${type} process could not start, because its shared folder is not mounted. The Shared folder row has the cause.`;
   if (state === 'complete' || exitCode !== 0) return `A new ${type} process exited with code ${exitCode}.`;
   return `A new ${type} process could not start: ${error}.`;
 }

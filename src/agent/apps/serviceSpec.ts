@@ -4,6 +4,7 @@ import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../images/registry';
 import { LIMITS } from '../../protocol/rules';
+import { folderLabel, folderMounts } from './folderMount';
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {
@@ -14,6 +15,7 @@ export interface ServiceTarget {
   readonly version: number;
   readonly generation: string;
   readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases'>;
+  readonly folder?: AppRecord['folder'];
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;
 }
@@ -113,6 +115,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
           ...labels,
           ...(isWeb && { [LABEL.stopSignal]: build.stopSignal }),
           ...(check && { [LABEL.checkRetries]: `${check.retries}` }),
+          ...folderLabel(target.folder),
         },
         ...(isListed && { Command: procfileCommand(command, onSignal) }),
         // Swarm reads each value as a Go template.
@@ -120,7 +123,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
           entry.replaceAll('{{', '{{"{{"}}'),
         ),
         Init: isListed || build.hasOwnInit !== true,
-        Mounts: [BUSYBOX_MOUNT],
+        Mounts: [BUSYBOX_MOUNT, ...folderMounts(target.folder)],
         ...(isWeb ? webSettings(port, check, config, choices.checkConnects) : WORKER_SETTINGS),
       },
     },

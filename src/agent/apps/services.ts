@@ -78,6 +78,7 @@ export function serviceTargets({
   releases: [release],
   scale,
   restarts,
+  folder,
   settings,
   checkHost,
   checkConnects,
@@ -95,6 +96,7 @@ export function serviceTargets({
       type,
       count,
       version: release.version,
+      ...(folder && { folder }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
       choices: { settings, checkHost, checkConnects, database, furtherDatabases },
     }));

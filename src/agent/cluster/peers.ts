@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../../protocol';
+import { FolderReport } from '../../protocol/sharedFolders';
 import { open, readJson, type Ask } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';
@@ -26,6 +27,7 @@ const Report = v.object({
   recoveredAt: v.optional(v.number()),
   agentVersion: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
+  folders: v.optional(v.array(FolderReport)),
   database: v.optional(CopyReport),
   /** `coversQuorum`: the node has a quorum or has reported its loss, so the nodes that reach it need not report one. */
   alerts: v.optional(v.object({ coversQuorum: v.boolean() })),

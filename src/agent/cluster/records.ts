@@ -12,6 +12,7 @@ import { Config, create, createRecord, parseRecord, readConfig, RECORD, recordOf
 import { MoverSettings, Purpose } from '../../protocol/upkeep';
 import { DatabaseLogin } from '../../protocol/appDatabases';
 import { BackupsRecord } from '../../protocol/backups';
+import { FolderRecord } from '../../protocol/sharedFolders';
 import { AlertsRecord } from './alertsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 
@@ -56,6 +57,7 @@ const AppRecord = v.looseObject({
   database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The same for the databases `APP.NAME`. */
   furtherDatabases: v.optional(v.array(v.looseObject({ name: v.string(), url: v.optional(v.string()) }))),
+  folder: v.optional(FolderRecord),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
@@ -67,6 +69,8 @@ const AppRecord = v.looseObject({
       job: v.string(),
       tag: v.optional(v.string()),
       container: v.optional(v.string()),
+      /** The shared folder that the nodes must mount before the app gets it. */
+      folder: v.optional(FolderRecord),
       /** The user wants that release command killed. */
       isStopRequested: v.optional(v.boolean()),
     }),

@@ -30,6 +30,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     agentVersion: VERSION,
     incidents: agent.incidents.list,
+    folders: agent.folders,
     database: agent.database,
     alerts: agent.alerts,
   };

@@ -22,6 +22,7 @@ import { checkDatabaseNode, installDatabase } from '../database/server/install';
 import { findDatabaseWork } from '../database/server/status';
 import { requirePrimary } from '../database/primary';
 import { AgentError } from '../errors';
+import { FOLDER_HANDLERS } from '../folders/handlers';
 import { disableHttps, enableHttps } from '../https/httpsCalls';
 import { readTerms } from '../https/uacme';
 import { addGitKey, readGitAccess, removeGitKey } from '../git/keys';
@@ -134,6 +135,7 @@ const HANDLERS: Handlers = {
   downloadBackup,
   dumpDatabase,
   ...RESTORE_HANDLERS,
+  ...FOLDER_HANDLERS,
 
   deployArchive,
   deployImage,

@@ -11,6 +11,7 @@ import { Reconciler } from './reconcile';
 import { watchConnections } from '../database/apps/connections';
 import { keepDatabase } from '../database/server/ownCopy';
 import { messageOf } from '../errors';
+import { FolderKeeper } from '../folders/keepFolders';
 import { Issuer } from '../https/issuer';
 import { OwnCertificates } from '../https/ownCertificates';
 import { Builder } from '../images/builder';
@@ -144,6 +145,8 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
   repeat('version', 5 * SECOND, () => publishVersion(agent));
   startLimits(agent);
+  const folders = new FolderKeeper(agent);
+  repeat('shared folders', 2 * SECOND, () => folders.run());
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));

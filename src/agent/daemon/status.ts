@@ -2,6 +2,7 @@ import type { Agent } from '../apps/agent';
 import { readState, withLastReadable, type State } from '../cluster/records';
 import { readReported } from '../cluster/reported';
 import { readDatabaseStatus } from '../database/server/status';
+import { describeFolder } from '../folders/status';
 import { describeHealth } from '../health/appHealth';
 import { describeAlerts } from '../alerts/alertCalls';
 import { describeCertificate } from '../https/schedule';
@@ -117,7 +118,10 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
   const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
   return {
-    apps: describeApps(known, nodes, readReported(peers).incidents),
+    apps: describeApps(known, nodes, readReported(peers).incidents).map((app) => {
+      const folder = known.apps.find(({ name }) => name === app.name)?.folder;
+      return folder === undefined ? app : { ...app, folder: describeFolder({ view, peers }, folder) };
+    }),
     isCurrent: state !== undefined,
     alerts: describeAlerts(known),
   };

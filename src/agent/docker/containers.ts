@@ -10,6 +10,8 @@ export const BUSYBOX = '/.deis/busybox';
 export const BUSYBOX_MOUNT = { Type: 'bind', Source: '/usr/bin/busybox', Target: BUSYBOX, ReadOnly: true };
 /** The lines that every container of an app gets in its /etc/hosts. */
 export const INTERNAL_HOSTS = `${RUN_FOLDER}/internal-hosts`;
+/** Has the mounts of buckets. It is outside the agent's own folders, because those are deleted recursively when a server leaves. */
+export const FOLDER_MOUNTS = '/run/deis-folders';
 /** The exit code after SIGKILL. */
 export const KILLED = 137;
 /** Makes Docker's init signal a command and all that it has started. */
@@ -33,6 +35,8 @@ export const LABEL = {
   job: 'deis.job',
   jobName: 'deis.job-name',
   run: 'deis.run',
+  /** On a container with a shared folder: the folder's id. */
+  folder: 'deis.folder',
 } as const;
 
 const Listed = v.object({

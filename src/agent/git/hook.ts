@@ -71,11 +71,11 @@ export async function runHook(): Promise<number> {
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
   const commit = await readCommit(request.app, warn);
   if (commit === undefined) return 1;
-  const { packed, port, publicValues, appJson, stickyLibrary } = await packCommit(process.cwd(), commit, {
+  const { packed, port, publicValues, appJson, stickyLibrary, uploads } = await packCommit(process.cwd(), commit, {
     ...(await readDisk('.')),
     warn,
   });
-  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson };
+  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads };
   const history = await readHistory(commit, (await askAgent(request)).expected ?? []);
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(
     async (error: unknown) => {

@@ -17,13 +17,13 @@ import { checkPush } from './checkPush';
 import { CommitId, PushHistory } from './history';
 import { internalAddress } from '../../core/model/names';
 
-const { source, port, publicValues, appJson } = STREAMS.deployArchive.input.entries;
+const { source, port, publicValues, appJson, uploads } = STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port, publicValues, appJson })),
+  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads })),
   history: v.optional(PushHistory),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });

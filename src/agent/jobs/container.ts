@@ -3,6 +3,7 @@ import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/prom
 import * as v from 'valibot';
 import { JOB_HOURS } from '../../core/model/scheduledJobs';
 import { withDatabase } from '../apps/databaseValues';
+import { withFolder } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';
 import { procfileCommand } from '../apps/serviceSpec';
 import type { ClusterView } from '../cluster/clusterView';
@@ -58,7 +59,7 @@ export async function createRun(runId: string, app: AppRecord, job: AppJob, dueA
   const data = withDatabase(app, await readRelease(release));
   const procfile = new Map(Object.entries({ ...data.build?.commands, release: data.build?.releaseCommand }));
   await extendLease(runId, 0);
-  await createContainer(data, {
+  await createContainer(withFolder(app, data), {
     name: nameOf(runId),
     entrypoint: [
       BUSYBOX,

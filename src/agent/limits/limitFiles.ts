@@ -1,5 +1,5 @@
 /** The files of a node that put apps under the limits and protect its services. */
-import { BUSYBOX_MOUNT, INTERNAL_HOSTS } from '../docker/containers';
+import { BUSYBOX_MOUNT, FOLDER_MOUNTS, INTERNAL_HOSTS } from '../docker/containers';
 import { UNITS } from '../../protocol';
 import { SERVICES_BYTES, type NodeKind } from './budget';
 import { APPS_SLICE, BUILD_GROUP, BUILD_SLICE } from './groups';
@@ -32,6 +32,8 @@ fi
 if grep -qF '"cgroupsPath":"/${BUILD_GROUP}/' "$spec"; then
   echo 1000 > /proc/self/oom_score_adj
 elif grep -qF '${OF_APP}' "$spec"; then
+  folder=$(grep -oP '"source":"\K${FOLDER_MOUNTS}/[0-9a-f]+' "$spec")
+  [ -z "$folder" ] || grep -qF " $folder.mount " /proc/self/mountinfo || { echo "$folder is not mounted." >&2; exit 1; }
   tasks=$(($(cat /proc/sys/kernel/threads-max) / 8))
   [ $tasks -le ${MOST_TASKS} ] || tasks=${MOST_TASKS}
   sed -Ei 's#("cgroupsPath":")[^":]*:#\1${APPS_SLICE}:#; s#("cgroupsPath":")[^":]*/#\1/${APPS_SLICE}/#

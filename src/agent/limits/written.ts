@@ -1,5 +1,5 @@
 /** What the containers of apps have written to the node's disk. */
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readlink, stat } from 'node:fs/promises';
 import * as v from 'valibot';
 import { ignoreMissing, readDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers } from '../docker/containers';
@@ -43,6 +43,8 @@ async function measureDeleted({ group }: Workload): Promise<number> {
   const sizes = new Map<number, number>();
   for (const id of group.processIds()) {
     for (const name of await readdir(`/proc/${id}/fd`).catch(() => [])) {
+      // Asking about a file in a shared folder would wait for its bucket.
+      if (!(await readlink(`/proc/${id}/fd/${name}`).catch(() => '')).endsWith(' (deleted)')) continue;
       const file = await stat(`/proc/${id}/fd/${name}`).catch(() => undefined);
       if (file?.nlink === 0) sizes.set(file.ino, file.blocks * 512);
     }

@@ -1,6 +1,7 @@
 import { readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { uninstallDatabase } from '../database/server/units';
+import { unmountAll } from '../folders/mounts';
 import { restoreConnectionLimit } from '../limits/connections';
 import { APPS_SLICE } from '../limits/groups';
 import { AGENT_PATH } from '../../protocol';
@@ -32,6 +33,7 @@ export async function uninstall(): Promise<void> {
   }
   await rm(`/run/systemd/system.control/${APPS_SLICE}.d`, { recursive: true, force: true });
   await uninstallDatabase();
+  await unmountAll();
   await restoreConnectionLimit();
   await mustRun(['systemctl', 'daemon-reload']);
   await runProgram(['systemctl', 'try-restart', JOURNAL_UNIT]);

@@ -12,6 +12,7 @@ import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
+import { createFolderOperations, type FolderOperations } from './folderOperations';
 import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
 import type { JobResult } from '../model/scheduledJobs';
 
@@ -27,6 +28,7 @@ export interface AppOperations extends Disposable {
   /** The last known details. While calls go on, they are kept up to date. */
   detailsOf(clusterId: string, app: string): AppDetails | undefined;
   rulesOf(clusterId: string): AppRules;
+  readonly folders: FolderOperations;
 
   list(clusterId: string, signal: AbortSignal): Promise<App[]>;
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
@@ -152,6 +154,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     detailsOf: (id, app) => watch.detailsOf(id, app),
     rulesOf: (id) => appsOn(id).rules,
     addresses: createAppAddresses(parts),
+    folders: createFolderOperations(parts, (id) => void watch.reread(id)),
     https: createHttpsOperations(parts, (id) => void watch.reread(id)),
 
     list,

@@ -2,6 +2,7 @@ import type { AppSettings } from './appSettings';
 import type { AppIncident } from './incidents';
 import type { Certificate } from './certificates';
 import type { ClusterSnapshot } from './snapshot';
+import type { SharedFolder } from './sharedFolders';
 import type { ScheduledJob } from './scheduledJobs';
 
 export interface App {
@@ -15,6 +16,7 @@ export interface App {
   /** All processes of a type fail their health check or keep ending. */
   readonly isFailing?: true;
   readonly jobs?: readonly ScheduledJob[];
+  readonly folder?: SharedFolder;
   /** Only the other apps of the cluster reach it. */
   readonly isPrivate?: true;
 }

@@ -6,6 +6,7 @@ export const INCIDENT_WORDS = {
   disk: 'filled the disk',
   unhealthy: 'failed its health check',
   crashed: 'crashed',
+  lostFolder: 'lost its shared folder',
 } as const;
 export type IncidentKind = keyof typeof INCIDENT_WORDS;
 

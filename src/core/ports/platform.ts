@@ -9,6 +9,7 @@ import type { ClusterSpec } from '../model/cluster';
 import type { UnitInstance } from '../model/snapshot';
 import type { Databases } from './databases';
 import type { Process } from '../model/processes';
+import type { SharedFolders } from './sharedFolders';
 import type { Alerts } from './alerts';
 import type { PlainRequestSender } from './plainRequests';
 
@@ -42,6 +43,7 @@ export interface Platform extends PlatformTraits {
   /** Memory limits, health checks and the routers' options. */
   readonly appSettings?: AppSettingsSupport;
   readonly scheduledJobs?: ScheduledJobs;
+  readonly sharedFolders?: SharedFolders;
   /** Builds and releases. */
   readonly deployer: Deployer;
   /** `git push` with the users' own keys. */

@@ -3,6 +3,7 @@ import { swarmDeployer } from './apps/deployer';
 import { swarmRouting } from './apps/routing';
 import { swarmApps } from './apps/swarmApps';
 import { swarmHttps } from './apps/swarmHttps';
+import { swarmFolders } from './apps/swarmFolders';
 import { swarmJobs } from './apps/swarmJobs';
 import { swarmSettings } from './apps/swarmSettings';
 import { swarmGit } from './apps/swarmGit';
@@ -51,6 +52,7 @@ export const swarmPlatform: Platform = {
   apps: swarmApps,
   appSettings: swarmSettings,
   scheduledJobs: swarmJobs,
+  sharedFolders: swarmFolders,
   deployer: swarmDeployer,
   git: swarmGit,
   routing: swarmRouting,

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
 import type { MachineActionType } from '../../core/model/cloud';
 import { ClusterError } from '../../core/model/errors';
+import { LOCAL_VOLUME } from '../../core/model/sharedFolders';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { checkEngine } from './engine';
@@ -160,6 +161,8 @@ export class Containers {
       '--tty',
       // Docker's overlay file systems can't be mounted on another overlay.
       `--mount=type=volume,destination=/var/lib/docker,volume-label=${LABELS.cluster}=${tag}`,
+      // All nodes have the same volume for the shared folders. It has a name, so it outlives each of them.
+      `--mount=type=volume,source=${nameOf(tag)}-shared,destination=${LOCAL_VOLUME},volume-label=${LABELS.cluster}=${tag}`,
       // The address is fixed, because Raft remembers it.
       ...[`--network=${nameOf(tag)}`, `--ip=${facts.address}`, `--network-alias=${NODES_NAME}`],
       ...[...publishedPorts(facts.address)].map(([port, published]) => `--publish=${LOOPBACK}:${published}:${port}`),

@@ -3,6 +3,7 @@ import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
 import { tell } from '../dialogs';
 import { withProgress } from '../progress';
+import { describeFilesOfApp } from './appFolder';
 import { findApp } from './findApp';
 
 export const destroyApp: Command = async (services, call) => {
@@ -12,7 +13,8 @@ export const destroyApp: Command = async (services, call) => {
   const { core, cluster, app } = found;
   const { length } = cluster.database?.databases.filter((each) => appOfDatabase(each.app) === app) ?? [];
   const subject = length === 1 ? 'database is' : `${length} databases are`;
-  const kept = length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`;
+  const files = call.by === 'user' ? await describeFilesOfApp(found) : '';
+  const kept = (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) + files;
   const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));

@@ -14,6 +14,7 @@ import type { Operator } from '../../core/operator';
 import type { Command } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';
+import { checkFilesOfCluster } from './checkFiles';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { describeKept } from '../servers/describeKept';
@@ -26,7 +27,9 @@ const QUESTION = 'Which cluster do you want to destroy?';
 
 export const destroyCluster: Command = async ({ operator, log }, call) => {
   if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed', 'removeImage', 'deleteDatabases').confirmed('Destroying a cluster');
+    call.args
+      .allow('cluster', 'confirmed', 'removeImage', 'deleteDatabases', 'deleteFiles')
+      .confirmed('Destroying a cluster');
   }
   const removesImage = call.by === 'program' && call.args.boolean('removeImage', false);
   const core = await operator.get();
@@ -47,7 +50,8 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   if (found === undefined) return undefined;
   const { cluster } = found;
   const { warning, deleteDatabases } = await checkDatabases(core, cluster, call);
-  if (isInteractive && !(await isConfirmed(core, cluster, warning))) return undefined;
+  const files = await checkFilesOfCluster(core, cluster, call);
+  if (isInteractive && !(await isConfirmed(core, cluster, warning + files))) return undefined;
   const left = await destroy(core, cluster, { isInteractive, deleteDatabases });
   if (isOnServers(cluster)) {
     const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;

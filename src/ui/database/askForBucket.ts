@@ -35,13 +35,8 @@ export interface OpenedBucket {
 /** The last address and key ID, so that a second attempt needs less typing. */
 const last = { url: '', accessKeyId: '' };
 
-/** Asks for the passphrase only if the bucket has backups that this computer can't open. Undefined: the user cancelled. */
-export async function askForBucket(
-  core: Operator,
-  clusterId: string,
-  title: string,
-  present = '',
-): Promise<OpenedBucket | undefined> {
+/** Undefined: the user cancelled. */
+export async function askForKey(title: string, present = ''): Promise<Omit<Bucket, 'passphrase'> | undefined> {
   const ask = async (step: number, options: Parameters<typeof showInputBox>[0]): Promise<string | undefined> =>
     (await showInputBox({ title: `${title} (${step} of 3)`, ignoreFocusOut: true, ...options }))?.trim();
   const url = await ask(1, {
@@ -64,10 +59,21 @@ export async function askForBucket(
     password: true,
     validateInput: (text) => bucketValueProblem('secret key', text.trim()),
   });
-  if (secretAccessKey === undefined) return undefined;
+  return secretAccessKey === undefined ? undefined : { url, accessKeyId, secretAccessKey };
+}
+
+/** Asks for the passphrase only if the bucket has backups that this computer can't open. Undefined: the user cancelled. */
+export async function askForBucket(
+  core: Operator,
+  clusterId: string,
+  title: string,
+  present = '',
+): Promise<OpenedBucket | undefined> {
+  const key = await askForKey(title, present);
+  if (key === undefined) return undefined;
 
   const open = async (passphrase: string, isPassphraseSaved: boolean, signal: AbortSignal) => {
-    const bucket = { url, accessKeyId, secretAccessKey, passphrase };
+    const bucket = { ...key, passphrase };
     const backups = await core.backups
       .list(clusterId, { signal, report: () => undefined }, bucket)
       .catch(ignoring('wrongPassphrase'));

@@ -24,6 +24,7 @@ import path from 'node:path';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import { recordingDeploy, type UnfinishedDeploy } from './unfinishedDeploys';
 import { offerDatabase } from '../database/addDatabase';
+import { offerFolder } from '../folders/addFolder';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
@@ -36,7 +37,8 @@ const deployCommand =
     const plan = await planDeploy(services, call, options);
     if (plan === undefined) return undefined;
     call.target = appTarget(plan.cluster, { name: plan.app });
-    if (await offerDatabase(services, plan)) await deployForUser(services, plan, call.target);
+    if ((await offerDatabase(services, plan)) && (await offerFolder(services, plan)))
+      await deployForUser(services, plan, call.target);
     return undefined;
   };
 

@@ -12,6 +12,7 @@ import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProc
 import { describeIncidents, healthsOfIncidents, incidentRows } from './incidentRows';
 import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from './domainsRow';
+import { describeFolderTrouble, folderRows, healthsOfFolder } from './folderRows';
 import { groupIcon, UNIT_ICONS } from './icons';
 import { Row, fitParts } from './row';
 import { tooltip } from './tooltip';
@@ -109,6 +110,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     label: app.id,
     description: [
       ...(isBuilding ? ['building'] : []),
+      ...describeFolderTrouble(app),
       ...describeIncidents(app),
       ...describeJobTrouble(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
@@ -116,7 +118,10 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     ].join(' · '),
     icon: isBuilding
       ? BUILDING_ICON
-      : groupIcon('package', worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app)])),
+      : groupIcon(
+          'package',
+          worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app), ...healthsOfFolder(app)]),
+        ),
     context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),
     tooltip: tooltip(app.id, [
@@ -137,6 +142,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         domainsRow(cluster, app.id, details),
         configRow(cluster, app.id, details),
         ...appDatabaseRows(cluster, operator, app.id),
+        ...folderRows(cluster, app),
         ...appSettingsRows(cluster, app.id, details?.settings),
       ];
     },

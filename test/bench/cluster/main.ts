@@ -5,6 +5,7 @@ import * as v from 'valibot';
 import { image } from '../../cluster/rig/nodes';
 import type { Cost } from './cost';
 import { takeDatabaseFigures } from './database';
+import { takeFolderFigures } from './folder';
 import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
@@ -33,6 +34,7 @@ for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
   });
 }
 const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count, skipped);
+const folder = skipped.includes('folder') ? [] : await takeFolderFigures();
 
 interface Pair<T> {
   readonly ours: T;
@@ -119,6 +121,7 @@ const rows = [
     whole,
   ),
   ...(database?.rows ?? []),
+  ...folder,
   processor,
 ];
 process.stdout.write(JSON.stringify(rows));

@@ -9,7 +9,8 @@ ip link add "$port-1" master region up type veth peer name eth1 address "$privat
 # nspawn keeps locks there by the machine's name, and leaves them after a kill.
 mkdir -p /run/systemd/nspawn; mount -t tmpfs tmpfs /run/systemd/nspawn
 [ -e /sys/fs/cgroup/cgroup.controllers ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
+fuse=; [ ! -e /dev/fuse ] || fuse=--bind=/dev/fuse
 # Docker's overlays can't stand on an overlay, hence the bind.
 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network exec systemd-nspawn --boot --quiet --register=no --keep-unit --directory=root --machine="$name" \
-  --network-namespace-path=/run/netns/own --bind="$PWD/docker:/var/lib/docker" --capability=all '--system-call-filter=@keyring bpf' \
+  --network-namespace-path=/run/netns/own --bind="$PWD/docker:/var/lib/docker" $fuse --capability=all '--system-call-filter=@keyring bpf' \
   --resolv-conf=off --timezone=off --link-journal=no --console=pipe --setenv=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1

@@ -98,8 +98,8 @@ async function deployFolder(
   context.report('Reading the folder', 0.05);
   const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
   const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (text) => warn(request, text));
-  const { packed, instructions, publicValues, appJson } = prepared;
-  const input = { app, publicValues, appJson, port: source.port ?? prepared.port };
+  const { packed, instructions, publicValues, appJson, uploads } = prepared;
+  const input = { app, publicValues, appJson, uploads, port: source.port ?? prepared.port };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {

@@ -114,8 +114,9 @@ const appOf = ({
   incidents = [],
   isFailing,
   jobs = [],
+  folder,
   settings,
-}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'settings'>): App => ({
+}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings'>): App => ({
   id: name,
   owner: '',
   structure: scale,
@@ -129,6 +130,7 @@ const appOf = ({
   }),
   ...(isFailing === true && { isFailing }),
   ...(jobs.length > 0 && { jobs }),
+  ...(folder && { folder }),
   ...(settings?.isPrivate === true && { isPrivate: true }),
 });
 
